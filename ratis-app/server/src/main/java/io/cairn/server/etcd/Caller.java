@@ -1,5 +1,6 @@
 package io.cairn.server.etcd;
 
+import io.cairn.server.budget.ClientId;
 import io.cairn.server.contract.Proposals;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.command.Command;
@@ -18,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param principal null if anonymous or if authentication is off
  * @param unknownToken whether the call carries an invalid or expired token
+ * @param client whose turn the call uses where clients have to wait
  */
-public record Caller(@Nullable Principal principal, boolean unknownToken) {
-    public static final Caller NOBODY = new Caller(null, false);
-    public static final Caller WITH_UNKNOWN_TOKEN = new Caller(null, true);
+public record Caller(@Nullable Principal principal, boolean unknownToken, ClientId client) {
+    public static final Caller NOBODY = new Caller(null, false, ClientId.LOCAL);
 
     private static final Context.Key<Caller> OF_CALL = Context.keyWithDefault("caller", NOBODY);
 

@@ -1,8 +1,10 @@
 package io.cairn.server.etcd.port;
 
+import io.cairn.server.budget.ClientId;
 import io.cairn.server.contract.Reads;
 import io.cairn.server.etcd.Caller;
 import io.cairn.server.etcd.EtcdError;
+import io.cairn.server.etcd.Origin;
 import io.cairn.server.etcd.auth.Tokens;
 import io.cairn.server.etcd.port.MethodRules.Rule;
 import io.cairn.statemachine.Principal;
@@ -11,16 +13,13 @@ import io.cairn.statemachine.command.Right;
 import io.cairn.statemachine.store.View;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Identifies the caller and enforces {@link MethodRules}, for both network and in-process calls. Costs one field read
- * while authentication is off.
- */
+/** Identifies the caller and enforces {@link MethodRules}, for both network and in-process calls. */
 final class Authorization implements ServerInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -39,13 +38,9 @@ final class Authorization implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         TokenKey key = reads.tokenKey();
-        if (key == null) {
-            return next.startCall(call, headers);
-        }
-        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-        Rule rule = MethodRules.of(method);
-        if (rule == Rule.UNASKED) {
-            return next.startCall(call, headers);
+        Rule rule = key == null ? Rule.UNASKED : MethodRules.of(call.getMethodDescriptor());
+        if (key == null || rule == Rule.UNASKED) {
+            return Contexts.interceptCall(anonymous(call, headers, false).context(), call, headers, next);
         }
         Caller caller;
         EtcdError refused;
@@ -80,10 +75,19 @@ final class Authorization implements ServerInterceptor {
         String token = token(headers);
         if (token == null) {
             String name = call.getAttributes().get(ClientProtocols.COMMON_NAME);
-            return name == null ? Caller.NOBODY : new Caller(new Principal(name, 0), false);
+            return name == null ? anonymous(call, headers, false) : user(new Principal(name, 0));
         }
         Principal principal = tokens.identify(token, key, view.auth());
-        return principal == null ? Caller.WITH_UNKNOWN_TOKEN : new Caller(principal, false);
+        return principal == null ? anonymous(call, headers, true) : user(principal);
+    }
+
+    private static Caller user(Principal principal) {
+        return new Caller(principal, false, new ClientId.User(principal.user()));
+    }
+
+    private static Caller anonymous(ServerCall<?, ?> call, Metadata headers, boolean unknownToken) {
+        InetSocketAddress address = Origin.address(call, headers);
+        return new Caller(null, unknownToken, address == null ? ClientId.LOCAL : new ClientId.Connection(address));
     }
 
     private static @Nullable String token(Metadata headers) {
