@@ -4,6 +4,7 @@ import io.cairn.api.admin.Role;
 import io.cairn.server.Peer;
 import io.cairn.server.PeerFaults;
 import io.cairn.server.boot.StartRefused;
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.HostPort;
 import io.cairn.server.config.PeerConfig;
@@ -177,6 +178,8 @@ public final class CairnPeer implements AutoCloseable {
         private Builder(String name, Path data) {
             settings.put("name", name);
             settings.put("data-dir", data.toString());
+            long heap = Runtime.getRuntime().maxMemory();
+            settings.put("memory-limit", String.valueOf(MemoryPlan.limitInSharedHeap(heap)));
         }
 
         /**

@@ -44,6 +44,7 @@ final class ConfigAssembly {
                 snapshotAge(),
                 snapshotKeep(),
                 transferRate(),
+                MemoryLimit.read(layers, maxRequestBytes()),
                 size(Setting.QUOTA_BACKEND_BYTES, 1),
                 diskMarks(),
                 electionTimeout(),

@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The raw values of all settings, merged by precedence: flags, environment, file, defaults. */
 final class Layers {
@@ -13,9 +14,17 @@ final class Layers {
     private final Map<Setting, SettingValue> given = new EnumMap<>(Setting.class);
     private final Set<String> warnings = new LinkedHashSet<>();
     private final String dataFolder;
+    private final @Nullable String cgroupMemory;
 
     Layers(Map<String, String> env) {
         this.dataFolder = env.getOrDefault(DATA_VARIABLE, DATA_DEFAULT);
+        this.cgroupMemory = env.get(MemoryLimit.CGROUP_VARIABLE);
+    }
+
+    /** The memory limit of the cgroup, as text; null if there is none. */
+    @Nullable
+    String cgroupMemory() {
+        return cgroupMemory;
     }
 
     /** Overrides any earlier value; call in order of increasing precedence. */

@@ -1,5 +1,6 @@
 package io.cairn.server.config;
 
+import io.cairn.server.budget.MemoryPlan;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotAge age of the last checkpoint that triggers the next, if anything changed
  * @param snapshotKeep checkpoints kept, at least 2
  * @param transferMaxRate checkpoint bytes per second sent to other peers; 0 for no limit
+ * @param memory how the peer's memory is divided
  * @param quotaBytes store size at which writes are rejected
  * @param disk free disk space thresholds
  * @param electionTimeout shortest time without a leader after which this peer stands for election
@@ -65,6 +67,7 @@ public record PeerConfig(
         Duration snapshotAge,
         int snapshotKeep,
         long transferMaxRate,
+        MemoryPlan memory,
         long quotaBytes,
         DiskMarks disk,
         Duration electionTimeout,

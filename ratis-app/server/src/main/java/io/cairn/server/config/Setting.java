@@ -114,6 +114,11 @@ enum Setting {
             "SIZE",
             "0",
             "maximum total bytes per second for sending snapshots to other peers; at least 256KiB, or 0 for no limit"),
+    MEMORY_LIMIT(
+            "memory-limit",
+            "SIZE|auto",
+            "auto",
+            "memory for heap, buffers and caches together; at least 256MiB; auto is the cgroup's limit, or 1GiB without one"),
     QUOTA_BACKEND_BYTES("quota-backend-bytes", "SIZE", "8GiB", "refuse writes when the store is larger than this"),
     DISK_WARN_BYTES(
             "disk-warn-bytes", "SIZE", "2GiB", "warn when free disk space falls below this; 0 disables the warning"),

@@ -37,6 +37,7 @@ final class SettingSources {
             "CAIRN_PID_FILE",
             "CAIRN_LOG_FILE",
             "CAIRN_GC",
+            MemoryLimit.CGROUP_VARIABLE,
             "CAIRN_SAVE_CLASSES",
             "CAIRN_CLI_JAVA_OPTS",
             "CAIRN_JAVA_OPTS",
