@@ -68,9 +68,9 @@ fill() {
 
 # One request that leaves only a log entry behind.
 large_delete() (
-  exec 3<>"/dev/tcp/$HTTP_HOST/$HTTP_PORT"
+  exec 3<>"/dev/tcp/${ENDPOINT/://}"
   body="{\"key\":\"$(head -c "$LARGE_KEY_BYTES" /dev/zero | base64 -w 0)\"}"
-  printf 'POST /v3/kv/deleterange HTTP/1.1\r\nHost: n1\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s' "${#body}" "$body" >&3
+  printf 'POST /v3/kv/deleterange HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s' "${#body}" "$body" >&3
   head -n 1 <&3
 )
 

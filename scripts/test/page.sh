@@ -39,7 +39,7 @@ step "three peers start"
 "$SCRIPTS/start-cluster.sh" >/dev/null
 ports=()
 for name in n1 n2 n3; do
-  ports+=("$name=$(http_port "$name")")
+  ports+=("$name=$(client_port "$name")")
 done
 CHROME_BIN=$chrome node "$SCRIPTS/test/page/browse.mjs" "$playwright" "${ports[@]}"
 say "passed: the page"

@@ -1,4 +1,4 @@
-// Goes through the page of a cluster of three in a real browser: browse.mjs PLAYWRIGHT NAME=HTTP_PORT...
+// Goes through the page of a cluster of three in a real browser: browse.mjs PLAYWRIGHT NAME=CLIENT_PORT...
 // Kills all peers on the way; their pids are in CAIRN_DATA.
 
 import assert from "node:assert/strict";
@@ -98,6 +98,18 @@ async function findsAKeyWithTheKeyboard(page) {
   await says(page, "pre", "<b>hello</b>");
 }
 
+/** The metrics port, two above the client port, is another origin, and its own page says where the keys are. */
+async function cannotWriteFromAnotherOrigin(chrome) {
+  const metrics = `http://127.0.0.1:${Number(ports.get("n1")) + 2}/`;
+  const page = await open(chrome, `${metrics}#keys`);
+  await says(page, "#keys-notice", "This port does not serve keys");
+  await page.goto(`${metrics}version`);
+  const request = { key: base64("/foreign") };
+  await page.evaluate(([url, body]) => fetch(url, { method: "POST", mode: "no-cors", body }).then(() => {}), [`${address("n1")}v3/kv/put`, JSON.stringify(request)]);
+  assert.equal((await call("kv/range", request)).kvs, undefined);
+  await page.close();
+}
+
 async function switchUsersOn() {
   await call("auth/role/add", { name: "app" });
   await call("auth/role/grant", { name: "app", perm: { permType: "READ", key: base64("/app/"), range_end: base64("/app0") } });
@@ -151,6 +163,9 @@ try {
   await asksNothingWhileItIsHidden(first, () => lookAHundredTimes(address(leader)));
   assert.deepEqual(first.complaints, []);
   await first.close();
+
+  step("a page of another origin cannot write");
+  await cannotWriteFromAnotherOrigin(chrome);
 
   step("with users on, it asks for a login and shows what that user may see");
   await switchUsersOn();

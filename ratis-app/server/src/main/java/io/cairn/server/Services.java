@@ -40,7 +40,9 @@ import io.cairn.server.etcd.port.ClientServer;
 import io.cairn.server.etcd.watch.WatchService;
 import io.cairn.server.gateway.Gateway;
 import io.cairn.server.gateway.NamelessClients;
+import io.cairn.server.http.BrowserGuard;
 import io.cairn.server.http.HttpEndpoints;
+import io.cairn.server.http.HttpHandler;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.metrics.MeteredProposals;
 import io.cairn.server.metrics.MetricsPage;
@@ -137,12 +139,9 @@ final class Services implements AutoCloseable {
                 ClientServer client =
                         clientServer(config, parts, admin, registry, passwords, replies, failures, http, tls);
                 Gateway gateway = new Gateway(client::channel);
-                if (config.httpServesApi()) {
-                    http.serveApi(gateway);
-                } else {
-                    http.serveApiOfOtherPorts(
-                            tls != null && tls.namesUsers() ? new NamelessClients(gateway, parts.reads()) : gateway);
-                }
+                HttpHandler api =
+                        tls != null && tls.namesUsers() ? new NamelessClients(gateway, parts.reads()) : gateway;
+                http.serveClientPort(config.httpAccess().gateway() ? api : null, new BrowserGuard(config));
                 return new Services(workers, passwords, client, gateway, http);
             } catch (IOException | RuntimeException e) {
                 http.close(Duration.ZERO);

@@ -3,6 +3,7 @@ package io.cairn.server.config;
 import io.cairn.server.config.PeerConfig.Authentication;
 import io.cairn.server.config.PeerConfig.AutoCompaction;
 import io.cairn.server.config.PeerConfig.DiskMarks;
+import io.cairn.server.config.PeerConfig.HttpAccess;
 import io.cairn.server.config.PeerConfig.Tracing;
 import io.cairn.server.config.TlsFiles.AllowedCertificates;
 import java.nio.file.Path;
@@ -38,6 +39,10 @@ final class ConfigAssembly {
                 text(Setting.INITIAL_CLUSTER_TOKEN),
                 metricsUrls(),
                 !given(Setting.LISTEN_METRICS_URLS).isDefault(),
+                new HttpAccess(
+                        flag(Setting.ENABLE_GRPC_GATEWAY, "true", "false"),
+                        names(Setting.CORS),
+                        names(Setting.HOST_WHITELIST)),
                 size(Setting.LOG_MAX_BYTES, Limits.LOG_BYTES_MIN),
                 size(Setting.SNAPSHOT_LOG_BYTES, Limits.SNAPSHOT_LOG_BYTES_MIN),
                 snapshotEntries(),
@@ -98,7 +103,7 @@ final class ConfigAssembly {
                 null);
     }
 
-    /** An empty list allows any name, as in etcd. A blank entry, for example from an unset variable, is an error. */
+    /** The list may be empty, but a blank entry, for example from an unset variable, is an error. */
     private Set<String> names(Setting setting) throws ConfigException {
         Set<String> names = new LinkedHashSet<>();
         if (!given(setting).text().isEmpty()) {

@@ -23,7 +23,7 @@ final class EtcdFlags {
             "listen-client-http-urls", "--listen-client-urls serves HTTP as well"));
 
     /** On by default in etcd, so whoever sets one to false expects an effect. */
-    private static final Set<String> ALWAYS_ON = Set.of("strict-reconfig-check", "pre-vote", "enable-grpc-gateway");
+    private static final Set<String> ALWAYS_ON = Set.of("strict-reconfig-check", "pre-vote");
 
     static {
         REFUSED.put("peer-auto-tls", "it would let anybody in who speaks TLS; make certificates with 'cairn cert'");
@@ -40,7 +40,7 @@ final class EtcdFlags {
         ignore("it follows from --election-timeout", "heartbeat-interval initial-election-tick-advance");
         ignore(
                 "Cairn always does this",
-                "strict-reconfig-check pre-vote enable-grpc-gateway"
+                "strict-reconfig-check pre-vote"
                         + " experimental-initial-corrupt-check experimental-corrupt-check-time corrupt-check-time"
                         + " experimental-compact-hash-check-enabled experimental-compact-hash-check-time compact-hash-check-time");
         ignore("there is no v2 API", "enable-v2 v2-deprecation");
@@ -60,7 +60,7 @@ final class EtcdFlags {
                 "etcd's defaults hold",
                 "max-concurrent-streams grpc-keepalive-min-time grpc-keepalive-interval"
                         + " grpc-keepalive-timeout socket-reuse-port socket-reuse-address raft-read-timeout raft-write-timeout"
-                        + " cors host-whitelist downgrade-check-time experimental-downgrade-check-time");
+                        + " downgrade-check-time experimental-downgrade-check-time");
         ignore(
                 "conf/logback.xml says what is logged",
                 "logger log-outputs log-level log-format enable-log-rotation"

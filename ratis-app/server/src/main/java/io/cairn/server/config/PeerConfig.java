@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param token distinguishes clusters bootstrapped with the same addresses
  * @param listenHttp where metrics and health are served, at least one
  * @param httpAsked whether the HTTP addresses were set explicitly; if not, another port may be used
+ * @param httpAccess who may use HTTP on the client port
  * @param logMaxBytes bound on the Raft log on disk, preallocation included
  * @param snapshotLogBytes log bytes since the last checkpoint that trigger the next
  * @param snapshotEntries log entries since the last checkpoint that trigger the next
@@ -61,6 +63,7 @@ public record PeerConfig(
         String token,
         List<HostPort> listenHttp,
         boolean httpAsked,
+        HttpAccess httpAccess,
         long logMaxBytes,
         long snapshotLogBytes,
         long snapshotEntries,
@@ -120,18 +123,25 @@ public record PeerConfig(
                 .toList();
     }
 
-    /** Whether the HTTP port serves the JSON API. It does not if that would bypass TLS or socket permissions. */
-    public boolean httpServesApi() {
-        return clientTls == null && !listenClient.isEmpty();
-    }
-
     /** The addresses that other machines can reach without TLS, if any. Each warrants a prominent warning. */
     public List<HostPort> offLoopback() {
-        Stream<HostPort> http = httpServesApi() ? listenHttp.stream() : Stream.of();
-        return Stream.of(listenClient.stream(), http, Stream.of(listenPeer))
-                .flatMap(all -> all)
+        return Stream.concat(listenClient.stream(), Stream.of(listenPeer))
                 .filter(endpoint -> !endpoint.secure() && !endpoint.loopback())
                 .toList();
+    }
+
+    /**
+     * Who may use HTTP on the client port. In both sets, {@code *} allows all.
+     *
+     * @param gateway whether the JSON API is served
+     * @param origins origins of other web pages that may send requests
+     * @param hosts host names accepted without TLS; empty for the default
+     */
+    public record HttpAccess(boolean gateway, Set<String> origins, Set<String> hosts) {
+        public HttpAccess {
+            origins = Set.copyOf(origins);
+            hosts = Set.copyOf(hosts);
+        }
     }
 
     /**

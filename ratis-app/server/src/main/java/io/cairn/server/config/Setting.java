@@ -49,7 +49,19 @@ enum Setting {
             "listen-metrics-urls",
             "URL,...",
             "http://127.0.0.1:2381",
-            "HTTP URLs for metrics and health checks; they also serve the JSON API unless the client port uses TLS"),
+            "HTTP URLs for metrics, health checks and the status page; they serve no keys"),
+    ENABLE_GRPC_GATEWAY(
+            "enable-grpc-gateway", "true|false", "true", "serve the JSON API below /v3/ on the client URLs"),
+    CORS(
+            "cors",
+            "ORIGIN,...",
+            "",
+            "origins of other web pages that may call the client URLs, such as https://app.example; * allows any"),
+    HOST_WHITELIST(
+            "host-whitelist",
+            "HOST,...",
+            "",
+            "host names accepted in HTTP requests without TLS; * allows any; by default, web pages must use this peer's own"),
     CERT_FILE("cert-file", "FILE", "", "certificate chain (PEM) for https:// client URLs"),
     KEY_FILE("key-file", "FILE", "", "private key (PEM) for cert-file"),
     TRUSTED_CA_FILE(

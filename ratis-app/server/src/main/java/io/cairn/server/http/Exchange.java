@@ -51,6 +51,11 @@ public final class Exchange {
         return ClientAddress.of(connection.channel());
     }
 
+    /** Whether the connection uses TLS. */
+    boolean secure() {
+        return connection.pipeline().get(SslHandler.class) != null;
+    }
+
     /** The common name of the client's certificate; empty if there is none. */
     public String commonName() {
         SslHandler encryption = connection.pipeline().get(SslHandler.class);
@@ -165,6 +170,11 @@ public final class Exchange {
         /** All values of a repeatable parameter. */
         List<String> values(String parameter) {
             return parameters.getOrDefault(parameter, List.of());
+        }
+
+        /** Whether the path belongs to the JSON API. */
+        boolean isApiCall() {
+            return path.startsWith("/v3/") || path.startsWith("/v3beta/");
         }
 
         /** Whether the body exceeded the limit. */

@@ -8,7 +8,6 @@ import io.cairn.server.metrics.MetricsPage;
 import io.cairn.server.metrics.PrometheusText;
 import io.cairn.server.thread.DaemonThreads;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -21,11 +20,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A peer's HTTP endpoints: /livez, /readyz, /health, /status, /version, /metrics, the API below /v3/, and the web UI at
- * / with its data at /cluster. Listens on its own port from the start, and serves connections that the client port
- * hands over.
+ * A peer's HTTP endpoints: /livez, /readyz, /health, /status, /version, /metrics, and the web UI at / with its data at
+ * /cluster. Listens on the metrics port from the start, and serves connections that the client port hands over. Only
+ * those get the API below /v3/: the metrics port is often open to more callers.
  */
 public final class HttpEndpoints {
     /** Enough for a few blocked probes and a scraper; these endpoints are not meant for heavy load. */
@@ -44,13 +44,12 @@ public final class HttpEndpoints {
 
     private final ThreadPoolExecutor threads = threads();
     private final HttpServer server;
-    private volatile HttpHandler api = HttpEndpoints::notReady;
-    private volatile HttpHandler apiOfOwnPort = HttpEndpoints::notReady;
+    private volatile HttpHandler clientPort = HttpEndpoints::notFound;
 
     private HttpEndpoints(InetSocketAddress address, Map<String, Page> pages, HttpHandler cluster) throws IOException {
         this.pages = pages;
         prompt.put("/cluster", cluster);
-        server = new HttpServer(address, exchange -> handle(exchange, apiOfOwnPort));
+        server = new HttpServer(address, this::handle);
     }
 
     /** @param etcd the etcd server version, followed by the cluster, storage and Cairn versions */
@@ -101,21 +100,19 @@ public final class HttpEndpoints {
         server.listen(address);
     }
 
-    /** Starts serving the API under /v3/ and /v3beta/; until then it responds "not ready". */
-    public void serveApi(HttpHandler handler) {
-        api = handler;
-        apiOfOwnPort = handler;
+    /**
+     * Sets how requests on the client port are served. Call it before that port opens.
+     *
+     * @param api serves /v3/ and /v3beta/; null if the JSON API is disabled
+     */
+    public void serveClientPort(@Nullable HttpHandler api, BrowserGuard guard) {
+        clientPort = exchange ->
+                guard.handle(exchange, api != null && exchange.request().isApiCall() ? api : this::handle);
     }
 
-    /** Serves the API except on the HTTP port itself, where it would bypass the other ports' TLS. */
-    public void serveApiOfOtherPorts(HttpHandler handler) {
-        api = handler;
-        apiOfOwnPort = HttpEndpoints::notFound;
-    }
-
-    /** Serves a connection of another port. Call it on its event loop, before the first request is read. */
+    /** Serves a connection of the client port. Call it on its event loop, before the first request is read. */
     public void serve(ChannelPipeline connection) {
-        server.serve(connection, exchange -> handle(exchange, api));
+        server.serve(connection, exchange -> clientPort.handle(exchange));
     }
 
     /** The bound address, with the actual port if 0 was requested. */
@@ -129,14 +126,9 @@ public final class HttpEndpoints {
         threads.shutdownNow();
     }
 
-    private void handle(Exchange exchange, HttpHandler apiHere) {
-        allowAnyOrigin(exchange.headers());
+    private void handle(Exchange exchange) {
         String path = exchange.request().path();
-        if (exchange.request().method().equals("OPTIONS")) {
-            exchange.send(OK, Page.TEXT, new byte[0]);
-        } else if (path.startsWith("/v3/") || path.startsWith("/v3beta/")) {
-            apiHere.handle(exchange);
-        } else if (prompt.containsKey(path)) {
+        if (prompt.containsKey(path)) {
             prompt.get(path).handle(exchange);
         } else if (pages.containsKey(path)) {
             answer(pages.get(path), exchange);
@@ -155,20 +147,6 @@ public final class HttpEndpoints {
         } catch (RejectedExecutionException busy) {
             new Page.Answer(UNAVAILABLE, Page.TEXT, "too many requests\n").send(exchange);
         }
-    }
-
-    /** Allows cross-origin requests from any page, as etcd does by default. */
-    private static void allowAnyOrigin(HttpHeaders headers) {
-        headers.set("Access-Control-Allow-Origin", "*");
-        headers.set("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE");
-        headers.set("Access-Control-Allow-Headers", "accept, content-type, authorization");
-    }
-
-    private static void notReady(Exchange exchange) {
-        JsonObject body = new JsonObject();
-        body.addProperty("code", 14);
-        body.addProperty("message", "etcdserver: not ready");
-        new Page.Answer(UNAVAILABLE, Page.JSON, body.toString()).send(exchange);
     }
 
     private static Map<String, Supplier<String>> live(Health health) {

@@ -206,10 +206,9 @@ class GatewayCompareIT {
         }
     }
 
-    /** Alternates between the client port and the HTTP port. */
     private String next() {
         PeerProcess peer = cluster.peers().get(sent++ % cluster.peers().size());
-        return sent % 2 == 0 ? peer.place().clientUrl() : peer.place().httpUrl();
+        return peer.place().clientUrl();
     }
 
     private HttpResponse<String> post(String url, String path, String body) throws IOException, InterruptedException {

@@ -238,9 +238,8 @@ final class EtcdStartTest {
 
     @Test
     void shouldWarnAboutWhatCannotBeTurnedOff() throws Exception {
-        read(Map.of(), "--enable-grpc-gateway=false");
+        read(Map.of(), "--pre-vote=false");
         assertEquals(
-                List.of("--enable-grpc-gateway (from the command line) means nothing here: Cairn always does this"),
-                warnings);
+                List.of("--pre-vote (from the command line) means nothing here: Cairn always does this"), warnings);
     }
 }

@@ -101,7 +101,7 @@ final class PeerConfigReaderTest {
                 "--listen-peer-urls=http://localhost:2380",
                 "--listen-metrics-urls=http://n1.example:2381");
 
-        assertEquals(List.of(config.listenClient().get(0), config.listenHttp().get(0)), config.offLoopback());
+        assertEquals(config.listenClient(), config.offLoopback());
         assertEquals(List.of("http://10.0.0.1:2379", "http://n1.example:2379"), config.advertiseClientUrls());
     }
 

@@ -29,6 +29,7 @@ import io.cairn.server.etcd.port.ClientServer;
 import io.cairn.server.etcd.watch.WatchService;
 import io.cairn.server.gateway.Gateway;
 import io.cairn.server.gateway.NamelessClients;
+import io.cairn.server.http.ClientPort;
 import io.cairn.server.http.HttpEndpoints;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.metrics.MetricsPage;
@@ -157,11 +158,7 @@ public final class TestServer implements AutoCloseable {
             throw new IllegalStateException(e);
         }
         gateway = new Gateway(server::channel);
-        if (tls == null) {
-            http.serveApi(gateway);
-        } else {
-            http.serveApiOfOtherPorts(new NamelessClients(gateway, peer));
-        }
+        http.serveClientPort(tls == null ? gateway : new NamelessClients(gateway, peer), ClientPort.guard());
         channel = channel(client);
     }
 

@@ -24,6 +24,7 @@ import io.cairn.api.etcd.lock.LockRequest;
 import io.cairn.api.etcd.lock.LockResponse;
 import io.cairn.server.contract.FakePeer;
 import io.cairn.server.gateway.Gateway.OpenCalls;
+import io.cairn.server.http.ClientPort;
 import io.cairn.server.http.HttpEndpoints;
 import io.cairn.server.metrics.MetricsPage;
 import io.grpc.Context;
@@ -58,7 +59,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The real HTTP port on loopback, over scripted services. */
+/** The real HTTP server on loopback, over scripted services. */
 class GatewayTest {
     private static final String CREATE = "{\"create_request\":{\"key\":\"YQ==\"}}";
 
@@ -76,6 +77,7 @@ class GatewayTest {
     private Server services;
     private Gateway gateway;
     private HttpEndpoints endpoints;
+    private ClientPort clientPort;
 
     @BeforeEach
     void start() throws IOException {
@@ -99,7 +101,8 @@ class GatewayTest {
                 new HttpEndpoints.Versions("3.7.4", "3.7.0", "3.7.0", "0.1.0"),
                 () -> "{}",
                 CompletableFuture::new);
-        endpoints.serveApi(gateway);
+        endpoints.serveClientPort(gateway, ClientPort.guard("--cors=*", "--host-whitelist=*"));
+        clientPort = new ClientPort(endpoints);
     }
 
     @AfterEach
@@ -107,6 +110,7 @@ class GatewayTest {
         services.shutdownNow();
         gateway.close();
         endpoints.close(Duration.ZERO);
+        clientPort.close();
     }
 
     @Test
@@ -346,8 +350,7 @@ class GatewayTest {
     }
 
     private Socket send(String path, String body) throws IOException {
-        Socket socket =
-                new Socket(InetAddress.getLoopbackAddress(), endpoints.address().getPort());
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), clientPort.port());
         socket.setReceiveBufferSize(64 << 10);
         String request =
                 "POST " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
@@ -360,7 +363,7 @@ class GatewayTest {
     }
 
     private HttpRequest.Builder request(String path) {
-        URI uri = URI.create("http://127.0.0.1:" + endpoints.address().getPort() + path);
+        URI uri = URI.create("http://127.0.0.1:" + clientPort.port() + path);
         return HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(60));
     }
 

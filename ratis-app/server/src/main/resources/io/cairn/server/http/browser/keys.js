@@ -48,7 +48,7 @@ function reason(failure) {
     return "This peer does not answer.";
   }
   if (failure.status === 404) {
-    return "This port does not serve keys, because clients of this cluster use TLS. Open this page on the client port, with https.";
+    return "This port does not serve keys. The client port does, unless its JSON API is turned off: open this page there.";
   }
   if (failure.message.startsWith("CommonName of client")) {
     return "Your certificate names a user, which does not count here. Come with one that names nobody, and log in.";
