@@ -1,5 +1,6 @@
 package io.cairn.server;
 
+import io.cairn.server.budget.Requester;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.contract.Proposals;
 import io.cairn.statemachine.Member;
@@ -32,7 +33,7 @@ final class Announcement {
     void make() throws InterruptedException {
         while (!isMade()) {
             try {
-                proposals.propose(command).get(ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+                proposals.propose(command, Requester.CLUSTER).get(ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 // No leader yet, or the leader was just lost; retry.
                 TimeUnit.NANOSECONDS.sleep(RETRY_AFTER.toNanos());

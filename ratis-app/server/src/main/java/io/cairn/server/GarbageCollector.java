@@ -1,5 +1,6 @@
 package io.cairn.server;
 
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.FailStop;
 import io.cairn.server.contract.PhysicalCompaction;
 import io.cairn.server.contract.Unavailable;
@@ -23,7 +24,7 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
     private final Store store;
     private final LongSupplier told;
     private final FailStop failStop;
-    private final Queue<CompletableFuture<Void>> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Waiter> waiting = new ConcurrentLinkedQueue<>();
     private final Thread thread;
     private volatile boolean closed;
 
@@ -43,12 +44,12 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Void> done(long revision) {
+    public CompletableFuture<Void> done(long revision, Requester requester) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (closed) {
             done.completeExceptionally(new Unavailable(Unavailable.Reason.TIMED_OUT));
         } else {
-            waiting.add(done);
+            waiting.add(new Waiter(requester, done));
         }
         return done;
     }
@@ -56,12 +57,13 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
     private void run() {
         try {
             while (!closed) {
+                dropAbandoned();
                 int asked = waiting.size();
                 boolean clean = store.collectGarbage(ROWS_AT_ONCE, told) == 0;
                 for (int i = 0; clean && i < asked; i++) {
-                    CompletableFuture<Void> done = waiting.poll();
-                    if (done != null) {
-                        done.complete(null);
+                    Waiter waiter = waiting.poll();
+                    if (waiter != null) {
+                        waiter.done().complete(null);
                     }
                 }
                 TimeUnit.NANOSECONDS.sleep((clean ? LOOK_EVERY : BREATH).toNanos());
@@ -75,6 +77,12 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
         }
     }
 
+    /** A deletion can take minutes. Only open calls wait for it, and those are bounded. */
+    private void dropAbandoned() {
+        waiting.stream().filter(waiter -> waiter.requester().isCancelled()).forEach(Waiter::fail);
+        waiting.removeIf(waiter -> waiter.done().isDone());
+    }
+
     @Override
     public void close() {
         closed = true;
@@ -84,6 +92,12 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        waiting.forEach(w -> w.completeExceptionally(new Unavailable(Unavailable.Reason.TIMED_OUT)));
+        waiting.forEach(Waiter::fail);
+    }
+
+    private record Waiter(Requester requester, CompletableFuture<Void> done) {
+        void fail() {
+            done.completeExceptionally(new Unavailable(Unavailable.Reason.TIMED_OUT));
+        }
     }
 }

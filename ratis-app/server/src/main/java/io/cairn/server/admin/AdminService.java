@@ -26,6 +26,7 @@ import io.cairn.server.contract.Reads;
 import io.cairn.server.contract.SnapshotControl;
 import io.cairn.server.contract.StoreSize;
 import io.cairn.server.contract.Unavailable;
+import io.cairn.server.etcd.Caller;
 import io.cairn.server.etcd.EtcdVersion;
 import io.cairn.server.etcd.Replies;
 import io.cairn.server.etcd.Streaming;
@@ -124,7 +125,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
         BackupNote note = new BackupNote(Math.max(0, request.getGoodMs()), Math.max(0, request.getIntervalMs()));
         replies.write(
-                proposals.propose(new NoteBackup(note)), call, outcome -> NoteBackupResponse.getDefaultInstance());
+                proposals.propose(new NoteBackup(note), Caller.ofCall().requester()),
+                call,
+                outcome -> NoteBackupResponse.getDefaultInstance());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.cairn.server.autocompact;
 
 import io.cairn.server.autocompact.CompactionRule.PeriodicRule;
 import io.cairn.server.autocompact.CompactionRule.RevisionRule;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.config.PeerConfig.AutoCompaction;
 import io.cairn.server.contract.Proposals;
 import io.cairn.server.thread.Scheduler;
@@ -74,7 +75,8 @@ public final class AutoCompactor implements AutoCloseable {
     }
 
     private void compact(long to) {
-        CompletableFuture<Outcome> compacted = proposals.propose(new Compact(to, authenticates.getAsBoolean()));
+        CompletableFuture<Outcome> compacted =
+                proposals.propose(new Compact(to, authenticates.getAsBoolean()), Requester.CLUSTER);
         compacted.whenCompleteAsync(
                 (outcome, failure) -> {
                     if (failure != null) {

@@ -6,6 +6,7 @@ import io.cairn.api.peer.JoinResponse;
 import io.cairn.api.peer.PeerRequest;
 import io.cairn.api.peer.PeerResponse;
 import io.cairn.api.peer.Refusal;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Proposals;
 import io.cairn.server.peer.PeerCalls.PeerRefusal;
 import io.cairn.server.peer.PeerService;
@@ -98,12 +99,14 @@ public final class JoinService implements PeerService.Call {
                         "there is another member named '" + me.getName() + "'; choose a new name");
             }
         }
-        return proposals.propose(new ClaimMember(me.getId(), join.getClaim())).thenApply(outcome -> {
-            if (outcome instanceof Outcome.Rejected rejected) {
-                throw rejected.reason() == Outcome.Reason.MEMBER_NOT_FOUND ? uninvited() : taken();
-            }
-            return accepted(false);
-        });
+        return proposals
+                .propose(new ClaimMember(me.getId(), join.getClaim()), Requester.CLUSTER)
+                .thenApply(outcome -> {
+                    if (outcome instanceof Outcome.Rejected rejected) {
+                        throw rejected.reason() == Outcome.Reason.MEMBER_NOT_FOUND ? uninvited() : taken();
+                    }
+                    return accepted(false);
+                });
     }
 
     private static PeerRefusal uninvited() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A queue in which clients take turns by cost, so that one with a long backlog does not delay the others. Each client's
- * items stay in order. This is self-clocked fair queueing (Golestani, 1994): an item is due at the virtual time at which
+ * items stay in order. As in weighted fair queueing, an item is due at the virtual time at which
  * it would finish if all clients were served at the same rate.
  *
  * <p>The owner bounds it, with {@link #pollLongest}. Not thread-safe. Adding and polling take logarithmic time in the
@@ -71,7 +71,7 @@ public final class FairQueue<T> {
             return null;
         }
         Entry<T> entry = backlog.entries.removeFirst();
-        virtualTime = Math.max(virtualTime, entry.finish());
+        advance(entry);
         count(backlog, -1, -entry.cost());
         requeue(backlog);
         return entry.item();
@@ -128,6 +128,16 @@ public final class FairQueue<T> {
     /** The sum of the costs of all items. */
     public long cost() {
         return cost;
+    }
+
+    /**
+     * All backlogs share the progress. If the clock jumped to the entry's finish, a cheap newcomer would be due after
+     * one costly item of every other client.
+     */
+    private void advance(Entry<T> served) {
+        long shared = virtualTime + 1 + (served.cost() - 1) / backlogs.size();
+        long start = served.finish() - served.cost();
+        virtualTime = Math.max(virtualTime, Math.min(Math.max(shared, start), served.finish()));
     }
 
     private void count(Backlog<T> backlog, int items, long itemCost) {

@@ -1,5 +1,6 @@
 package io.cairn.server.contract;
 
+import io.cairn.server.budget.Requester;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Outcome;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,13 @@ public interface Proposals {
     /**
      * Completes when this peer has applied the command; fails with {@link Unavailable}. The future may complete on
      * the apply thread: dependents must be quick or hop to their own executor.
+     *
+     * @param requester whose turn the command uses. If it cancels before the command is sent, the command is dropped
      */
-    CompletableFuture<Outcome> propose(Command command);
+    CompletableFuture<Outcome> propose(Command command, Requester requester);
+
+    /** Proposes as {@link Requester#LOCAL}. */
+    default CompletableFuture<Outcome> propose(Command command) {
+        return propose(command, Requester.LOCAL);
+    }
 }

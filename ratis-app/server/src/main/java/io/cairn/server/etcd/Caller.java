@@ -1,6 +1,7 @@
 package io.cairn.server.etcd;
 
 import io.cairn.server.budget.ClientId;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Proposals;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.command.Command;
@@ -19,16 +20,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param principal null if anonymous or if authentication is off
  * @param unknownToken whether the call carries an invalid or expired token
- * @param client whose turn the call uses where clients have to wait
+ * @param requester whose turn the call uses where clients have to wait, and whether the call was cancelled
  */
-public record Caller(@Nullable Principal principal, boolean unknownToken, ClientId client) {
-    public static final Caller NOBODY = new Caller(null, false, ClientId.LOCAL);
+public record Caller(@Nullable Principal principal, boolean unknownToken, Requester requester) {
+    public static final Caller NOBODY = new Caller(null, false, Requester.LOCAL);
 
     private static final Context.Key<Caller> OF_CALL = Context.keyWithDefault("caller", NOBODY);
 
     /** The caller of the call being handled on this thread. */
     public static Caller ofCall() {
         return OF_CALL.get();
+    }
+
+    public ClientId client() {
+        return requester.client();
+    }
+
+    /** The same caller for work that must go on after its call was cancelled, such as releasing a lock. */
+    public Caller detached() {
+        return new Caller(principal, unknownToken, Requester.of(client()));
     }
 
     public boolean isUser(String name) {
@@ -45,12 +55,12 @@ public record Caller(@Nullable Principal principal, boolean unknownToken, Client
         return Context.current().withValue(OF_CALL, this);
     }
 
-    /** Permissions are checked when the command is applied. */
+    /** Permissions are checked when the command is applied. It is dropped if the call ends before it is sent. */
     public CompletableFuture<Outcome> propose(Proposals proposals, Command command) {
         if (unknownToken) {
             return CompletableFuture.failedFuture(EtcdError.INVALID_TOKEN.exception());
         }
-        return proposals.propose(principal == null ? command : new UserCommand(principal, command));
+        return proposals.propose(principal == null ? command : new UserCommand(principal, command), requester);
     }
 
     /** Throws the client-facing error if the caller lacks the right in the view it is about to read. */

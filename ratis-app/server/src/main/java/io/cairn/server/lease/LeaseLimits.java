@@ -21,7 +21,7 @@ final class LeaseLimits {
     /** Maximum queued changes, beyond which the apply thread drains the queue itself. On the order of 10 MB. */
     static final int CHANGES_MAX = 200_000;
 
-    /** Maximum pending requests per peer; further ones are rejected. Same as for reads. */
+    /** Maximum pending requests per peer; beyond it, the client with the most is refused. */
     static final int WAITING_MAX = 65_536;
 
     /** Maximum requests per call to the leader: about 36 KB. */

@@ -5,6 +5,8 @@ import io.cairn.api.peer.LeaseResponse;
 import io.cairn.api.peer.PeerRequest;
 import io.cairn.api.peer.PeerResponse;
 import io.cairn.server.apply.AppliedIndex;
+import io.cairn.server.budget.ClientId;
+import io.cairn.server.budget.FairQueue;
 import io.cairn.server.contract.LeaseTimes;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.server.peer.PeerCalls;
@@ -15,14 +17,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes this peer's lease requests to the leader, local or remote. One call is in flight at a time, batching the
@@ -35,8 +36,13 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
     private final AppliedIndex applied;
     private final Lessor keeper;
     private final PeerCalls calls;
-    private final Queue<Question> waiting = new ConcurrentLinkedQueue<>();
+
+    /** Guarded by itself. */
+    private final FairQueue<Question> waiting = new FairQueue<>();
+
+    /** Unanswered requests: queued, in a call, or about to be retried. */
     private final AtomicInteger count = new AtomicInteger();
+
     private final AtomicBoolean running = new AtomicBoolean();
     private final ScheduledExecutorService thread;
     private volatile boolean closed;
@@ -58,16 +64,16 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Long> renew(long id) {
+    public CompletableFuture<Long> renew(long id, ClientId client) {
         CompletableFuture<Long> answer = new CompletableFuture<>();
-        ask(new Question.Renew(id, deadline(), answer));
+        ask(new Question.Renew(id, client, deadline(), answer));
         return answer;
     }
 
     @Override
-    public CompletableFuture<OptionalLong> secondsLeft(long id) {
+    public CompletableFuture<OptionalLong> secondsLeft(long id, ClientId client) {
         CompletableFuture<OptionalLong> answer = new CompletableFuture<>();
-        ask(new Question.Left(id, deadline(), answer));
+        ask(new Question.Left(id, client, deadline(), answer));
         return answer;
     }
 
@@ -76,13 +82,15 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
     }
 
     private void ask(Question question) {
-        if (count.incrementAndGet() > LeaseLimits.WAITING_MAX) {
-            count.decrementAndGet();
-            question.fail(Unavailable.Reason.TOO_MANY_REQUESTS);
-            return;
-        }
         question.answer().whenComplete((answer, failure) -> count.decrementAndGet());
-        waiting.add(question);
+        Question refused;
+        synchronized (waiting) {
+            enqueue(question);
+            refused = count.incrementAndGet() > LeaseLimits.WAITING_MAX ? waiting.pollLongest() : null;
+        }
+        if (refused != null) {
+            refused.fail(Unavailable.Reason.TOO_MANY_REQUESTS);
+        }
         if (closed) {
             failAll();
         } else {
@@ -90,8 +98,26 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
         }
     }
 
+    private void enqueue(Question question) {
+        synchronized (waiting) {
+            waiting.add(question.client(), question, 1);
+        }
+    }
+
+    private @Nullable Question poll() {
+        synchronized (waiting) {
+            return waiting.poll();
+        }
+    }
+
+    private boolean hasWaiting() {
+        synchronized (waiting) {
+            return !waiting.isEmpty();
+        }
+    }
+
     private void runNext() {
-        while (!waiting.isEmpty() && running.compareAndSet(false, true)) {
+        while (hasWaiting() && running.compareAndSet(false, true)) {
             List<Question> joined = take();
             if (joined.isEmpty()) {
                 running.set(false);
@@ -104,7 +130,7 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
     private List<Question> take() {
         List<Question> joined = new ArrayList<>();
         Question next;
-        while (joined.size() < LeaseLimits.CALL_MAX && (next = waiting.poll()) != null) {
+        while (joined.size() < LeaseLimits.CALL_MAX && (next = poll()) != null) {
             joined.add(next);
         }
         return joined;
@@ -196,7 +222,7 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
                                 ? Unavailable.Reason.STOPPED
                                 : log.leader() == 0 ? Unavailable.Reason.NO_LEADER : Unavailable.Reason.TIMED_OUT);
             } else {
-                waiting.add(question);
+                enqueue(question);
             }
         }
         runNext();
@@ -204,7 +230,7 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
 
     private void failAll() {
         Question next;
-        while ((next = waiting.poll()) != null) {
+        while ((next = poll()) != null) {
             next.fail(Unavailable.Reason.STOPPED);
         }
     }
@@ -221,6 +247,8 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
     sealed interface Question {
         long id();
 
+        ClientId client();
+
         long deadlineNanos();
 
         CompletableFuture<?> answer();
@@ -234,9 +262,11 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
         }
 
         /** @param answer seconds granted; 0 if there is no such lease */
-        record Renew(long id, long deadlineNanos, CompletableFuture<Long> answer) implements Question {}
+        record Renew(long id, ClientId client, long deadlineNanos, CompletableFuture<Long> answer)
+                implements Question {}
 
         /** @param answer whole seconds left; empty if there is no such lease */
-        record Left(long id, long deadlineNanos, CompletableFuture<OptionalLong> answer) implements Question {}
+        record Left(long id, ClientId client, long deadlineNanos, CompletableFuture<OptionalLong> answer)
+                implements Question {}
     }
 }

@@ -1,6 +1,7 @@
 package io.cairn.server.lease;
 
 import io.cairn.server.apply.Applier.EntryListener;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.FailStop;
 import io.cairn.server.contract.Proposals;
 import io.cairn.server.contract.Unavailable;
@@ -224,7 +225,7 @@ public final class Lessor implements EntryListener, AutoCloseable {
     private void expire(Lease lease, long leading) {
         expiring.incrementAndGet();
         proposals
-                .propose(new LeaseExpire(lease.id(), lease.granted(), leading))
+                .propose(new LeaseExpire(lease.id(), lease.granted(), leading), Requester.CLUSTER)
                 .whenComplete((outcome, failure) -> settled(lease, outcome instanceof Outcome.Revoked));
     }
 

@@ -4,6 +4,7 @@ import io.cairn.api.peer.PeerRequest;
 import io.cairn.api.peer.Refusal;
 import io.cairn.api.peer.RemovedRequest;
 import io.cairn.server.boot.PeerUrls;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.MemberControl.FollowerProgress;
 import io.cairn.server.contract.MemberControl.MemberChange;
 import io.cairn.server.contract.MemberControl.MemberRefusal;
@@ -261,7 +262,7 @@ final class LeaderMembers {
     }
 
     private void propose(ClusterCommand command) {
-        Outcome outcome = await(proposals.propose(command));
+        Outcome outcome = await(proposals.propose(command, Requester.CLUSTER));
         if (outcome instanceof Outcome.Rejected rejected) {
             throw switch (rejected.reason()) {
                 case MEMBER_ID_EXISTS -> new MemberRefusal(Reason.ID_EXISTS);

@@ -2,6 +2,7 @@ package io.cairn.server.metrics;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Proposals;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Outcome;
@@ -20,9 +21,9 @@ public final class MeteredProposals implements Proposals {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command) {
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
         pending.inc();
-        CompletableFuture<Outcome> outcome = proposals.propose(command);
+        CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
         outcome.whenComplete((done, error) -> {
             pending.dec();
             if (error != null) {

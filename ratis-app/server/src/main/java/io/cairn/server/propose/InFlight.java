@@ -4,6 +4,7 @@ import io.cairn.server.contract.Unavailable;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.Outcome;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -61,7 +62,7 @@ final class InFlight {
 
     /** The command that has waited longest. */
     PendingCommand oldest() {
-        return waiting.get(0);
+        return Collections.min(waiting, (a, b) -> Long.signum(a.deadlineNanos() - b.deadlineNanos()));
     }
 
     /** How often it was sent. */

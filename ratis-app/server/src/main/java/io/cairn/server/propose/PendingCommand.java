@@ -1,5 +1,6 @@
 package io.cairn.server.propose;
 
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Outcome;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 record PendingCommand(
         Command command,
+        Requester requester,
         int bytes,
         long deadlineNanos,
         CompletableFuture<Outcome> outcome,

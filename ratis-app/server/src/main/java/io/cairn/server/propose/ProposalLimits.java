@@ -13,6 +13,9 @@ public final class ProposalLimits {
     /** Bytes of waiting commands; with {@link #WAITING_MAX} it bounds the heap that a burst can take. */
     static final long WAITING_BYTES_MAX = 64L << 20;
 
+    /** What a command costs besides its bytes when clients take turns: about what its call holds on the heap. */
+    static final int COMMAND_OVERHEAD_BYTES = 1 << 10;
+
     /** Commands of one batch: enough for any number of clients in practice, small enough to apply in milliseconds. */
     static final int BATCH_COMMANDS_MAX = 2048;
 

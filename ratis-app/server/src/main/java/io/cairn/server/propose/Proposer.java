@@ -2,6 +2,7 @@ package io.cairn.server.propose;
 
 import io.cairn.server.apply.Applier.OwnBatches;
 import io.cairn.server.apply.OwnIdentity;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Proposals;
 import io.cairn.server.contract.SlowRequests;
 import io.cairn.server.contract.Unavailable;
@@ -78,7 +79,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command) {
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
         long bytes = BatchCodec.encodedSize(command);
         Unavailable.Reason no = bytes > ProposalLimits.COMMAND_BYTES_MAX
                 ? Unavailable.Reason.TOO_LARGE
@@ -88,9 +89,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
         }
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         long deadline = System.nanoTime() + answerNanos;
-        if (!queue.offer(new PendingCommand(command, (int) bytes, deadline, outcome, traces.begin()))) {
-            return CompletableFuture.failedFuture(new Unavailable(Unavailable.Reason.TOO_MANY_REQUESTS));
-        }
+        queue.add(new PendingCommand(command, requester, (int) bytes, deadline, outcome, traces.begin()));
         if (closed) {
             // The command may have been queued after the final drain.
             queue.failAll(Unavailable.Reason.STOPPED);

@@ -1,91 +1,132 @@
 package io.cairn.server.propose;
 
+import io.cairn.server.budget.FairQueue;
 import io.cairn.server.contract.Unavailable;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Queue;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Unbatched commands, bounded by count and size. Any thread may add or fail them; only the proposer takes them. */
+/**
+ * Unbatched commands, bounded by count and size. The cluster's own go first; clients take turns by bytes. Any thread may
+ * add or fail them; only the proposer takes and expires them. Futures are completed outside the lock, because their
+ * dependents may propose again.
+ */
 final class WaitingQueue {
-    private final ConcurrentLinkedDeque<PendingCommand> queue = new ConcurrentLinkedDeque<>();
-    private final AtomicInteger count = new AtomicInteger();
-    private final AtomicLong bytes = new AtomicLong();
+    /** Small commands, with a bound of their own, so that no client can crowd them out. */
+    private final Queue<PendingCommand> cluster = new ArrayDeque<>();
 
-    /** False when full. */
-    boolean offer(PendingCommand waiting) {
-        if (count.incrementAndGet() > ProposalLimits.WAITING_MAX) {
-            count.decrementAndGet();
-            return false;
+    private final FairQueue<PendingCommand> clients = new FairQueue<>();
+
+    /** Written under the lock. */
+    private volatile int size;
+
+    /** Of the clients' commands. Written under the lock. */
+    private volatile long bytes;
+
+    private @Nullable Long lastScanNanos;
+
+    /** If the queue is full, fails the newest commands of the longest backlog; this one may be among them. */
+    void add(PendingCommand command) {
+        for (PendingCommand refused : admit(command)) {
+            refused.fail(Unavailable.Reason.TOO_MANY_REQUESTS);
         }
-        if (bytes.addAndGet(waiting.bytes()) > ProposalLimits.WAITING_BYTES_MAX) {
-            release(waiting);
-            return false;
-        }
-        queue.add(waiting);
-        return true;
     }
 
-    private void release(PendingCommand waiting) {
-        count.decrementAndGet();
-        bytes.addAndGet(-waiting.bytes());
-    }
-
-    boolean isEmpty() {
-        return queue.isEmpty();
+    private synchronized List<PendingCommand> admit(PendingCommand command) {
+        if (!command.requester().isCluster()) {
+            clients.add(command.requester().client(), command, command.bytes() + ProposalLimits.COMMAND_OVERHEAD_BYTES);
+        } else if (cluster.size() < ProposalLimits.WAITING_MAX) {
+            cluster.add(command);
+        } else {
+            return List.of(command);
+        }
+        List<PendingCommand> refused = new ArrayList<>();
+        while (clients.size() > ProposalLimits.WAITING_MAX || clientBytes() > ProposalLimits.WAITING_BYTES_MAX) {
+            refused.add(clients.pollLongest());
+        }
+        publishTotals();
+        return refused;
     }
 
     int size() {
-        return count.get();
+        return size;
     }
 
     long bytes() {
-        return bytes.get();
+        return bytes;
     }
 
-    /** The next batch's worth, oldest first; empty when nothing waits. */
+    /** The next batch's worth; empty when nothing waits. Drops the cancelled commands that it comes across. */
     List<PendingCommand> takeBatch() {
         List<PendingCommand> batch = new ArrayList<>();
-        int size = 0;
-        PendingCommand next;
-        while (batch.size() < ProposalLimits.BATCH_COMMANDS_MAX && (next = queue.poll()) != null) {
-            if (!batch.isEmpty() && size + next.bytes() > ProposalLimits.BATCH_BYTES_GOAL) {
-                queue.addFirst(next);
-                break;
-            }
-            release(next);
-            batch.add(next);
-            size += next.bytes();
-        }
+        List<PendingCommand> cancelled = new ArrayList<>();
+        take(batch, cancelled);
+        cancelled.forEach(command -> command.fail(Unavailable.Reason.TIMED_OUT));
         return batch;
     }
 
+    private synchronized void take(List<PendingCommand> batch, List<PendingCommand> cancelled) {
+        int batchBytes = 0;
+        PendingCommand next;
+        while (batch.size() < ProposalLimits.BATCH_COMMANDS_MAX && (next = peek()) != null) {
+            if (next.requester().isCancelled()) {
+                cancelled.add(next);
+            } else if (batch.isEmpty() || batchBytes + next.bytes() <= ProposalLimits.BATCH_BYTES_GOAL) {
+                batch.add(next);
+                batchBytes += next.bytes();
+            } else {
+                break;
+            }
+            if (cluster.poll() == null) {
+                clients.poll();
+            }
+        }
+        publishTotals();
+    }
+
+    private @Nullable PendingCommand peek() {
+        return cluster.isEmpty() ? clients.peek() : cluster.peek();
+    }
+
     /**
-     * Fails expired commands, oldest first. They were never sent and never will be.
+     * Fails expired and cancelled commands. They were never sent and never will be. This scans the whole queue, so it
+     * does nothing within {@link ProposalLimits#LOOK_EVERY} of the last scan.
      *
      * @return the number of expired commands
      */
     int expire(long nowNanos, Unavailable.Reason reason) {
-        int expired = 0;
-        PendingCommand first;
-        while ((first = queue.poll()) != null) {
-            if (!first.expired(nowNanos)) {
-                queue.addFirst(first);
-                break;
-            }
-            release(first);
-            first.fail(reason);
-            expired++;
+        Long last = lastScanNanos;
+        if (last != null && nowNanos - last < ProposalLimits.LOOK_EVERY.toNanos()) {
+            return 0;
         }
-        return expired;
+        lastScanNanos = nowNanos;
+        List<PendingCommand> removed = removeIf(
+                command -> command.expired(nowNanos) || command.requester().isCancelled());
+        removed.forEach(command -> command.fail(reason));
+        return (int)
+                removed.stream().filter(command -> command.expired(nowNanos)).count();
     }
 
     void failAll(Unavailable.Reason reason) {
-        PendingCommand next;
-        while ((next = queue.poll()) != null) {
-            release(next);
-            next.fail(reason);
-        }
+        removeIf(command -> true).forEach(command -> command.fail(reason));
+    }
+
+    private synchronized List<PendingCommand> removeIf(Predicate<PendingCommand> filter) {
+        List<PendingCommand> removed = new ArrayList<>(clients.removeIf(filter));
+        cluster.removeIf(command -> filter.test(command) && removed.add(command));
+        publishTotals();
+        return removed;
+    }
+
+    private long clientBytes() {
+        return clients.cost() - (long) clients.size() * ProposalLimits.COMMAND_OVERHEAD_BYTES;
+    }
+
+    private void publishTotals() {
+        size = cluster.size() + clients.size();
+        bytes = clientBytes();
     }
 }

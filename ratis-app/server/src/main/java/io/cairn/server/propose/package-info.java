@@ -9,7 +9,7 @@
  *   <li>{@code space/Quota}: the store and the disks have space for it.
  *   <li>{@link io.cairn.server.propose.Proposer}: the command fits into an entry,
  *       {@link io.cairn.server.propose.Proposer.Admission} accepts it (the log has space, this peer is not far behind),
- *       and the queue is not full.
+ *       and the queue is not full. A full queue refuses the client with the longest backlog.
  *   <li>{@link io.cairn.server.propose.GroupCommit} and the log, on the leader: the batch's term is the leader's term.
  *       The client does not see a rejection here; the batch is resent to the next leader.
  *   <li>The store, on every peer at apply time: the user has permission, no alarm forbids the write, and it does not

@@ -1,5 +1,6 @@
 package io.cairn.server.space;
 
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Defragmentation;
 import io.cairn.server.contract.FailStop;
 import io.cairn.server.contract.Proposals;
@@ -81,7 +82,7 @@ public final class Defragmenter implements Defragmentation, AutoCloseable {
      */
     private void getNewerView() {
         try {
-            proposals.propose(NO_CHANGE).get(NEWER_VIEW_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+            proposals.propose(NO_CHANGE, Requester.CLUSTER).get(NEWER_VIEW_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("what was deleted just now may not be given back: {}", e.toString());
         } catch (InterruptedException e) {

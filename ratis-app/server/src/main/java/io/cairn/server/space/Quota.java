@@ -1,5 +1,6 @@
 package io.cairn.server.space;
 
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Defragmentation;
 import io.cairn.server.contract.FailStop;
 import io.cairn.server.contract.Proposals;
@@ -94,7 +95,7 @@ public final class Quota implements Proposals, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command) {
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
         long growth = Growth.of(command);
         if (growth > 0) {
             // Check the disk too, because raising the alarm takes a moment.
@@ -109,7 +110,14 @@ public final class Quota implements Proposals, AutoCloseable {
             }
             admitted.addAndGet(growth);
         }
-        return proposals.propose(command);
+        CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
+        outcome.whenComplete((applied, failure) -> {
+            // Otherwise a flood of refused writes would raise the alarm for everybody.
+            if (failure instanceof Unavailable refusal && refusal.reason() == Unavailable.Reason.TOO_MANY_REQUESTS) {
+                admitted.updateAndGet(bytes -> Math.max(0, bytes - growth));
+            }
+        });
+        return outcome;
     }
 
     private void run() {
@@ -198,7 +206,9 @@ public final class Quota implements Proposals, AutoCloseable {
 
     /** A failure is harmless: the next check retries. */
     private void set(long member, boolean active) throws InterruptedException {
-        await(proposals.propose(new SetAlarm(new Alarm(member, Alarm.Type.NOSPACE, true), active)), ANSWER_WITHIN);
+        await(
+                proposals.propose(new SetAlarm(new Alarm(member, Alarm.Type.NOSPACE, true), active), Requester.CLUSTER),
+                ANSWER_WITHIN);
     }
 
     private static void await(CompletableFuture<?> future, Duration within) throws InterruptedException {

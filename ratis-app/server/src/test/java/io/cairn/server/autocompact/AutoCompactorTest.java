@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.server.autocompact.CompactionRule.PeriodicRule;
 import io.cairn.server.autocompact.CompactionRule.RevisionRule;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.server.thread.Scheduler;
 import io.cairn.statemachine.command.Command;
@@ -41,7 +42,8 @@ class AutoCompactorTest {
         compactor.close();
     }
 
-    private CompletableFuture<Outcome> propose(Command command) {
+    private CompletableFuture<Outcome> propose(Command command, Requester requester) {
+        assertTrue(requester.isCluster(), "must not wait behind clients");
         proposed.add(command);
         Outcome outcome = answers.apply(command);
         return outcome == null

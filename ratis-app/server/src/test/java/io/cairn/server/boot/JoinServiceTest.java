@@ -12,6 +12,7 @@ import io.cairn.api.peer.JoinRequest.Step;
 import io.cairn.api.peer.PeerRequest;
 import io.cairn.api.peer.Refusal;
 import io.cairn.server.apply.AppliedEntries;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.peer.PeerCalls.PeerRefusal;
 import io.cairn.server.raft.ScriptedLog;
 import io.cairn.statemachine.Configuration;
@@ -65,7 +66,8 @@ class JoinServiceTest {
     }
 
     /** Applies the command as the leader's proposer would, but immediately. */
-    private CompletableFuture<Outcome> apply(Command command) {
+    private CompletableFuture<Outcome> apply(Command command, Requester requester) {
+        assertTrue(requester.isCluster(), "must not wait behind clients");
         Batch batch = new Batch(2, 1, 1, ++sequence, List.of(command));
         Applied.Executed applied = (Applied.Executed) entries.store().apply(entries.next(), batch);
         return CompletableFuture.completedFuture(applied.outcomes().get(0));
@@ -118,7 +120,7 @@ class JoinServiceTest {
     }
 
     private void invite(boolean learner) {
-        apply(new AddMember(PLACE, List.of("http://h:4"), learner, 1));
+        apply(new AddMember(PLACE, List.of("http://h:4"), learner, 1), Requester.CLUSTER);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.cairn.server.budget;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,26 @@ class FairQueueTest {
         assertEquals(2, queue.size());
         assertEquals(25, queue.cost());
         assertEquals(List.of("q1", "b2"), drain());
+    }
+
+    @Test
+    void shouldServeACheapItemBeforeTheCostlyOnesOfManyClients() {
+        for (int i = 0; i < 100; i++) {
+            add(new ClientId.User("busy" + i), 1000, "costly");
+        }
+        queue.poll();
+        add(QUIET, 10, "cheap");
+        assertEquals("cheap", queue.poll());
+    }
+
+    @Test
+    void shouldNotStarveACostlyItemWithCheapOnes() {
+        add(BUSY, 1000, "costly");
+        int served = 0;
+        do {
+            add(QUIET, 10, "cheap");
+        } while ("cheap".equals(queue.poll()) && ++served < 1000);
+        assertTrue(served <= 200, served + " cheap items went first");
     }
 
     private void add(ClientId client, long cost, String... items) {

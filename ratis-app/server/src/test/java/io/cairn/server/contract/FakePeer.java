@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
 import io.cairn.server.admin.AdminMessages;
+import io.cairn.server.budget.ClientId;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.MemberControl.FollowerProgress;
 import io.cairn.server.contract.MemberControl.MemberChange;
 import io.cairn.statemachine.Alarm;
@@ -30,6 +32,8 @@ import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.Events;
 import io.cairn.statemachine.store.View.KeyChange;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -64,6 +68,7 @@ public final class FakePeer
     public static final int STATE_HASH = -77;
 
     public final Queue<Command> proposed = new ConcurrentLinkedQueue<>();
+    public final Map<Command, Requester> requesters = Collections.synchronizedMap(new IdentityHashMap<>());
     public final Queue<Object> read = new ConcurrentLinkedQueue<>();
     public final Map<String, Integer> barriers = new ConcurrentHashMap<>();
     public final AtomicInteger openViews = new AtomicInteger();
@@ -107,7 +112,8 @@ public final class FakePeer
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command) {
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+        requesters.put(command, requester);
         proposed.add(command);
         return onPropose.apply(command);
     }
@@ -176,17 +182,17 @@ public final class FakePeer
     }
 
     @Override
-    public CompletableFuture<Long> renew(long id) {
+    public CompletableFuture<Long> renew(long id, ClientId client) {
         return onRenew.apply(id);
     }
 
     @Override
-    public CompletableFuture<OptionalLong> secondsLeft(long id) {
+    public CompletableFuture<OptionalLong> secondsLeft(long id, ClientId client) {
         return left;
     }
 
     @Override
-    public CompletableFuture<Void> done(long revision) {
+    public CompletableFuture<Void> done(long revision, Requester requester) {
         return deleted;
     }
 

@@ -1,5 +1,8 @@
 package io.cairn.server.lease;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.server.raft.ScriptedLog;
 import io.cairn.statemachine.Configuration;
@@ -63,7 +66,7 @@ final class KeeperRun implements AutoCloseable {
                 this::barrier,
                 term -> termBefore,
                 (term, leases, answers) -> asked.add(new Asked(term, leases, answers)),
-                command -> propose((LeaseExpire) command),
+                (command, requester) -> propose((LeaseExpire) command, requester),
                 Duration.ofSeconds(EXTENSION_SECONDS),
                 (what, cause) -> stops.add(what),
                 millis::get);
@@ -81,7 +84,8 @@ final class KeeperRun implements AutoCloseable {
         return barrier;
     }
 
-    private CompletableFuture<Outcome> propose(LeaseExpire command) {
+    private CompletableFuture<Outcome> propose(LeaseExpire command, Requester requester) {
+        assertTrue(requester.isCluster(), "must not wait behind clients");
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         proposed.add(new Proposed(command, outcome));
         return outcome;

@@ -3,11 +3,13 @@ package io.cairn.server.lease;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.peer.LeaseResponse;
 import io.cairn.api.peer.PeerResponse;
 import io.cairn.api.peer.Refusal;
 import io.cairn.server.apply.AppliedEntries;
+import io.cairn.server.budget.ClientId;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.server.peer.ScriptedTransport;
 import io.cairn.server.peer.ScriptedTransport.Sent;
@@ -66,10 +68,10 @@ class LeaseRouterTest {
     @Test
     void shouldAskTheLeaderForAllThatCameMeanwhileInOneCall() throws Exception {
         run.log.leader = 2;
-        CompletableFuture<Long> first = router.renew(5);
+        CompletableFuture<Long> first = router.renew(5, ClientId.LOCAL);
         Sent call = transport.next();
-        CompletableFuture<Long> second = router.renew(6);
-        CompletableFuture<Long> third = router.renew(7);
+        CompletableFuture<Long> second = router.renew(6, ClientId.LOCAL);
+        CompletableFuture<Long> third = router.renew(7, ClientId.LOCAL);
         assertNull(transport.sent.poll());
         call.answer(renewed(50L));
         assertEquals(50, get(first));
@@ -84,7 +86,7 @@ class LeaseRouterTest {
     @Test
     void shouldAskAgainWhenTheLeaderIsAnotherAndWhileTheLeaseIsAboutToGo() throws Exception {
         run.log.leader = 2;
-        CompletableFuture<Long> renewed = router.renew(5);
+        CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
         Sent call = transport.next();
         run.log.leader = 3;
         call.answer(PeerResponse.newBuilder().setRefusal(Refusal.newBuilder().setReason(Refusal.Reason.NOT_LEADER)));
@@ -101,8 +103,8 @@ class LeaseRouterTest {
     @Test
     void shouldTellTheTimeLeftOnlyWhenThisPeerHasCaughtUp() throws Exception {
         run.log.leader = 2;
-        CompletableFuture<OptionalLong> left = router.secondsLeft(5);
-        CompletableFuture<OptionalLong> unknown = router.secondsLeft(6);
+        CompletableFuture<OptionalLong> left = router.secondsLeft(5, ClientId.LOCAL);
+        CompletableFuture<OptionalLong> unknown = router.secondsLeft(6, ClientId.LOCAL);
         transport.next().answer(left(applied.last() + 1, true, 33));
         transport.next().answer(left(applied.last(), false, 0));
         assertEquals(OptionalLong.empty(), get(unknown));
@@ -123,7 +125,7 @@ class LeaseRouterTest {
     void shouldAskItsOwnKeeperWhenItLeads() throws Exception {
         run.log.leader = 1;
         run.lead(1).grant(7, 10);
-        CompletableFuture<Long> renewed = router.renew(7);
+        CompletableFuture<Long> renewed = router.renew(7, ClientId.LOCAL);
         run.confirm();
         assertEquals(10, get(renewed));
         assertNull(transport.sent.poll());
@@ -132,10 +134,26 @@ class LeaseRouterTest {
     @Test
     void shouldSayWhyWhenItCloses() {
         run.log.leader = 2;
-        router.renew(5);
-        CompletableFuture<Long> waiting = router.renew(6);
+        router.renew(5, ClientId.LOCAL);
+        CompletableFuture<Long> waiting = router.renew(6, ClientId.LOCAL);
         router.close();
         assertEquals(Unavailable.Reason.STOPPED, KeeperRun.reason(waiting));
-        assertEquals(Unavailable.Reason.STOPPED, KeeperRun.reason(router.renew(7)));
+        assertEquals(Unavailable.Reason.STOPPED, KeeperRun.reason(router.renew(7, ClientId.LOCAL)));
+    }
+
+    @Test
+    void shouldRenewAQuietClientsLeaseInTheNextCallDuringAFlood() throws Exception {
+        run.log.leader = 2;
+        ClientId flooder = new ClientId.User("flooder");
+        CompletableFuture<Long> last = router.renew(5, flooder);
+        Sent call = transport.next();
+        for (int i = 1; i < LeaseLimits.WAITING_MAX; i++) {
+            last = router.renew(5, flooder);
+        }
+        CompletableFuture<Long> quiet = router.renew(6, new ClientId.User("quiet"));
+        assertFalse(quiet.isDone());
+        assertEquals(Unavailable.Reason.TOO_MANY_REQUESTS, KeeperRun.reason(last));
+        call.answer(renewed(50L));
+        assertTrue(transport.next().request().getLease().getRenewList().contains(6L));
     }
 }

@@ -9,6 +9,7 @@ import io.cairn.api.peer.PeerResponse;
 import io.cairn.api.peer.Refusal;
 import io.cairn.api.peer.RemovedResponse;
 import io.cairn.server.apply.AppliedEntries;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.MemberControl.FollowerProgress;
 import io.cairn.server.contract.MemberControl.MemberChange;
 import io.cairn.server.contract.MemberControl.MemberRefusal;
@@ -101,10 +102,11 @@ class LeaderMembersTest {
     }
 
     private void publish(long id) {
-        apply(new PublishMember(id, "n" + id, List.of("http://h:" + id), List.of()));
+        apply(new PublishMember(id, "n" + id, List.of("http://h:" + id), List.of()), Requester.CLUSTER);
     }
 
-    private CompletableFuture<Outcome> apply(Command command) {
+    private CompletableFuture<Outcome> apply(Command command, Requester requester) {
+        assertTrue(requester.isCluster(), "must not wait behind clients");
         Unavailable.Reason fails = proposalsFail;
         if (fails != null) {
             return CompletableFuture.failedFuture(new Unavailable(fails));

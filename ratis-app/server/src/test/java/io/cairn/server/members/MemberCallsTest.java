@@ -53,7 +53,12 @@ class MemberCallsTest {
         log.leader = 2;
         PeerCalls calls = new PeerCalls(this::transport, 1, id -> id == 0 ? null : "h:" + id);
         own = new MemberService(
-                log, entries.store(), command -> new CompletableFuture<>(), calls, 1, Duration.ofSeconds(1));
+                log,
+                entries.store(),
+                (command, requester) -> new CompletableFuture<>(),
+                calls,
+                1,
+                Duration.ofSeconds(1));
         members = new MemberCalls(1, log, own, calls, entries.applier().appliedIndex(), entries.store());
     }
 

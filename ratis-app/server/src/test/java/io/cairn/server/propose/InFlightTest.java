@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.command.Batch;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class InFlightTest {
     private static final Put COMMAND = Put.of(Bytes.utf8("k"), Bytes.utf8("v"));
-    private final PendingCommand client = new PendingCommand(COMMAND, 1, 100, new CompletableFuture<>(), null);
+    private final PendingCommand client =
+            new PendingCommand(COMMAND, Requester.LOCAL, 1, 100, new CompletableFuture<>(), null);
     private final Batch batch = new Batch(1, 1, 1, 1, List.of(COMMAND));
     private final InFlight inFlight = new InFlight(batch, BatchCodec.encode(batch), List.of(client));
 

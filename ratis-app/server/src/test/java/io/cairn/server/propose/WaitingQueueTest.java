@@ -2,50 +2,75 @@ package io.cairn.server.propose;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.budget.ClientId;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.command.Operation.Put;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WaitingQueueTest {
     private final WaitingQueue queue = new WaitingQueue();
 
     private static PendingCommand waiting(String key, int bytes, long deadline) {
+        return waiting(Requester.LOCAL, key, bytes, deadline);
+    }
+
+    private static PendingCommand waiting(Requester requester, String key, int bytes, long deadline) {
         return new PendingCommand(
-                Put.of(Bytes.utf8(key), Bytes.utf8("v")), bytes, deadline, new CompletableFuture<>(), null);
+                Put.of(Bytes.utf8(key), Bytes.utf8("v")), requester, bytes, deadline, new CompletableFuture<>(), null);
+    }
+
+    private boolean offer(PendingCommand command) {
+        queue.add(command);
+        return !command.outcome().isDone();
+    }
+
+    private PendingCommand add(Requester requester, int bytes) {
+        PendingCommand command = waiting(requester, "k", bytes, Long.MAX_VALUE);
+        queue.add(command);
+        return command;
+    }
+
+    private static Requester user(String name) {
+        return Requester.of(new ClientId.User(name));
     }
 
     @Test
     void shouldHoldSoManyCommandsAndNoMore() {
         for (int i = 0; i < ProposalLimits.WAITING_MAX; i++) {
-            assertTrue(queue.offer(waiting("k", 1, 0)));
+            assertTrue(offer(waiting("k", 1, 0)));
         }
-        assertFalse(queue.offer(waiting("k", 1, 0)));
+        assertFalse(offer(waiting("k", 1, 0)));
         assertEquals(ProposalLimits.WAITING_MAX, queue.size());
         queue.takeBatch();
-        assertTrue(queue.offer(waiting("k", 1, 0)), "taking made room");
+        assertTrue(offer(waiting("k", 1, 0)), "taking made room");
     }
 
     @Test
     void shouldHoldSoManyBytesAndNoMore() {
         int half = (int) (ProposalLimits.WAITING_BYTES_MAX / 2);
-        assertTrue(queue.offer(waiting("k", half, 0)));
-        assertTrue(queue.offer(waiting("k", half, 0)));
-        assertFalse(queue.offer(waiting("k", 1, 0)));
+        assertTrue(offer(waiting("k", half, 0)));
+        assertTrue(offer(waiting("k", half, 0)));
+        assertFalse(offer(waiting("k", 1, 0)));
         assertEquals(2, queue.size(), "what was refused takes no room");
         queue.takeBatch();
-        assertTrue(queue.offer(waiting("k", half, 0)));
+        assertTrue(offer(waiting("k", half, 0)));
     }
 
     @Test
     void shouldTakeABatchOfBoundedSizeInOrder() {
         for (int i = 0; i <= ProposalLimits.BATCH_COMMANDS_MAX; i++) {
-            queue.offer(waiting("k" + i, 1, 0));
+            offer(waiting("k" + i, 1, 0));
         }
         List<PendingCommand> batch = queue.takeBatch();
         assertEquals(ProposalLimits.BATCH_COMMANDS_MAX, batch.size());
@@ -57,10 +82,10 @@ class WaitingQueueTest {
 
     @Test
     void shouldEndABatchBeforeItGetsTooLargeButLetOneLargeCommandThrough() {
-        queue.offer(waiting("a", ProposalLimits.COMMAND_BYTES_MAX, 0));
-        queue.offer(waiting("b", ProposalLimits.BATCH_BYTES_GOAL - 1, 0));
-        queue.offer(waiting("c", 1, 0));
-        queue.offer(waiting("d", 1, 0));
+        offer(waiting("a", ProposalLimits.COMMAND_BYTES_MAX, 0));
+        offer(waiting("b", ProposalLimits.BATCH_BYTES_GOAL - 1, 0));
+        offer(waiting("c", 1, 0));
+        offer(waiting("d", 1, 0));
         assertEquals(1, queue.takeBatch().size());
         assertEquals(2, queue.takeBatch().size());
         List<PendingCommand> last = queue.takeBatch();
@@ -72,8 +97,8 @@ class WaitingQueueTest {
     void shouldFailThoseThatWaitedTooLongAndKeepTheRest() {
         PendingCommand old = waiting("old", 1, 100);
         PendingCommand fresh = waiting("fresh", 1, 200);
-        queue.offer(old);
-        queue.offer(fresh);
+        offer(old);
+        offer(fresh);
         queue.expire(100, Unavailable.Reason.TIMED_OUT);
         assertEquals(Unavailable.Reason.TIMED_OUT, reason(old));
         assertFalse(fresh.outcome().isDone());
@@ -84,13 +109,72 @@ class WaitingQueueTest {
     void shouldFailAllThatWait() {
         PendingCommand one = waiting("one", 1, 0);
         PendingCommand two = waiting("two", 1, 0);
-        queue.offer(one);
-        queue.offer(two);
+        offer(one);
+        offer(two);
         queue.failAll(Unavailable.Reason.STOPPED);
         assertEquals(Unavailable.Reason.STOPPED, reason(one));
         assertEquals(Unavailable.Reason.STOPPED, reason(two));
-        assertTrue(queue.isEmpty());
         assertEquals(0, queue.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 16, 500})
+    void shouldPutAQuietClientIntoTheNextBatchDuringAFloodFromSoManyClients(int flooders) {
+        for (int i = 0; i < 2000; i++) {
+            add(user("flooder" + i % flooders), 64 << 10);
+        }
+        for (int round = 0; round < 10; round++) {
+            queue.takeBatch();
+            PendingCommand quiet = add(user("quiet"), 256);
+            assertTrue(queue.takeBatch().contains(quiet), "round " + round);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 64 << 10})
+    void shouldRefuseTheLongestBacklogWhenFullOfCommandsOfThisSize(int bytes) {
+        PendingCommand newest = add(user("flooder"), bytes);
+        for (PendingCommand next = newest; !next.outcome().isDone(); next = add(user("flooder"), bytes)) {
+            newest = next;
+        }
+        assertNull(reason(add(user("quiet"), 1 << 20)));
+        assertEquals(Unavailable.Reason.TOO_MANY_REQUESTS, reason(newest));
+        assertTrue(queue.size() <= ProposalLimits.WAITING_MAX && queue.bytes() <= ProposalLimits.WAITING_BYTES_MAX);
+    }
+
+    @Test
+    void shouldSendTheClustersOwnWorkFirstWhenClientsFillTheQueue() {
+        for (int i = 0; i < ProposalLimits.WAITING_MAX; i++) {
+            add(user("user" + i), 1);
+        }
+        List<PendingCommand> expiries =
+                Stream.generate(() -> add(Requester.CLUSTER, 30)).limit(1000).toList();
+        assertEquals(expiries, queue.takeBatch().subList(0, expiries.size()));
+    }
+
+    @Test
+    void shouldBoundTheClustersOwnWorkToo() {
+        for (int i = 0; i < ProposalLimits.WAITING_MAX; i++) {
+            add(Requester.CLUSTER, 30);
+        }
+        assertEquals(Unavailable.Reason.TOO_MANY_REQUESTS, reason(add(Requester.CLUSTER, 30)));
+    }
+
+    @Test
+    void shouldNotSendWhatWasCancelled() {
+        PendingCommand cancelled = add(new Requester(ClientId.LOCAL, () -> true), 1);
+        PendingCommand wanted = add(Requester.LOCAL, 1);
+        assertEquals(List.of(wanted), queue.takeBatch());
+        assertEquals(Unavailable.Reason.TIMED_OUT, reason(cancelled));
+    }
+
+    @Test
+    void shouldFreeWhatWasCancelledWhileNothingIsSent() {
+        PendingCommand cancelled = add(new Requester(ClientId.LOCAL, () -> true), 100);
+        add(Requester.LOCAL, 1);
+        assertEquals(0, queue.expire(1, Unavailable.Reason.NOT_SENT), "it was not slow");
+        assertEquals(Unavailable.Reason.NOT_SENT, reason(cancelled));
+        assertEquals(1, queue.bytes());
     }
 
     private static Unavailable.Reason reason(PendingCommand waiting) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.StoreSize;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.server.space.Quota.DiskRoom;
@@ -88,7 +89,8 @@ class QuotaTest {
         assertEquals(List.of(), stops);
     }
 
-    private CompletableFuture<Outcome> apply(Command command) {
+    private CompletableFuture<Outcome> apply(Command command, Requester requester) {
+        assertEquals(command instanceof SetAlarm, requester.isCluster());
         proposed.add(command);
         if (command instanceof SetAlarm set) {
             alarms.removeIf(a -> a.equals(set.alarm()));
@@ -249,5 +251,22 @@ class QuotaTest {
         assertEquals(2, alarms.size());
         assertEquals(0, defragmented);
         assertEquals(List.of(), proposed);
+    }
+
+    @Test
+    void shouldNotCountWritesThatAFullQueueRefused() {
+        Quota flooded = new Quota(
+                ME,
+                QUOTA,
+                new Quota.Inputs(size, () -> compacted, () -> alarms, disk, gone::contains, this::defragment),
+                (command, requester) ->
+                        CompletableFuture.failedFuture(new Unavailable(Unavailable.Reason.TOO_MANY_REQUESTS)),
+                (what, cause) -> stops.add(what));
+        Put tenth = Put.of(Bytes.utf8("k"), Bytes.wrap(new byte[Math.toIntExact(QUOTA / 10)]));
+        for (int i = 0; i < 20; i++) {
+            Throwable refusal = assertThrows(CompletionException.class, flooded.propose(tenth)::join)
+                    .getCause();
+            assertEquals(Unavailable.Reason.TOO_MANY_REQUESTS, ((Unavailable) refusal).reason());
+        }
     }
 }

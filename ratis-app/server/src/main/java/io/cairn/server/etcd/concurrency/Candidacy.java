@@ -82,6 +82,11 @@ final class Candidacy {
         return caller.propose(proposals, command).thenApply(Replies::accepted);
     }
 
+    /** Like {@link #execute}, but goes on if the caller leaves: others wait for the key that the command deletes. */
+    CompletableFuture<Outcome> release(Command command) {
+        return caller.detached().propose(proposals, command).thenApply(Replies::accepted);
+    }
+
     CompletableFuture<Candidates.Found> find(Range range) {
         return replies.found(reads, view -> {
             caller.check(view, new Right.Execute(range));
@@ -95,7 +100,7 @@ final class Candidacy {
                 List.of(Candidates.createdAt(key, created)),
                 List.of(new DeleteRange(KeyRange.single(key), false)),
                 List.of());
-        caller.propose(proposals, withdraw);
+        release(withdraw);
     }
 
     /**

@@ -94,8 +94,8 @@ final class Elections {
     /** Sets the candidate's value and returns the revision. Fails if its key was deleted or recreated. */
     CompletableFuture<Long> proclaim(Candidate candidate, Bytes value) {
         Put put = new Put(candidate.key(), value, candidate.lease(), false, false, false);
-        return ifStill(candidate, put).thenApply(outcome -> {
-            if (!outcome.succeeded()) {
+        return candidacy.execute(ifStill(candidate, put)).thenApply(outcome -> {
+            if (!((Outcome.Txn) outcome).succeeded()) {
                 throw Status.UNKNOWN.withDescription(NOT_LEADER).asRuntimeException();
             }
             return outcome.revision();
@@ -109,14 +109,13 @@ final class Elections {
 
     /** Deletes the candidate's key unless it was recreated; returns the resulting revision. */
     CompletableFuture<Long> resign(Candidate candidate) {
-        return ifStill(candidate, new DeleteRange(KeyRange.single(candidate.key()), false))
-                .thenApply(Outcome.Txn::revision);
+        DeleteRange delete = new DeleteRange(KeyRange.single(candidate.key()), false);
+        return candidacy.release(ifStill(candidate, delete)).thenApply(Outcome::revision);
     }
 
-    private CompletableFuture<Outcome.Txn> ifStill(Candidate candidate, Operation operation) {
-        Txn txn = new Txn(
+    private static Txn ifStill(Candidate candidate, Operation operation) {
+        return new Txn(
                 List.of(Candidates.createdAt(candidate.key(), candidate.created())), List.of(operation), List.of());
-        return candidacy.execute(txn).thenApply(outcome -> (Outcome.Txn) outcome);
     }
 
     /** The leader's key, if there is a leader. */

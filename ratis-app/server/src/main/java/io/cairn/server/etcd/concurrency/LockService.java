@@ -117,7 +117,7 @@ public final class LockService extends LockGrpc.LockImplBase {
         }
         DeleteRange delete = new DeleteRange(KeyRange.single(fromWire(request.getKey())), false);
         replies.laterUntyped(
-                candidacy.ofCaller().execute(delete),
+                candidacy.ofCaller().release(delete),
                 call,
                 outcome -> UnlockResponse.newBuilder()
                         .setHeader(headers.at(outcome.revision()))

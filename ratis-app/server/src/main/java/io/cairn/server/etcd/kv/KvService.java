@@ -183,21 +183,22 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> call) {
-        CompletableFuture<Outcome> outcome = Caller.ofCall().propose(proposals, new Compact(request.getRevision()));
+        Caller caller = Caller.ofCall();
+        CompletableFuture<Outcome> outcome = caller.propose(proposals, new Compact(request.getRevision()));
         if (request.getPhysical()) {
-            outcome = outcome.thenCompose(applied -> afterDeletion(request.getRevision(), applied));
+            outcome = outcome.thenCompose(applied -> afterDeletion(caller, request.getRevision(), applied));
         }
         replies.write(outcome, call, responses::compact);
     }
 
     /** Waits even if the revision was already compacted: that compaction may still be deleting rows. */
-    private CompletableFuture<Outcome> afterDeletion(long revision, Outcome applied) {
+    private CompletableFuture<Outcome> afterDeletion(Caller caller, long revision, Outcome applied) {
         EtcdError error = applied instanceof Outcome.Rejected rejected ? EtcdError.of(rejected.reason()) : null;
         if (error != null && error != EtcdError.COMPACTED) {
             return CompletableFuture.completedFuture(applied);
         }
         return compaction
-                .done(revision)
+                .done(revision, caller.requester())
                 .thenApply(deleted -> applied)
                 .orTimeout(PHYSICAL_WAIT_MINUTES, TimeUnit.MINUTES);
     }

@@ -10,6 +10,7 @@ import io.cairn.api.etcd.TxnResponse;
 import io.cairn.api.session.OpenSessionRequest;
 import io.cairn.api.session.OpenSessionResponse;
 import io.cairn.api.session.SessionGrpc;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Proposals;
 import io.cairn.server.etcd.Caller;
 import io.cairn.server.etcd.Replies;
@@ -101,19 +102,19 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
         keys.txn(request, call);
     }
 
-    private CompletableFuture<Outcome> proposeOnce(Command command) {
+    private CompletableFuture<Outcome> proposeOnce(Command command, Requester requester) {
         RequestId id = RequestIds.ofCall();
         Command once = command instanceof UserCommand asked
                 ? new UserCommand(asked.by(), new SessionWrite(id, asked.command()))
                 : new SessionWrite(id, command);
-        return proposeIfSupported(once).thenApply(SessionService::answerable);
+        return proposeIfSupported(once, requester).thenApply(SessionService::answerable);
     }
 
     /** Also guards writes: one with a forged id, or an id from another cluster, must not reach an older peer. */
-    private CompletableFuture<Outcome> proposeIfSupported(Command command) {
+    private CompletableFuture<Outcome> proposeIfSupported(Command command, Requester requester) {
         return support.confirm()
                 .thenCompose(confirmed -> confirmed
-                        ? proposals.propose(command)
+                        ? proposals.propose(command, requester)
                         : CompletableFuture.failedFuture(NOT_YET.asRuntimeException()));
     }
 

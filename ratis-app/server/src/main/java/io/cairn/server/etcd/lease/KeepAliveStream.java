@@ -81,14 +81,14 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     private CompletableFuture<Long> renew(long lease) {
         if (reads.tokenKey() == null) {
-            return leases.renew(lease);
+            return leases.renew(lease, caller.client());
         }
         // Checks every key attached to the lease, so it must not run on the event loop.
         return replies.foundHere(reads, view -> {
                     caller.check(view, new Right.WriteLease(lease));
                     return lease;
                 })
-                .thenCompose(leases::renew);
+                .thenCompose(id -> leases.renew(id, caller.client()));
     }
 
     private void answerSoon() {

@@ -75,7 +75,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> call) {
         replies.write(
-                revoke(Caller.ofCall(), request.getID()),
+                // A revocation may take several steps, and others may wait for the locks that it frees.
+                revoke(Caller.ofCall().detached(), request.getID()),
                 call,
                 outcome -> LeaseRevokeResponse.newBuilder()
                         .setHeader(headers.at(outcome.revision()))
@@ -103,7 +104,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> call) {
         Caller caller = Caller.ofCall();
-        replies.localAfter(leases.secondsLeft(request.getID()), reads, call, (left, view) -> {
+        replies.localAfter(leases.secondsLeft(request.getID(), caller.client()), reads, call, (left, view) -> {
             if (request.getKeys()) {
                 caller.check(view, new Right.ReadLease(request.getID()));
             }

@@ -1,6 +1,7 @@
 package io.cairn.server.etcd.port;
 
 import io.cairn.server.budget.ClientId;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Reads;
 import io.cairn.server.etcd.Caller;
 import io.cairn.server.etcd.EtcdError;
@@ -11,6 +12,7 @@ import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.command.Right;
 import io.cairn.statemachine.store.View;
+import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -82,12 +84,18 @@ final class Authorization implements ServerInterceptor {
     }
 
     private static Caller user(Principal principal) {
-        return new Caller(principal, false, new ClientId.User(principal.user()));
+        return new Caller(principal, false, requester(new ClientId.User(principal.user())));
     }
 
     private static Caller anonymous(ServerCall<?, ?> call, Metadata headers, boolean unknownToken) {
         InetSocketAddress address = Origin.address(call, headers);
-        return new Caller(null, unknownToken, address == null ? ClientId.LOCAL : new ClientId.Connection(address));
+        return new Caller(
+                null, unknownToken, requester(address == null ? ClientId.LOCAL : new ClientId.Connection(address)));
+    }
+
+    /** gRPC cancels a call's context when its client cancels or disconnects, and at its deadline. */
+    private static Requester requester(ClientId client) {
+        return new Requester(client, Context.current()::isCancelled);
     }
 
     private static @Nullable String token(Metadata headers) {
