@@ -17,7 +17,8 @@ public interface StateMachine {
      * @param command as it was submitted
      * @return the result, delivered only to the submitter
      * @throws RuntimeException to reject the command without changes; must be thrown on every peer alike, and the
-     *     submitter is notified. An {@link Error} or a {@link FaultException} stops the peer
+     *     submitter gets it as a cause. So does anything else that is thrown, except a {@link VirtualMachineError}: running
+     *     out of heap or stack differs between peers, so it stops this peer
      */
     Bytes apply(Bytes command, Transaction transaction);
 }

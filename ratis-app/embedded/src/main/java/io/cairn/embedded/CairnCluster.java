@@ -341,7 +341,7 @@ public final class CairnCluster implements AutoCloseable {
                 cluster.close();
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException("interrupted while the cluster started", e);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 cluster.close();
                 throw e;
             }

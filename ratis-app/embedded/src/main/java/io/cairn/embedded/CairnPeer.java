@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +58,7 @@ public final class CairnPeer implements AutoCloseable {
     private static final class Stop {
         private final Consumer<String> told;
         private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private final AtomicBoolean stopped = new AtomicBoolean();
         private volatile @Nullable String why;
 
         Stop(Consumer<String> told) {
@@ -64,11 +66,12 @@ public final class CairnPeer implements AutoCloseable {
         }
 
         void because(String what, Throwable cause) {
-            if (why == null) {
-                why = what;
-                LOG.error("a peer stopped: {}", what, cause);
+            String reason = what.equals(cause.getMessage()) ? what : what + ": " + cause;
+            if (stopped.compareAndSet(false, true)) {
+                why = reason;
                 try {
-                    told.accept(what);
+                    LOG.error("a peer stopped: {}", what, cause);
+                    told.accept(reason);
                 } finally {
                     done.complete(null);
                 }
@@ -131,8 +134,9 @@ public final class CairnPeer implements AutoCloseable {
     }
 
     /**
-     * Replicates a command of up to 1.5 MiB, which every peer's {@link StateMachine} applies in log order. The command
-     * is applied once, even across leader changes.
+     * Replicates a command of up to {@code max-request-bytes} (default: 1.5 MiB), which every peer's {@link StateMachine}
+     * applies in log order. The command is applied once, even across leader changes. It is refused while this peer, or
+     * another that responds, has no state machine.
      *
      * @return the local state machine's result; fails with a {@link SubmitException} within about 7 seconds. May
      *     complete on the apply thread, which must not be blocked: chain work with the {@code …Async} methods

@@ -1,5 +1,6 @@
 package io.cairn.embedded;
 
+import io.cairn.server.NoStateMachineException;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.command.Outcome;
@@ -29,18 +30,18 @@ public final class SubmitException extends RuntimeException {
         if (outcome instanceof Outcome.Answered answered) {
             answer.complete(answered.answer());
         } else if (outcome instanceof Outcome.Rejected rejected) {
-            answer.completeExceptionally(new SubmitException(text(rejected.reason()), true, null));
+            answer.completeExceptionally(new SubmitException("refused: " + rejected.reason(), true, null));
+        } else if (outcome instanceof Outcome.Failed failed) {
+            String message = "the command changed nothing, because the state machine threw " + failed.cause();
+            answer.completeExceptionally(new SubmitException(message, true, failed.cause()));
+        } else if (failure instanceof NoStateMachineException refused) {
+            answer.completeExceptionally(
+                    new SubmitException(refused.getMessage() + "; the command did not run", true, null));
         } else if (failure instanceof Unavailable unavailable) {
             answer.completeExceptionally(of(unavailable));
         } else {
             answer.completeExceptionally(new SubmitException("unexpected: " + failure, false, failure));
         }
-    }
-
-    private static String text(Outcome.Reason reason) {
-        return reason == Outcome.Reason.INTERNAL
-                ? "the state machine threw an exception, which the log of every peer has; the command changed nothing"
-                : "refused: " + reason;
     }
 
     private static SubmitException of(Unavailable unavailable) {

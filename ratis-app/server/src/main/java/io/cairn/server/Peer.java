@@ -36,6 +36,7 @@ import io.cairn.server.members.Removal;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.metrics.PeerMeters;
 import io.cairn.server.overview.Neighbours;
+import io.cairn.server.peer.MemberFeatures;
 import io.cairn.server.peer.PeerCalls;
 import io.cairn.server.peer.PeerService;
 import io.cairn.server.peer.SessionSupport;
@@ -58,7 +59,7 @@ import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.StateMachine;
-import io.cairn.statemachine.command.Command.ApplicationCommand;
+import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.Applied;
 import io.cairn.statemachine.store.Store;
@@ -82,6 +83,7 @@ public final class Peer implements AutoCloseable {
     /** Time for in-flight requests to finish at shutdown; after that, their outcome is unknown. */
     private static final Duration DRAIN_WITHIN = Duration.ofSeconds(5);
 
+    private final CloseStack resources;
     private final PeerConfig config;
     private final PortCredentials credentials;
     private final FailStop failStop;
@@ -98,6 +100,7 @@ public final class Peer implements AutoCloseable {
     private final PeerTransport transport;
     private final Neighbours neighbours;
     private final SessionSupport sessions;
+    private final MemberFeatures features;
     private final ConsensusLog log;
     private final SlowRequests slow;
     private final GroupCommit groupCommit;
@@ -121,19 +124,22 @@ public final class Peer implements AutoCloseable {
     private @Nullable Services services;
     private @Nullable Traces traces;
     private volatile @Nullable DeterminismCheck determinism;
+    private volatile @Nullable Submissions submissions;
 
     private Peer(
             PeerConfig config,
             PortCredentials credentials,
             DataDirectory directory,
             OpenedState state,
-            EventLoops loops,
-            FailStop failStop)
+            boolean hasStateMachine,
+            FailStop failStop,
+            CloseStack resources)
             throws IOException {
         this.config = config;
         this.credentials = credentials;
-        this.loops = loops;
-        this.transport = loops.transport(credentials.peerTls());
+        this.resources = resources;
+        this.loops = resources.push(new EventLoops());
+        this.transport = resources.push(loops.transport(credentials.peerTls()));
         this.failStop = new StopReason(directory, failStop);
         this.directory = directory;
         this.store = state.store();
@@ -142,7 +148,7 @@ public final class Peer implements AutoCloseable {
         applier = new Applier(store, own, state.from(), new ApplyMeter(meters), this.failStop);
         PeerService service =
                 new PeerService(own.id(), () -> directory.identity().clusterId());
-        log = ConsensusLog.open(
+        log = resources.push(ConsensusLog.open(
                 new ConsensusLog.Options(
                         directory.raft(),
                         own.id(),
@@ -153,12 +159,15 @@ public final class Peer implements AutoCloseable {
                 applier,
                 service,
                 identity.clusterId(),
-                startMembers(identity));
+                startMembers(identity)));
+        // A log that closes unannounced counts as a fault.
+        resources.push(applier::stopping);
         PeerCalls calls = new PeerCalls(transport::call, own.id(), this::address);
         calls.belongTo(identity.clusterId());
         neighbours = new Neighbours(own.id(), log::configuration, calls, service);
         sessions = new SessionSupport(own.id(), log::configuration, calls, store::hasSessions);
-        transfers = new Transfers(config, own.id(), log, state.checkpoints(), calls);
+        features = new MemberFeatures(own.id(), log::configuration, calls, hasStateMachine);
+        transfers = resources.push(new Transfers(config, own.id(), log, state.checkpoints(), calls));
         transfers.register(service);
         groupCommit = new GroupCommit(log, transfers::holdNanos);
         slow = new SlowRequests(config.slowRequest());
@@ -169,11 +178,11 @@ public final class Peer implements AutoCloseable {
                 slow);
         groupCommit.pumpedBy(proposer::wake);
         LeaderBarrier leaderBarrier = new LeaderBarrier(own.id(), log, applier, calls);
-        reads = new ReadBarrier(
-                own.id(), log, store, applier.appliedIndex(), leaderBarrier, calls, this::takesNoEntries, slow);
+        reads = resources.push(new ReadBarrier(
+                own.id(), log, store, applier.appliedIndex(), leaderBarrier, calls, this::takesNoEntries, slow));
         startBarrier = new StartBarrier(
                 reads::index, new QuorumProbe(own.id(), log, calls)::reachesMajority, applier.appliedIndex()::get);
-        lessor = new Lessor(
+        lessor = resources.push(new Lessor(
                 log,
                 store::view,
                 leaderBarrier::index,
@@ -181,9 +190,9 @@ public final class Peer implements AutoCloseable {
                 new FormerLeader(own.id(), log, calls),
                 proposer,
                 config.electionTimeout(),
-                this.failStop);
+                this.failStop));
         Duration minTtl = config.electionTimeout().multipliedBy(3).dividedBy(2);
-        leases = new LeaseRouter(own.id(), log, applier.appliedIndex(), lessor, calls, minTtl);
+        leases = resources.push(new LeaseRouter(own.id(), log, applier.appliedIndex(), lessor, calls, minTtl));
         checkpointer = new Checkpointer(
                 state.checkpoints(),
                 store,
@@ -201,18 +210,18 @@ public final class Peer implements AutoCloseable {
         fetcher = transfers.fetcher(directory, checkpointer, metrics);
         lag = new Lag(log::clusterCommit, () -> applier.delivered().index(), this::isCutOff);
         applier.listen(new Applier.Listeners(proposer, fetcher, new LeadershipChanges(), this::applied, log::commit));
-        watches = new WatchPump(store::view, config.watchProgressInterval(), this.failStop);
+        watches = resources.push(new WatchPump(store::view, config.watchProgressInterval(), this.failStop));
         store.listen(watches);
-        garbage = new GarbageCollector(store, watches::told, this.failStop);
+        garbage = resources.push(new GarbageCollector(store, watches::told, this.failStop));
         JoinProgress catchUp = new JoinProgress(
                 applier.appliedIndex(),
                 fetcher::fetchedBytes,
                 () -> !fetcher.noRoom().isEmpty());
         boot = new Boot(config, directory, log, calls, new Joining(directory, log, calls, catchUp, store));
-        memberService =
-                new MemberService(log, store, proposer, calls, config.maxLearners(), config.electionTimeoutMax());
-        housekeeping = new Housekeeping(
-                config, own.id(), log, store, state.checkpoints(), checkpointer, proposer, calls, this.failStop);
+        memberService = resources.push(
+                new MemberService(log, store, proposer, calls, config.maxLearners(), config.electionTimeoutMax()));
+        housekeeping = resources.push(new Housekeeping(
+                config, own.id(), log, store, state.checkpoints(), checkpointer, proposer, calls, this.failStop));
         housekeeping.register(service);
         members = new MemberCalls(own.id(), log, memberService, calls, applier.appliedIndex(), store);
         status = new OwnStatus(
@@ -249,7 +258,7 @@ public final class Peer implements AutoCloseable {
         service.serve(CallCase.HELLO, boot.hello(store));
         service.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
         service.serve(CallCase.JOIN, new JoinService(log, store, proposer, config.electionTimeoutMax()));
-        service.serve(CallCase.FEATURES, sessions);
+        service.serve(CallCase.FEATURES, features);
         service.serve(CallCase.MEMBER_CHANGE, memberService);
         service.serve(CallCase.REMOVED, new Removal(this::removed));
         service.serve(CallCase.LEASE, new LeaseCallService(lessor, log));
@@ -272,69 +281,51 @@ public final class Peer implements AutoCloseable {
     public static Peer start(PeerConfig config, @Nullable StateMachine application, FailStop failStop)
             throws StartRefused {
         FreePorts.require(config);
-        // Lock the directory first: another peer that uses it also owns the certificate in it.
-        DataDirectory directory = DataDirectory.open(config.dataDir().toAbsolutePath(), config.name(), config.token());
+        CloseStack resources = new CloseStack();
         try {
-            return start(config, directory, application, failStop);
+            return start(config, application, failStop, resources);
         } catch (IOException | RuntimeException e) {
             // Ratis reports unreadable files with arbitrary exceptions.
-            closeQuietly(directory);
+            resources.close();
             throw new StartRefused("cannot start: " + e.getMessage(), e);
-        } catch (StartRefused e) {
-            closeQuietly(directory);
+        } catch (StartRefused | Error e) {
+            resources.close();
             throw e;
         }
     }
 
+    /** A program that embeds the peer may try again, so everything that a failed start must release goes on the stack. */
     private static Peer start(
-            PeerConfig config, DataDirectory directory, @Nullable StateMachine application, FailStop failStop)
+            PeerConfig config, @Nullable StateMachine application, FailStop failStop, CloseStack resources)
             throws IOException, StartRefused {
-        PortCredentials credentials = PortCredentials.open(config);
-        EventLoops loops = new EventLoops();
-        try {
-            OpenedState state = StateLoader.open(config, directory, credentials.peerTls());
-
-            Peer peer = new Peer(config, credentials, directory, state, loops, failStop);
-            if (application != null) {
-                peer.use(application);
-            }
-            peer.openOrClose();
-            return peer;
-        } catch (IOException | StartRefused | RuntimeException e) {
-            loops.close();
-            credentials.close();
-            throw e;
+        // Lock the directory first: another peer that uses it also owns the certificate in it.
+        DataDirectory directory =
+                resources.push(DataDirectory.open(config.dataDir().toAbsolutePath(), config.name(), config.token()));
+        PortCredentials credentials = resources.push(PortCredentials.open(config));
+        OpenedState state = StateLoader.open(config, directory, credentials.peerTls());
+        resources.push(state.store());
+        Peer peer = new Peer(config, credentials, directory, state, application != null, failStop, resources);
+        if (application != null) {
+            peer.use(application);
         }
-    }
-
-    private static void closeQuietly(DataDirectory directory) {
-        try {
-            directory.close();
-        } catch (IOException e) {
-            LOG.debug("closing after a refused start", e);
-        }
+        peer.open();
+        return peer;
     }
 
     private void use(StateMachine application) {
-        DeterminismCheck check = new DeterminismCheck(application, neighbours, failStop);
+        DeterminismCheck check = resources.push(new DeterminismCheck(application, neighbours, failStop));
         store.use(check.machine());
         determinism = check;
-    }
-
-    /** A program that embeds the peer may try again, so a failed start must release the ports and the store. */
-    private void openOrClose() throws IOException {
-        try {
-            open();
-        } catch (IOException | RuntimeException e) {
-            applier.stopping();
-            garbage.close();
-            watches.close();
-            closeAll();
-            throw e;
-        }
+        submissions = resources.push(new Submissions(
+                features::ask,
+                housekeeping.proposals(),
+                () -> !store.entryLimits().isEmpty(),
+                config.maxRequestBytes()));
     }
 
     private void open() throws IOException {
+        // Releases what follows if the start fails. A running peer has been stopped before its resources are closed.
+        resources.push(this::abortStart);
         log.start(directory.identity().clusterId());
         garbage.start();
         watches.start();
@@ -370,6 +361,20 @@ public final class Peer implements AutoCloseable {
         }
     }
 
+    private void abortStart() {
+        if (closed.compareAndSet(false, true)) {
+            applier.stopping();
+            bootThread.interrupt();
+            CloseStack.inOrder(() -> stopServing(false), checkpointer::halt, this::closeTraces);
+        }
+    }
+
+    private void closeTraces() {
+        if (traces != null) {
+            traces.close();
+        }
+    }
+
     private void startTraces() {
         Tracing tracing = config.tracing();
         if (tracing != null) {
@@ -386,22 +391,35 @@ public final class Peer implements AutoCloseable {
             proposer.wake();
             housekeeping.start();
             lessor.start();
+            // Keeps clients on other peers until this one has applied everything acknowledged before it started.
+            boolean hasMajority = startBarrier.await();
+            if (submissions != null) {
+                submissions.start();
+            }
+            EntryLimitPublisher entryLimit = new EntryLimitPublisher(
+                    new PublishEntryLimit(status.memberId(), config.memory().entryBytes()),
+                    store::entryLimits,
+                    features,
+                    proposer);
+            if (hasMajority) {
+                // Before this peer's clients can send a command that it has no memory for.
+                entryLimit.tryPublish();
+            } else {
+                LOG.warn("no majority reachable: serving this peer's own last state");
+            }
             openClientPort();
             new Announcement(config, status.memberId(), proposer, store).make();
+            entryLimit.publish();
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-        } catch (IOException | StartRefused | RuntimeException e) {
+        } catch (IOException | StartRefused | RuntimeException | Error e) {
             if (!closed.get()) {
-                failStop.stop(e.getMessage(), e);
+                failStop.stop(Objects.requireNonNullElse(e.getMessage(), "joining the cluster"), e);
             }
         }
     }
 
-    /** Keeps clients on other peers until this one has applied everything acknowledged before it started. */
-    private void openClientPort() throws IOException, InterruptedException {
-        if (!startBarrier.await()) {
-            LOG.warn("no majority reachable: serving this peer's own last state");
-        }
+    private void openClientPort() throws IOException {
         services.open();
         serves = true;
         String urls = String.join(", ", config.listenClientUrls());
@@ -468,10 +486,13 @@ public final class Peer implements AutoCloseable {
     /**
      * Executes an application command on every peer, exactly once and in log order.
      *
-     * @return {@link Outcome.Answered} or {@link Outcome.Rejected}, as in {@link Proposals#propose}
+     * @return {@link Outcome.Answered}, {@link Outcome.Failed} or {@link Outcome.Rejected}. Fails as in
+     *     {@link Proposals#propose}, or with a {@link NoStateMachineException}
      */
     public CompletableFuture<Outcome> submit(Bytes command) {
-        return housekeeping.proposals().propose(new ApplicationCommand(command));
+        return submissions == null
+                ? CompletableFuture.failedFuture(new NoStateMachineException(config.name()))
+                : submissions.submit(command);
     }
 
     private final class LeadershipChanges implements Applier.Leadership {
@@ -502,12 +523,25 @@ public final class Peer implements AutoCloseable {
         }
         applier.stopping();
         bootThread.interrupt();
+        CloseStack.inOrder(
+                () -> leave(orderly),
+                housekeeping::stop,
+                () -> stopServing(orderly),
+                proposer,
+                fetcher::close,
+                checkpointer,
+                this::closeTraces);
+    }
+
+    private void leave(boolean orderly) {
         if (orderly) {
             new HandOver(status.memberId(), log, housekeeping::hasRoom, config.electionTimeout()).run();
         } else {
             faults().disconnect();
         }
-        housekeeping.stop();
+    }
+
+    private void stopServing(boolean orderly) {
         if (!takesPart) {
             // Queued commands were never sent and never will be, so fail them now.
             proposer.close();
@@ -515,12 +549,6 @@ public final class Peer implements AutoCloseable {
         serves = false;
         if (services != null) {
             services.close(orderly ? DRAIN_WITHIN : Duration.ZERO);
-        }
-        proposer.close();
-        fetcher.close();
-        checkpointer.close();
-        if (traces != null) {
-            traces.close();
         }
     }
 
@@ -534,30 +562,6 @@ public final class Peer implements AutoCloseable {
     @Override
     public void close() {
         stop();
-        if (determinism != null) {
-            determinism.close();
-        }
-        watches.close();
-        lessor.close();
-        leases.close();
-        memberService.close();
-        reads.close();
-        garbage.close();
-        housekeeping.close();
-        transfers.close();
-        closeAll();
-    }
-
-    private void closeAll() {
-        credentials.close();
-        transport.close();
-        loops.close();
-        try {
-            log.close();
-            store.close();
-            directory.close();
-        } catch (IOException e) {
-            LOG.warn("not everything closed cleanly", e);
-        }
+        resources.close();
     }
 }

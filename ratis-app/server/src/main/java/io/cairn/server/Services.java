@@ -143,11 +143,11 @@ final class Services implements AutoCloseable {
                         tls != null && tls.namesUsers() ? new NamelessClients(gateway, parts.reads()) : gateway;
                 http.serveClientPort(config.httpAccess().gateway() ? api : null, new BrowserGuard(config));
                 return new Services(workers, passwords, client, gateway, http);
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) {
                 http.close(Duration.ZERO);
                 throw e;
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             passwords.close();
             workers.close();
             throw e;

@@ -25,7 +25,8 @@ import java.util.List;
  * command  = 1 put | 2 deleteRange | 4 txn | 5 revision:varint | 6 publish           (tag byte first)
  *          | 7 grant | 8 revoke | 9 expire
  *          | 10 revision:varint | 11 user password:fixed64 command      (no other 11 in it)
- *          | 12 body
+ *          | 12 body | 13 body                                  (13: may not put)
+ *          | 14 member:fixed64 bytes:varint
  *          | 50 nonce:fixed64 | 51 slot:varint nonce:fixed64 sequence:varint operation      (no range)
  *          | 20..28, 40, 41: see AuthCodec | 30..35: see ClusterCodec
  * operation= 1 put | 2 deleteRange | 3 range | 4 txn

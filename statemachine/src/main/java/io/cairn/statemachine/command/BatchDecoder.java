@@ -11,6 +11,7 @@ import io.cairn.statemachine.command.Command.LeaseExpire;
 import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
 import io.cairn.statemachine.command.Command.OpenSession;
+import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import io.cairn.statemachine.command.Command.PublishMember;
 import io.cairn.statemachine.command.Command.RequestId;
 import io.cairn.statemachine.command.Command.SessionWrite;
@@ -88,6 +89,10 @@ final class BatchDecoder {
                 return new LeaseExpire(in.readFixed64(), in.readVarint(), in.readVarint());
             case Tag.APPLICATION_COMMAND:
                 return new ApplicationCommand(in.readBytes());
+            case Tag.APPLICATION_COMMAND_WITHOUT_PUTS:
+                return new ApplicationCommand(in.readBytes(), false);
+            case Tag.PUBLISH_ENTRY_LIMIT:
+                return new PublishEntryLimit(in.readFixed64(), in.readVarint());
             case Tag.OPEN_SESSION:
                 return new OpenSession(in.readFixed64());
             case Tag.SESSION_WRITE:

@@ -8,6 +8,7 @@ import io.cairn.statemachine.command.Command.LeaseExpire;
 import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
 import io.cairn.statemachine.command.Command.OpenSession;
+import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import io.cairn.statemachine.command.Command.PublishMember;
 import io.cairn.statemachine.command.Command.SessionWrite;
 import io.cairn.statemachine.command.Command.UserCommand;
@@ -72,7 +73,10 @@ final class BatchEncoder {
             out.writeByte(Tag.LEASE_EXPIRE).writeFixed64(expire.id());
             out.writeVarint(expire.granted()).writeVarint(expire.term());
         } else if (command instanceof ApplicationCommand own) {
-            out.writeByte(Tag.APPLICATION_COMMAND).writeBytes(own.body());
+            out.writeByte(own.mayPut() ? Tag.APPLICATION_COMMAND : Tag.APPLICATION_COMMAND_WITHOUT_PUTS);
+            out.writeBytes(own.body());
+        } else if (command instanceof PublishEntryLimit limit) {
+            out.writeByte(Tag.PUBLISH_ENTRY_LIMIT).writeFixed64(limit.member()).writeVarint(limit.bytes());
         } else if (command instanceof OpenSession open) {
             out.writeByte(Tag.OPEN_SESSION).writeFixed64(open.nonce());
         } else if (command instanceof SessionWrite once) {

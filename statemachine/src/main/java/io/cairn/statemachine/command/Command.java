@@ -14,6 +14,7 @@ public sealed interface Command
                 Txn,
                 Command.Compact,
                 Command.PublishMember,
+                Command.PublishEntryLimit,
                 Command.LeaseGrant,
                 Command.LeaseRevoke,
                 Command.LeaseExpire,
@@ -74,8 +75,22 @@ public sealed interface Command
         }
     }
 
-    /** A command for the embedding application's {@link io.cairn.statemachine.StateMachine}. */
-    record ApplicationCommand(Bytes body) implements Command {}
+    /**
+     * A command for the embedding application's {@link io.cairn.statemachine.StateMachine}.
+     *
+     * @param mayPut false if it was submitted while the store had no space: it is rejected if it puts a key
+     */
+    record ApplicationCommand(Bytes body, boolean mayPut) implements Command {
+        public ApplicationCommand(Bytes body) {
+            this(body, true);
+        }
+    }
+
+    /**
+     * Publishes how much heap a member has for applying one entry. The smallest limit of all members applies from the
+     * next entry on.
+     */
+    record PublishEntryLimit(long member, long bytes) implements Command {}
 
     /**
      * Opens a session, in which a client can retry a write without it being applied twice.

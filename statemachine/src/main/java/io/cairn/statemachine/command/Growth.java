@@ -32,7 +32,7 @@ public final class Growth {
             return PER_LEASE;
         }
         if (command instanceof ApplicationCommand own) {
-            return PER_PUT + own.body().length();
+            return own.mayPut() ? PER_PUT + own.body().length() : 0;
         }
         return command instanceof Txn txn ? of(txn) : 0;
     }

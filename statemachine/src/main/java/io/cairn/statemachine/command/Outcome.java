@@ -32,6 +32,9 @@ public sealed interface Outcome {
     /** The result from the application's state machine. */
     record Answered(long revision, Bytes answer) implements Outcome {}
 
+    /** The application's state machine threw. The command changed nothing. */
+    record Failed(long revision, Throwable cause) implements Outcome {}
+
     record SessionOpened(long revision, long slot) implements Outcome {}
 
     /**

@@ -14,6 +14,8 @@ final class Tag {
     static final int AUTOMATIC_COMPACT = 10;
     static final int USER_COMMAND = 11;
     static final int APPLICATION_COMMAND = 12;
+    static final int APPLICATION_COMMAND_WITHOUT_PUTS = 13;
+    static final int PUBLISH_ENTRY_LIMIT = 14;
     static final int OPEN_SESSION = 50;
     static final int SESSION_WRITE = 51;
 

@@ -8,6 +8,7 @@ import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.ApplicationCommand;
 import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Command.LeaseExpire;
+import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import io.cairn.statemachine.command.Command.PublishMember;
 import io.cairn.statemachine.command.Command.UserCommand;
 import io.cairn.statemachine.command.Outcome.Reason;
@@ -65,6 +66,7 @@ final class Access {
         return command instanceof LeaseExpire
                 || command instanceof ApplicationCommand
                 || command instanceof PublishMember
+                || command instanceof PublishEntryLimit
                 || command instanceof ClusterCommand
                 || command instanceof Compact compact && compact.automatic();
     }

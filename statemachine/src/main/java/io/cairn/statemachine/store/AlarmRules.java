@@ -2,6 +2,7 @@ package io.cairn.statemachine.store;
 
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Command.ApplicationCommand;
 import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Command.LeaseExpire;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
@@ -29,6 +30,7 @@ final class AlarmRules {
 
     private static boolean changesKeys(Command command) {
         return Growth.of(command) > 0
+                || command instanceof ApplicationCommand
                 || command instanceof DeleteRange
                 || command instanceof Compact
                 || command instanceof LeaseRevoke

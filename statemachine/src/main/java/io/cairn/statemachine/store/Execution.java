@@ -16,6 +16,7 @@ import io.cairn.statemachine.command.Command.LeaseExpire;
 import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
 import io.cairn.statemachine.command.Command.OpenSession;
+import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import io.cairn.statemachine.command.Command.PublishMember;
 import io.cairn.statemachine.command.Command.SessionWrite;
 import io.cairn.statemachine.command.Command.UserCommand;
@@ -29,7 +30,6 @@ import io.cairn.statemachine.command.Outcome.Reason;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,26 +38,21 @@ import org.slf4j.LoggerFactory;
 final class Execution {
     private static final Logger LOG = LoggerFactory.getLogger(Execution.class);
 
-    /**
-     * Heap budget per entry for memory that the entry's size does not bound: keys deleted by ranges and leases, keys
-     * and values in outcomes, and user and role rows. Without it, every peer could crash at the same entry, and again
-     * on each restart. It must be equal on all peers, so it cannot depend on the local heap. It is a quarter of the
-     * default heap, since events and the response copy the data again. Allows about 380,000 deletions of 30-byte keys.
-     */
-    static final long ENTRY_BYTES_MAX = 128L << 20;
-
     /** Overhead of a change, including its map and list entries for the store and for leases. */
     private static final long CHANGE_BYTES = 256;
 
     /** Heap copies of a key: in the change, the history row and the lease row. */
     private static final long KEY_COPIES = 3;
 
+    /** Overhead of an operation in a transaction: as decoded, its change and its outcome. */
+    private static final long OPERATION_BYTES = 512;
+
     /** Overhead of a {@link KeyValue}, excluding key and value. */
     private static final long KEY_VALUE_BYTES = 128;
 
     private final Overlay state;
     private final Position position;
-    private final long bytesMax;
+    private final EntryLimit limit;
     private final @Nullable StateMachine application;
     private Membership membership;
     private Access access;
@@ -69,7 +64,6 @@ final class Execution {
     /**
      * @param access reflects the users and roles before the entry
      * @param position of the entry
-     * @param bytesMax see {@link #ENTRY_BYTES_MAX}
      * @param application runs application commands; null if there is none
      */
     Execution(
@@ -77,11 +71,11 @@ final class Execution {
             Membership membership,
             Access access,
             Position position,
-            long bytesMax,
+            EntryLimit limit,
             @Nullable StateMachine application) {
         this.state = state;
         this.position = position;
-        this.bytesMax = bytesMax;
+        this.limit = limit;
         this.application = application;
         this.membership = membership;
         this.access = access;
@@ -131,10 +125,17 @@ final class Execution {
 
     /** Charges the heap budget. Call before retaining memory until the end of the entry. */
     private void take(long more) {
-        if (bytes + more > bytesMax) {
-            throw new Refusal(bytes + more - bytesBefore > bytesMax ? Reason.TOO_LARGE : Reason.CROWDED);
+        if (bytes + more > limit.bytes()) {
+            throw new Refusal(bytes + more - bytesBefore > limit.bytes() ? Reason.TOO_LARGE : Reason.CROWDED);
         }
         bytes += more;
+    }
+
+    /** Charges what earlier builds did not; see {@link EntryLimit#published}. */
+    private void takeIfPublished(long more) {
+        if (limit.published()) {
+            take(more);
+        }
     }
 
     private void take(KeyValue kv) {
@@ -186,6 +187,10 @@ final class Execution {
             membership = membership.with(member);
             return new Outcome.Published(state.revision());
         }
+        if (command instanceof PublishEntryLimit own) {
+            EntryLimit.publish(state.meta(), membership.configuration(), own);
+            return new Outcome.Published(state.revision());
+        }
         if (command instanceof ClusterCommand cluster) {
             ClusterRules done = ClusterRules.run(membership, cluster, state.revision());
             membership = done.membership();
@@ -208,10 +213,18 @@ final class Execution {
                     "the log has a command of an embedding program, and this peer was started without its state"
                             + " machine");
         }
-        CommandTransaction transaction = new CommandTransaction(state, this::take);
-        Bytes answer = Objects.requireNonNull(application.apply(command.body(), transaction), "the answer is null");
-        transaction.commit();
-        return new Outcome.Answered(state.revision(), answer);
+        CommandTransaction transaction = new CommandTransaction(state, this::take, limit.published());
+        Outcome outcome = transaction.run(application, command.body());
+        if (outcome instanceof Outcome.Answered answered) {
+            takeIfPublished(answered.answer().length());
+            if (!command.mayPut() && transaction.puts()) {
+                throw new Refusal(Reason.NO_SPACE);
+            }
+            transaction.commit();
+            return new Outcome.Answered(state.revision(), answered.answer());
+        }
+        bytes = bytesBefore;
+        return outcome;
     }
 
     private Outcome runLease(Command command) {
@@ -258,7 +271,7 @@ final class Execution {
     /** Never rejected for size, since the lease could then never be removed. */
     private Outcome revoke(Lease lease) {
         boolean all = state.leases().keys(lease.id(), key -> {
-            if (bytes + changeOf(key) > bytesMax) {
+            if (bytes + changeOf(key) > limit.leaseBytes()) {
                 return false;
             }
             take(changeOf(key));
@@ -285,6 +298,8 @@ final class Execution {
         List<Outcome> outcomes = new ArrayList<>(plan.operations().size());
         Iterator<TxnPlan> nested = plan.nested().iterator();
         for (Operation operation : plan.operations()) {
+            // An operation takes a few bytes in the entry, and nested transactions hold a hundred thousand.
+            takeIfPublished(OPERATION_BYTES);
             outcomes.add(operation instanceof Txn ? run(nested.next()) : run(operation));
         }
         return new Outcome.Txn(state.revision(), plan.succeeded(), outcomes);
@@ -364,21 +379,5 @@ final class Execution {
         }
         state.compact(compact.revision());
         return new Outcome.Compacted(state.revision());
-    }
-
-    /** Aborts a command from any depth of transaction nesting. */
-    private static final class Refusal extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        private final Reason reason;
-
-        Refusal(Reason reason) {
-            super(reason.name(), null, false, false);
-            this.reason = reason;
-        }
-
-        Reason reason() {
-            return reason;
-        }
     }
 }

@@ -21,6 +21,7 @@ import io.cairn.statemachine.store.View.HashResult;
 import io.cairn.statemachine.store.View.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,10 @@ final class PinnedView implements View {
 
     boolean hasSessions() {
         return Sessions.areUsed(rows().meta());
+    }
+
+    Map<Long, Long> entryLimits() {
+        return EntryLimit.byMember(rows().meta());
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -67,10 +68,10 @@ public final class Store implements AutoCloseable {
      * @throws IOException when another process has it open, it cannot be read, or a newer build wrote it
      */
     public static Store open(Path directory, StoreOptions options) throws IOException {
-        return open(directory, options, Execution.ENTRY_BYTES_MAX);
+        return open(directory, options, EntryLimit.UNPUBLISHED_BYTES);
     }
 
-    /** For tests: overrides the per-entry heap budget that all peers share. */
+    /** For tests: overrides {@link EntryLimit#UNPUBLISHED_BYTES}. */
     static Store open(Path directory, StoreOptions options, long entryBytesMax) throws IOException {
         Generations generations = Generations.open(directory);
         boolean create = !DurableFiles.hasTables(generations.live());
@@ -78,7 +79,7 @@ public final class Store implements AutoCloseable {
         try {
             generations.settle();
             return new Store(options, entryBytesMax, generations, database);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             database.release();
             throw e;
         }
@@ -125,8 +126,8 @@ public final class Store implements AutoCloseable {
         }
         Overlay overlay =
                 new Overlay(new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision()));
-        Execution execution =
-                new Execution(overlay, metadata.membership(), access, position, entryBytesMax, application);
+        EntryLimit limit = EntryLimit.of(overlay.meta(), metadata.membership().configuration(), entryBytesMax);
+        Execution execution = new Execution(overlay, metadata.membership(), access, position, limit, application);
         Origins origins = metadata.origins();
         List<Applied> applied = new ArrayList<>(batches.size());
         for (Batch batch : batches) {
@@ -238,6 +239,13 @@ public final class Store implements AutoCloseable {
     public boolean hasSessions() {
         try (PinnedView view = pinned()) {
             return view.hasSessions();
+        }
+    }
+
+    /** The {@link EntryLimit} that each member has published, in bytes by member id. Costs one lookup. */
+    public Map<Long, Long> entryLimits() {
+        try (PinnedView view = pinned()) {
+            return view.entryLimits();
         }
     }
 

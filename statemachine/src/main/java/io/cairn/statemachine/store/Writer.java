@@ -16,8 +16,11 @@ import org.rocksdb.WriteOptions;
  * their order, so that each insert finds most of its way through the memtable in the CPU's cache.
  */
 final class Writer implements AutoCloseable {
+    /** A cleared batch keeps its native memory, so one that has grown beyond the usual entry is replaced. */
+    private static final long KEPT_BATCH_BYTES_MAX = 4 << 20;
+
     private final WriteOptions options = new WriteOptions().setDisableWAL(true);
-    private final WriteBatch batch = new WriteBatch();
+    private WriteBatch batch = new WriteBatch();
 
     /** @param state null if only the metadata changed */
     void write(Database database, @Nullable Overlay state, StoreMetadata before, StoreMetadata after) {
@@ -32,6 +35,10 @@ final class Writer implements AutoCloseable {
                 add(database.handle(Family.LEASE), state.leases());
             }
             database.rocks().write(options, batch);
+            if (batch.getDataSize() > KEPT_BATCH_BYTES_MAX) {
+                batch.close();
+                batch = new WriteBatch();
+            }
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
         }

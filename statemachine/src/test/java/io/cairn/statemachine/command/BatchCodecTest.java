@@ -38,6 +38,7 @@ import io.cairn.statemachine.command.Command.LeaseExpire;
 import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
 import io.cairn.statemachine.command.Command.OpenSession;
+import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import io.cairn.statemachine.command.Command.PublishMember;
 import io.cairn.statemachine.command.Command.RequestId;
 import io.cairn.statemachine.command.Command.SessionWrite;
@@ -90,6 +91,8 @@ class BatchCodecTest {
                     new RemoveMember(-8),
                     new UpdateMember(7, List.of("http://d:4", "http://e:5")),
                     new ApplicationCommand(ZERO),
+                    new ApplicationCommand(ZERO, false),
+                    new PublishEntryLimit(-1, 24 << 20),
                     new SetAlarm(new Alarm(-1, Alarm.Type.CORRUPT, true), false),
                     new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, false), true),
                     new NoteBackup(new BackupNote(1_700_000_000_000L, 0)),
@@ -179,6 +182,16 @@ class BatchCodecTest {
     void shouldKeepTheBytesOfApplicationCommandsForever() throws Exception {
         String bytes = "01" + "0000000000000001" + "02" + "0000000000000003" + "04" + "01" + "0c" + "026162";
         Batch batch = new Batch(1, 2, 3, 4, List.of(new ApplicationCommand(Bytes.utf8("ab"))));
+        assertEquals(bytes, HexFormat.of().formatHex(BatchCodec.encode(batch)));
+        assertEquals(batch, BatchCodec.decode(HexFormat.of().parseHex(bytes)));
+    }
+
+    @Test
+    void shouldKeepTheBytesOfEntryLimitsAndCommandsWithoutPutsForever() throws Exception {
+        String bytes = "01" + "0000000000000001" + "02" + "0000000000000003" + "04" + "02" + "0d026162"
+                + "0e0000000000000005" + "06";
+        Batch batch = new Batch(
+                1, 2, 3, 4, List.of(new ApplicationCommand(Bytes.utf8("ab"), false), new PublishEntryLimit(5, 6)));
         assertEquals(bytes, HexFormat.of().formatHex(BatchCodec.encode(batch)));
         assertEquals(batch, BatchCodec.decode(HexFormat.of().parseHex(bytes)));
     }

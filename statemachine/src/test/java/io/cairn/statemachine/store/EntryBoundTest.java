@@ -21,6 +21,7 @@ import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.LeaseExpire;
 import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
+import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Operation.DeleteRange;
 import io.cairn.statemachine.command.Operation.Put;
@@ -31,6 +32,7 @@ import io.cairn.statemachine.command.Outcome.Reason;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -257,12 +259,61 @@ class EntryBoundTest {
         Range one = Range.of(KeyRange.single(Bytes.utf8("k")));
         try (Fixture usual = new Fixture(directory.resolve("usual"))) {
             usual.apply(put("k", "v".repeat(bytes)));
-            int fits = (int) (Execution.ENTRY_BYTES_MAX / bytes) - 1;
+            int fits = (int) (EntryLimit.UNPUBLISHED_BYTES / bytes) - 1;
             Txn fitting = txn(Collections.nCopies(fits, one).toArray(Operation[]::new));
             Txn larger = txn(Collections.nCopies(fits + 1, one).toArray(Operation[]::new));
             assertInstanceOf(Outcome.Txn.class, usual.applyOne(fitting));
             assertRefused(Reason.TOO_LARGE, usual.applyOne(larger));
-            assertTrue(Execution.ENTRY_BYTES_MAX <= 512L << 20 >> 2, "a quarter of the default heap");
+            assertTrue(EntryLimit.UNPUBLISHED_BYTES <= 512L << 20 >> 2, "a quarter of the default heap");
         }
+    }
+
+    private Outcome readMebibytes(int count) {
+        Range one = Range.of(KeyRange.single(Bytes.utf8("k")));
+        return fixture.applyOne(txn(Collections.nCopies(count, one).toArray(Operation[]::new)));
+    }
+
+    @Test
+    void shouldApplyTheSmallestLimitOfTheCurrentMembers() throws Exception {
+        long other = 0xB2;
+        fixture.apply(put("k", "v".repeat(1 << 20)), new PublishEntryLimit(Fixture.ORIGIN, 32 << 20));
+        assertInstanceOf(Outcome.Txn.class, readMebibytes(31));
+        assertRefused(Reason.TOO_LARGE, readMebibytes(32));
+
+        fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(Fixture.ORIGIN, other));
+        assertInstanceOf(Outcome.Txn.class, readMebibytes(23));
+        assertRefused(Reason.TOO_LARGE, readMebibytes(24));
+
+        fixture.apply(new PublishEntryLimit(other, 28 << 20));
+        fixture.close();
+        open();
+        assertInstanceOf(Outcome.Txn.class, readMebibytes(27));
+        assertRefused(Reason.TOO_LARGE, readMebibytes(28));
+
+        fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(Fixture.ORIGIN));
+        assertInstanceOf(Outcome.Txn.class, readMebibytes(31));
+        fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, 33 << 20));
+        assertEquals(Map.of(Fixture.ORIGIN, 33L << 20), fixture.store.entryLimits());
+    }
+
+    @Test
+    void shouldChargeTheOperationsOfATransaction() {
+        Txn many = txn(IntStream.range(0, KEYS).mapToObj(n -> put(key(n), "")).toArray(Operation[]::new));
+        assertInstanceOf(Outcome.Txn.class, fixture.applyOne(many), "as in logs of earlier builds");
+
+        fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, BYTES_MAX));
+
+        assertRefused(Reason.TOO_LARGE, fixture.applyOne(many));
+    }
+
+    @Test
+    void shouldNotLetTheEndOfALeaseCrowdOutTheNextCommand() {
+        fixture.apply(new LeaseGrant(7, 60), new PublishEntryLimit(Fixture.ORIGIN, (KEYS - 1) * 265L));
+        putKeys("v", 7);
+
+        List<Outcome> outcomes = fixture.apply(new LeaseRevoke(7), txn(put("z", "1")));
+
+        assertInstanceOf(Outcome.Revoking.class, outcomes.get(0));
+        assertInstanceOf(Outcome.Txn.class, outcomes.get(1));
     }
 }

@@ -32,7 +32,7 @@ final class Fixture implements AutoCloseable {
         this(Store.open(directory, OPTIONS));
     }
 
-    /** @param entryBytesMax see {@link Execution#ENTRY_BYTES_MAX} */
+    /** @param entryBytesMax see {@link EntryLimit#UNPUBLISHED_BYTES} */
     Fixture(Path directory, long entryBytesMax) throws IOException {
         this(Store.open(directory, OPTIONS, entryBytesMax));
     }

@@ -1,23 +1,30 @@
 package io.cairn.statemachine.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
+import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.Command.ApplicationCommand;
 import io.cairn.statemachine.command.Command.LeaseGrant;
+import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.Outcome.Reason;
 import io.cairn.statemachine.store.View.Events;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,13 +112,20 @@ class StateMachineTest {
     @Test
     void shouldChangeNothingWhenItThrows() {
         fixture.apply(Fixture.put("a", "1"));
-        Outcome thrown = run((command, keys) -> {
-            keys.put(A, B);
-            throw new IllegalStateException("not today");
-        });
-        assertEquals(new Outcome.Rejected(2, Reason.INTERNAL), thrown);
-        assertEquals(new Outcome.Rejected(2, Reason.INTERNAL), run((command, keys) -> null));
-        assertEquals(new Outcome.Rejected(2, Reason.INTERNAL), run((command, keys) -> {
+        for (Throwable thrown : List.of(
+                new IllegalStateException("not today"),
+                new IOException("checked, as from Kotlin"),
+                new Throwable("neither an exception nor an error"),
+                new AssertionError("an assertion"),
+                new NoClassDefFoundError("a library"),
+                FaultException.damage("not the store's own", null))) {
+            assertEquals(new Outcome.Failed(2, thrown), run((command, keys) -> {
+                keys.put(A, B);
+                return raise(thrown);
+            }));
+        }
+        assertInstanceOf(Outcome.Failed.class, run((command, keys) -> null));
+        assertInstanceOf(Outcome.Failed.class, run((command, keys) -> {
             keys.put(Bytes.EMPTY, A);
             return A;
         }));
@@ -151,14 +165,116 @@ class StateMachineTest {
         assertThrows(FaultException.class, () -> fixture.applyOne(new ApplicationCommand(A)));
     }
 
-    /** The same on all peers, whatever else their JVMs have. */
-    @Test
-    void shouldEndThePeerWhenTheMachineSaysSo() {
-        StateMachine broken = StateMachineTest::fault;
-        assertThrows(FaultException.class, () -> run(broken));
+    @SuppressWarnings("unchecked")
+    private static <E extends Throwable> Bytes raise(Throwable thrown) throws E {
+        throw (E) thrown;
     }
 
-    private static Bytes fault(Bytes command, Transaction keys) {
-        throw new FaultException("unknown command " + command);
+    /** Another peer may have had enough heap or stack, and applied the command. */
+    @Test
+    void shouldStopThePeerWhenTheJvmFails() {
+        for (Throwable thrown : List.of(
+                new OutOfMemoryError(), new StackOverflowError(), new IllegalStateException(new OutOfMemoryError()))) {
+            assertThrows(FaultException.class, () -> run((command, keys) -> raise(thrown)));
+        }
+    }
+
+    @Test
+    void shouldStopThePeerWhenTheMachineCatchesAFaultOfTheStore() {
+        FaultException damage = FaultException.damage("a block is corrupt", null);
+        State damaged = (State) Proxy.newProxyInstance(
+                State.class.getClassLoader(),
+                new Class<?>[] {State.class},
+                (proxy, method, args) -> switch (method.getName()) {
+                    case "get", "cursor" -> throw damage;
+                    case "revision", "compactedRevision" -> 1L;
+                    default -> null;
+                });
+        List<Consumer<Transaction>> reads =
+                List.of(keys -> keys.get(A), keys -> keys.scan(KeyRange.all(), (key, value) -> true));
+        for (Consumer<Transaction> read : reads) {
+            CommandTransaction transaction = new CommandTransaction(new Overlay(damaged), bytes -> {}, true);
+            assertSame(damage, assertThrows(FaultException.class, () -> transaction.run(catching(read), A)));
+        }
+    }
+
+    private static StateMachine catching(Consumer<Transaction> work) {
+        return (command, keys) -> {
+            try {
+                work.accept(keys);
+            } catch (RuntimeException e) {
+                return B;
+            }
+            return A;
+        };
+    }
+
+    private void publishLimit() {
+        fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, ENTRY_BYTES_MAX));
+    }
+
+    @Test
+    void shouldRejectAllOfACommandThatCatchesItsRefusal() {
+        StateMachine machine = catching(keys -> {
+            keys.put(A, B);
+            keys.put(B, Bytes.wrap(new byte[(int) ENTRY_BYTES_MAX]));
+        });
+        assertEquals(new Outcome.Answered(2, B), run(machine), "as in logs of earlier builds");
+
+        publishLimit();
+
+        assertEquals(new Outcome.Rejected(2, Reason.TOO_LARGE), run(machine));
+        assertEquals("[a=b@2v1]", state());
+    }
+
+    @Test
+    void shouldChargeTheResult() {
+        StateMachine machine = (command, keys) -> {
+            keys.put(A, B);
+            return Bytes.wrap(new byte[(int) ENTRY_BYTES_MAX]);
+        };
+        assertInstanceOf(Outcome.Answered.class, run(machine), "as in logs of earlier builds");
+
+        publishLimit();
+
+        assertEquals(new Outcome.Rejected(2, Reason.TOO_LARGE), run(machine));
+        assertEquals("[a=b@2v1]", state());
+    }
+
+    @Test
+    void shouldRefuseATransactionThatOutlivesItsCommand() {
+        List<Transaction> kept = new ArrayList<>();
+        run(catching(kept::add));
+
+        assertThrows(IllegalStateException.class, () -> kept.get(0).get(A));
+        assertThrows(IllegalStateException.class, () -> kept.get(0).put(A, B));
+    }
+
+    @Test
+    void shouldJudgeACommandByItsChangesWhenThereIsNoSpace() {
+        fixture.apply(Fixture.put("a", "1"), Fixture.put("b", "1"), alarm(Alarm.Type.NOSPACE));
+        fixture.store.use((command, keys) -> {
+            keys.delete(command);
+            if (command.equals(A)) {
+                keys.put(C, A);
+            }
+            return command;
+        });
+
+        assertEquals(
+                List.of(
+                        new Outcome.Rejected(3, Reason.NO_SPACE),
+                        new Outcome.Rejected(3, Reason.NO_SPACE),
+                        new Outcome.Answered(4, B)),
+                fixture.apply(
+                        new ApplicationCommand(A, false), new ApplicationCommand(B), new ApplicationCommand(B, false)));
+        assertEquals("[a=1@2v1]", state());
+
+        fixture.apply(alarm(Alarm.Type.CORRUPT));
+        assertEquals(new Outcome.Rejected(4, Reason.CORRUPT), fixture.applyOne(new ApplicationCommand(B, false)));
+    }
+
+    private static SetAlarm alarm(Alarm.Type type) {
+        return new SetAlarm(new Alarm(Fixture.ORIGIN, type, false), true);
     }
 }

@@ -52,7 +52,7 @@ public final class DataDirectory implements AutoCloseable {
                 Identity counted = known.nextIncarnation();
                 file.write(counted);
                 return new DataDirectory(path, lockFile, file, counted);
-            } catch (IOException | StartRefused e) {
+            } catch (IOException | StartRefused | RuntimeException | Error e) {
                 lockFile.close();
                 throw e;
             }

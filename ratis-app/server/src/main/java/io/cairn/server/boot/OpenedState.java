@@ -40,7 +40,7 @@ public record OpenedState(Store store, Checkpoints checkpoints, Position from) {
             Store store = repair.open();
             try {
                 return fit(directory, store, checkpoints, repair);
-            } catch (IOException | StartRefused | RuntimeException e) {
+            } catch (IOException | StartRefused | RuntimeException | Error e) {
                 store.close();
                 throw e;
             }

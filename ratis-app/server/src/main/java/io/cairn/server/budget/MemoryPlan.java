@@ -1,5 +1,7 @@
 package io.cairn.server.budget;
 
+import io.cairn.statemachine.store.EntryLimit;
+
 /**
  * How a peer's memory is divided. Every local limit on memory is derived here; docs/operations.md has the table.
  *
@@ -58,5 +60,10 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     /** The state of open connections and calls, on the heap. */
     public long connectionBytes() {
         return heapBytes / 8;
+    }
+
+    /** Applying one log entry. The cluster uses the smallest value of its members; see {@link EntryLimit}. */
+    public long entryBytes() {
+        return Math.max(EntryLimit.BYTES_MIN, Math.min(heapBytes / 4, EntryLimit.BYTES_MAX));
     }
 }

@@ -137,18 +137,22 @@ public final class Checkpointer implements SnapshotControl, AutoCloseable {
             coordination
                     .throttle()
                     .look(policy.roomBytes(logBytes), coordination.holds().outrunNeedMillis());
-            if (isTime(heldFrom)) {
-                take();
-            }
-            Position purge = retention.mayPurge(applier.meter().bytes(), logBytes, heldFrom);
-            if (purge != null) {
-                purge(purge);
+            try {
+                if (isTime(heldFrom)) {
+                    take();
+                }
+            } finally {
+                // On a full disk, this may be what the checkpoint needs to succeed.
+                Position purge = retention.mayPurge(applier.meter().bytes(), logBytes, heldFrom);
+                if (purge != null) {
+                    purge(purge);
+                }
             }
             failures = 0;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             // The next check retries; if it keeps failing, the log fills up and writes are rejected.
             if (failures++ % LOOKS_PER_COMPLAINT == 0) {
-                LOG.error("no checkpoint, tried {} times: {}", failures, e.toString(), e);
+                LOG.error("no checkpoint or purge, tried {} times: {}", failures, e.toString(), e);
             }
         }
     }
@@ -226,14 +230,15 @@ public final class Checkpointer implements SnapshotControl, AutoCloseable {
         return taken;
     }
 
-    private void purge(Position claim) {
+    private void purge(Position claim) throws IOException {
         applier.allowPurge(claim);
         CrashPoint.PURGE_ALLOWED.reached();
         try {
             log.purge(PURGE_WITHIN).get(PURGE_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
             CrashPoint.PURGED.reached();
+            retention.purged(claim);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("the log did not take note of the checkpoint {}: {}", claim, e.toString());
+            throw new IOException("log purge failed for the checkpoint " + claim + ": " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -266,8 +271,13 @@ public final class Checkpointer implements SnapshotControl, AutoCloseable {
         }
         Position claim = retention.newest(log.files().bytes(), heldFrom());
         if (claim != null) {
-            purge(claim);
-            awaitPurge(claim.index());
+            try {
+                purge(claim);
+                awaitPurge(claim.index());
+            } catch (IOException e) {
+                // The checkpoint is what was asked for, and the response shows that the log is unchanged.
+                LOG.warn("{}", e.getMessage());
+            }
         }
         return new Created(taken(taken), took / 1000, Objects.requireNonNull(gaps), before, log.extent());
     }

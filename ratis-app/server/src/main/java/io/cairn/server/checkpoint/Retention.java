@@ -25,7 +25,7 @@ final class Retention {
     }
 
     /**
-     * The new purge position, or null if unchanged. Forgets checkpoints older than the one returned.
+     * The new purge position, or null if unchanged.
      *
      * @param heldFrom retain the log after this index while space allows; {@link Long#MAX_VALUE} for no hold
      */
@@ -34,7 +34,7 @@ final class Retention {
         for (Mark mark : newestFirst) {
             boolean old = appliedBytes - mark.appliedBytes() >= policy.retainBytes();
             if ((policy.isUrgent(logBytes) || old) && mayName(mark, logBytes, heldFrom)) {
-                return name(mark);
+                return mark.claim();
             }
         }
         return null;
@@ -45,7 +45,7 @@ final class Retention {
     Position newest(long logBytes, long heldFrom) {
         for (Mark mark : newestFirst) {
             if (mayName(mark, logBytes, heldFrom)) {
-                return name(mark);
+                return mark.claim();
             }
         }
         return null;
@@ -55,11 +55,8 @@ final class Retention {
         return mark.claim().index() <= heldFrom || policy.letsGo(logBytes);
     }
 
-    private Position name(Mark found) {
-        while (newestFirst.peekLast() != found) {
-            newestFirst.removeLast();
-        }
-        newestFirst.removeLast();
-        return found.claim();
+    /** Forgets this checkpoint and the older ones. Until then it is named again, so that a failed purge is retried. */
+    void purged(Position claim) {
+        newestFirst.removeIf(mark -> mark.claim().index() <= claim.index());
     }
 }

@@ -1,9 +1,7 @@
 package io.cairn.server.peer;
 
 import io.cairn.api.peer.FeaturesRequest;
-import io.cairn.api.peer.FeaturesResponse;
 import io.cairn.api.peer.PeerRequest;
-import io.cairn.api.peer.PeerResponse;
 import io.cairn.statemachine.Configuration;
 import java.time.Duration;
 import java.util.Set;
@@ -17,7 +15,7 @@ import java.util.stream.Stream;
  * Keeps client sessions out of the log during a rolling upgrade: a peer of an older build would stop at the first one. Safe for any
  * thread.
  */
-public final class SessionSupport implements PeerService.Call {
+public final class SessionSupport {
     /** Enough for a new connection, and leaves a client most of its 7 s for the write. */
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
 
@@ -68,11 +66,5 @@ public final class SessionSupport implements PeerService.Call {
                     return answer.getFeatures().getSessions();
                 });
         return wasSilent ? CompletableFuture.completedFuture(knows.getNow(false)) : knows;
-    }
-
-    @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
-        return CompletableFuture.completedFuture(PeerResponse.newBuilder()
-                .setFeatures(FeaturesResponse.newBuilder().setSessions(true)));
     }
 }

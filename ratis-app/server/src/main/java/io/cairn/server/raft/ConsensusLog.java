@@ -481,7 +481,10 @@ public final class ConsensusLog implements MemberChanges, EntryLog, PurgedLog, A
         if (running != null) {
             running.close();
         }
-        server.close();
-        traffic.close();
+        try {
+            server.close();
+        } finally {
+            traffic.close();
+        }
     }
 }

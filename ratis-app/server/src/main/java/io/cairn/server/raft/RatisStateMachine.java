@@ -205,7 +205,7 @@ final class RatisStateMachine extends BaseStateMachine {
     public void reinitialize() throws IOException {
         try {
             consumer.reinitialize();
-        } catch (IOException | RuntimeException surprise) {
+        } catch (IOException | RuntimeException | Error surprise) {
             throw fatal("opening the installed checkpoint", surprise);
         }
         getLifeCycle().startAndTransition(() -> {});

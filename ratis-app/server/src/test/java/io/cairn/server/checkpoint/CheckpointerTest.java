@@ -222,6 +222,21 @@ class CheckpointerTest {
         assertEquals(applied + 2, log.files().firstIndex(), "the log behind the checkpoint is gone");
     }
 
+    /** A full log admits no writes, so no other checkpoint would ever become due. */
+    @Test
+    void shouldRetryAFailedPurge() throws Exception {
+        long applied = entries.last();
+        for (long i = 0; i < 8; i++) {
+            log.addFile(applied + i, applied + i);
+        }
+        log.failingPurges.set(2);
+        start(NEVER, NEVER, NOT_TODAY);
+        entries.put();
+
+        await("the purge succeeds", () -> log.failingPurges.get() < 0 && !checkpointer.logFull());
+        assertEquals(applied + 2, firstIndex());
+    }
+
     @Test
     void shouldWaitForItsTurnAndSayWhenItIsOver() throws Exception {
         turns.mine = false;

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Mimics Ratis' segment names, sizes and purge rule: whole closed segments up to the reported position. */
 final class LogOnDisk implements PurgedLog {
@@ -22,6 +23,9 @@ final class LogOnDisk implements PurgedLog {
     private final Path current;
     private final Applier applier;
     private volatile long lastIndex;
+
+    /** How many of the next purges fail. */
+    final AtomicInteger failingPurges = new AtomicInteger();
 
     /** @param applier says how far the log may be purged */
     LogOnDisk(Path folder, Applier applier) throws IOException {
@@ -67,6 +71,9 @@ final class LogOnDisk implements PurgedLog {
 
     @Override
     public CompletableFuture<?> purge(Duration timeout) {
+        if (failingPurges.getAndDecrement() > 0) {
+            return CompletableFuture.failedFuture(new IOException("no space left on device"));
+        }
         long upTo = applier.report().index();
         try {
             for (Segment segment : files().segments(lastIndex)) {

@@ -28,6 +28,7 @@ class RetentionTest {
         retention.finished(at(10), 500);
         assertNull(retention.mayPurge(1499, 0, NOBODY));
         assertEquals(at(10), retention.mayPurge(1500, 0, NOBODY));
+        retention.purged(at(10));
         assertNull(retention.mayPurge(9000, 0, NOBODY), "it was said once");
     }
 
@@ -37,7 +38,9 @@ class RetentionTest {
         retention.finished(at(20), 1000);
         retention.finished(at(30), 1600);
         assertEquals(at(20), retention.mayPurge(2000, 0, NOBODY));
+        retention.purged(at(20));
         assertEquals(at(30), retention.mayPurge(2600, 0, NOBODY));
+        retention.purged(at(30));
         assertNull(retention.mayPurge(9000, FULL, NOBODY));
     }
 
@@ -46,6 +49,7 @@ class RetentionTest {
         retention.finished(at(10), 500);
         retention.finished(at(20), 1000);
         assertEquals(at(20), retention.mayPurge(1000, FULL, NOBODY));
+        retention.purged(at(20));
         assertNull(retention.mayPurge(9000, FULL, NOBODY));
     }
 
@@ -55,6 +59,7 @@ class RetentionTest {
         retention.finished(at(10), 500);
         retention.finished(at(20), 1000);
         assertEquals(at(20), retention.newest(0, NOBODY));
+        retention.purged(at(20));
         assertNull(retention.newest(0, NOBODY));
     }
 
@@ -64,6 +69,7 @@ class RetentionTest {
         retention.finished(at(20), 1000);
         retention.finished(at(30), 1600);
         assertEquals(at(20), retention.mayPurge(9000, LETS_GO - 1, 25));
+        retention.purged(at(20));
         assertNull(retention.mayPurge(9000, LETS_GO - 1, 29));
         assertEquals(at(30), retention.mayPurge(9000, LETS_GO - 1, 30), "needed no more");
     }
@@ -81,6 +87,7 @@ class RetentionTest {
         retention.finished(at(10), 500);
         retention.finished(at(20), 1000);
         assertEquals(at(10), retention.newest(0, 15));
+        retention.purged(at(10));
         assertNull(retention.newest(0, 15));
         assertEquals(at(20), retention.newest(LETS_GO, 15));
     }

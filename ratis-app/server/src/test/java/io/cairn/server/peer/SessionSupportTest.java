@@ -26,9 +26,9 @@ class SessionSupportTest {
     @Test
     void shouldWaitUntilTheLastMemberIsUpgraded() {
         SessionSupport support = new SessionSupport(1, () -> MEMBERS, calls, () -> false);
-        peers.get("2").serve(CallCase.FEATURES, support);
+        peers.get("2").serve(CallCase.FEATURES, new MemberFeatures(2, () -> MEMBERS, calls, false));
         assertFalse(support.confirm().join(), "a learner applies the log, too");
-        peers.get("3").serve(CallCase.FEATURES, support);
+        peers.get("3").serve(CallCase.FEATURES, new MemberFeatures(3, () -> MEMBERS, calls, false));
         assertTrue(support.confirm().join());
     }
 

@@ -4,6 +4,7 @@ import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.server.etcd.EtcdError;
+import io.cairn.statemachine.command.BatchCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ final class TxnValidation {
 
     /** @param maxOps etcd's max-txn-ops: bounds each list, and with nesting the sum along each path */
     static @Nullable EtcdError check(TxnRequest request, int maxOps) {
-        EtcdError error = checkOps(request, maxOps);
+        EtcdError error = checkOps(request, maxOps, 1);
         return error != null ? error : TxnKeys.check(request);
     }
 
@@ -30,10 +31,11 @@ final class TxnValidation {
         return onlySerializable(request.getSuccessList()) && onlySerializable(request.getFailureList());
     }
 
-    private static @Nullable EtcdError checkOps(TxnRequest request, int budget) {
+    private static @Nullable EtcdError checkOps(TxnRequest request, int budget, int depth) {
         int longest =
                 Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
-        if (longest > budget) {
+        // With a raised max-txn-ops, the budget alone allows deeper nesting than the log can hold.
+        if (longest > budget || depth > BatchCodec.MAX_TXN_DEPTH) {
             return EtcdError.TOO_MANY_OPERATIONS;
         }
         for (Compare compare : request.getCompareList()) {
@@ -41,17 +43,17 @@ final class TxnValidation {
                 return EtcdError.EMPTY_KEY;
             }
         }
-        EtcdError error = check(request.getSuccessList(), budget - longest);
-        return error != null ? error : check(request.getFailureList(), budget - longest);
+        EtcdError error = check(request.getSuccessList(), budget - longest, depth);
+        return error != null ? error : check(request.getFailureList(), budget - longest, depth);
     }
 
-    private static @Nullable EtcdError check(List<RequestOp> branch, int budgetBelow) {
+    private static @Nullable EtcdError check(List<RequestOp> branch, int budgetBelow, int depth) {
         for (RequestOp op : branch) {
             EtcdError error = switch (op.getRequestCase()) {
                 case REQUEST_RANGE -> KvValidation.check(op.getRequestRange());
                 case REQUEST_PUT -> KvValidation.check(op.getRequestPut());
                 case REQUEST_DELETE_RANGE -> KvValidation.check(op.getRequestDeleteRange());
-                case REQUEST_TXN -> checkOps(op.getRequestTxn(), budgetBelow);
+                case REQUEST_TXN -> checkOps(op.getRequestTxn(), budgetBelow, depth + 1);
                 case REQUEST_NOT_SET -> EtcdError.KEY_NOT_FOUND;
             };
             if (error != null) {

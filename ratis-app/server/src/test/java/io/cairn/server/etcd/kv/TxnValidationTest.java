@@ -13,6 +13,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.server.etcd.EtcdError;
+import io.cairn.statemachine.command.BatchCodec;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -220,5 +221,23 @@ class TxnValidationTest {
 
     private static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
+    }
+
+    /** The proposer could not encode a deeper one, and would never send another write. */
+    @Test
+    void shouldRefuseNestingThatTheLogCannotHoldWhateverMaxTxnOpsIs() {
+        TxnRequest deepest = TxnRequest.getDefaultInstance();
+        for (int depth = 1; depth < BatchCodec.MAX_TXN_DEPTH; depth++) {
+            deepest = around(deepest);
+        }
+
+        assertNull(TxnValidation.check(deepest, 1000));
+        assertEquals(EtcdError.TOO_MANY_OPERATIONS, TxnValidation.check(around(deepest), 1000));
+    }
+
+    private static TxnRequest around(TxnRequest inner) {
+        return TxnRequest.newBuilder()
+                .addFailure(RequestOp.newBuilder().setRequestTxn(inner))
+                .build();
     }
 }
