@@ -86,7 +86,10 @@ final class Routes {
         add("auth/enable", AuthGrpc.getAuthEnableMethod());
         add("auth/disable", AuthGrpc.getAuthDisableMethod());
         add("auth/status", AuthGrpc.getAuthStatusMethod());
-        add("auth/authenticate", AuthGrpc.getAuthenticateMethod());
+        // Logins that wait their turn must not take the places of reads and writes.
+        routes.put(
+                PREFIX + "auth/authenticate",
+                Route.to(AuthGrpc.getAuthenticateMethod()).waiting());
         add("auth/user/add", AuthGrpc.getUserAddMethod());
         add("auth/user/get", AuthGrpc.getUserGetMethod());
         add("auth/user/list", AuthGrpc.getUserListMethod());

@@ -135,7 +135,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {
         Audit audit = Audit.ofCall();
-        CompletableFuture<PasswordLogin.Granted> login = logins.authenticate(request.getName(), request.getPassword())
+        CompletableFuture<PasswordLogin.Granted> login = logins.authenticate(
+                        Caller.ofCall().requester(), request.getName(), request.getPassword())
                 .whenComplete((granted, failure) -> {
                     if (PasswordLogin.isRefusal(failure)) {
                         audit.refusedLogin(request.getName());
@@ -335,7 +336,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             Function<PasswordHash, AuthCommand> command,
             StreamObserver<R> call,
             Function<ResponseHeader, R> response) {
-        write(passwords.hash(password).thenApply(command), call, response);
+        write(passwords.hash(Caller.ofCall().requester(), password).thenApply(command), call, response);
     }
 
     private <R> void write(

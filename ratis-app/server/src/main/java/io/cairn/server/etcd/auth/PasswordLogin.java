@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.auth;
 
+import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Reads;
 import io.cairn.server.etcd.EtcdError;
 import io.cairn.server.etcd.Replies;
@@ -36,10 +37,10 @@ final class PasswordLogin {
     private record Known(TokenKey key, @Nullable PasswordHash password, long authRevision, long revision) {}
 
     /** Fails with the client-facing error. Sees every earlier password change, made through any peer. */
-    CompletableFuture<Granted> authenticate(String user, String password) {
+    CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
         return replies.found(reads, view -> look(view, user))
                 .thenCompose(known -> passwords
-                        .matches(password, known.password())
+                        .matches(requester, user, password, known.password())
                         .thenApply(matches -> {
                             if (!matches || known.password() == null) {
                                 throw EtcdError.AUTH_FAILED.exception();

@@ -2,30 +2,32 @@ package io.cairn.server.etcd.auth;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.etcd.EtcdError;
 import io.cairn.server.thread.DaemonThreads;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.PasswordHash;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes and checks passwords with bcrypt, which is slow on purpose, on threads of its own. Thread-safe; never blocks.
+ * Hashes and checks passwords with bcrypt, which is slow on purpose, on threads of its own. A password waits its turn
+ * in a {@link HashQueue} for as long as its requester does. Thread-safe; never blocks.
  */
 public final class Passwords implements AutoCloseable {
     /** bcrypt ignores bytes beyond this length. */
     private static final int MAX_BYTES = 72;
 
-    /** About five seconds of work with the default cost, within the proposal timeout. */
-    private static final int WAITING = 64;
+    /** Enough for a fleet of clients that starts at once; for one thread, minutes of work at the default cost. */
+    static final int WAITING_MAX = 4096;
 
     /** At most half the cores: guessing passwords or adding users must not slow down other clients. */
     private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
@@ -35,13 +37,29 @@ public final class Passwords implements AutoCloseable {
 
     private final int cost;
     private final PasswordHash decoy;
+
+    /** Guarded by itself. */
+    private final HashQueue<Job<?>> queue = new HashQueue<>();
+
+    /** A task drains the queue, so one waiting task for each thread is enough. */
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
             THREADS,
             0,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(WAITING),
-            DaemonThreads.named("cairn-password"));
+            new ArrayBlockingQueue<>(THREADS),
+            DaemonThreads.named("cairn-password"),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    private record Job<T>(Requester requester, Supplier<T> work, CompletableFuture<T> result) {
+        void run() {
+            result.completeAsync(work, Runnable::run);
+        }
+
+        void fail(EtcdError error) {
+            result.completeExceptionally(error.exception());
+        }
+    }
 
     /** @param cost the bcrypt cost; 10 takes about 50 to 100 ms of one core, and each step doubles that */
     public Passwords(int cost) {
@@ -50,14 +68,14 @@ public final class Passwords implements AutoCloseable {
     }
 
     /** Fails with etcd's error for a password that is too long, and with "too many requests" if the queue is full. */
-    CompletableFuture<PasswordHash> hash(String password) {
+    CompletableFuture<PasswordHash> hash(Requester requester, String password) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > MAX_BYTES) {
             return CompletableFuture.failedFuture(Status.UNKNOWN
                     .withDescription("bcrypt: password length exceeds 72 bytes")
                     .asRuntimeException());
         }
-        return slowly(() -> hash(bytes));
+        return submit(HashQueue.Kind.NEW_PASSWORD, requester, "", () -> hash(bytes));
     }
 
     /**
@@ -65,10 +83,12 @@ public final class Passwords implements AutoCloseable {
      *
      * @param hash null if there is no such user
      */
-    CompletableFuture<Boolean> matches(String password, @Nullable PasswordHash hash) {
+    CompletableFuture<Boolean> matches(Requester requester, String user, String password, @Nullable PasswordHash hash) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         boolean possible = hash != null && !hash.equals(PasswordHash.NONE) && bytes.length <= MAX_BYTES;
-        return slowly(() -> verify(possible ? bytes : new byte[0], possible ? hash : decoy) && possible);
+        byte[] checked = possible ? bytes : new byte[0];
+        return submit(
+                HashQueue.Kind.LOGIN, requester, user, () -> verify(checked, possible ? hash : decoy) && possible);
     }
 
     private static boolean verify(byte[] password, PasswordHash hash) {
@@ -77,12 +97,37 @@ public final class Passwords implements AutoCloseable {
                 .verified;
     }
 
-    private <T> CompletableFuture<T> slowly(Supplier<T> work) {
-        try {
-            return CompletableFuture.supplyAsync(work, threads);
-        } catch (RejectedExecutionException full) {
-            return CompletableFuture.failedFuture(EtcdError.TOO_MANY_REQUESTS.exception());
+    private <T> CompletableFuture<T> submit(HashQueue.Kind kind, Requester requester, String user, Supplier<T> work) {
+        Job<T> job = new Job<>(requester, work, new CompletableFuture<>());
+        Job<?> refused;
+        synchronized (queue) {
+            queue.add(kind, requester.client(), user, job);
+            refused = queue.size() > WAITING_MAX ? queue.pollLongest() : null;
         }
+        if (refused != null) {
+            refused.fail(EtcdError.TOO_MANY_REQUESTS);
+        }
+        threads.execute(this::drain);
+        return job.result();
+    }
+
+    private void drain() {
+        Job<?> job;
+        while (!threads.isShutdown() && (job = next()) != null) {
+            job.run();
+        }
+    }
+
+    /** Drops all jobs that nobody waits for, so that they cost neither a hash nor a place. */
+    private @Nullable Job<?> next() {
+        List<Job<?>> cancelled;
+        Job<?> next;
+        synchronized (queue) {
+            cancelled = queue.removeIf(job -> job.requester().isCancelled());
+            next = queue.poll();
+        }
+        cancelled.forEach(job -> job.fail(EtcdError.TIMED_OUT));
+        return next;
     }
 
     private PasswordHash hash(byte[] password) {

@@ -8,15 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import io.cairn.server.budget.ClientId;
+import io.cairn.server.budget.Requester;
 import io.cairn.server.etcd.EtcdError;
 import io.cairn.statemachine.PasswordHash;
 import io.grpc.StatusRuntimeException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -51,10 +54,10 @@ class PasswordsTest {
         assertTrue(verifies("", hash("")));
         assertEquals(
                 "UNKNOWN: bcrypt: password length exceeds 72 bytes",
-                failure(passwords.hash("x".repeat(73))).getMessage());
+                failure(passwords.hash(Requester.LOCAL, "x".repeat(73))).getMessage());
         assertEquals(
                 "UNKNOWN: bcrypt: password length exceeds 72 bytes",
-                failure(passwords.hash("ä".repeat(37))).getMessage());
+                failure(passwords.hash(Requester.LOCAL, "ä".repeat(37))).getMessage());
     }
 
     @Test
@@ -89,24 +92,61 @@ class PasswordsTest {
     }
 
     private boolean matches(String password, @Nullable PasswordHash hash) {
-        return passwords.matches(password, hash).orTimeout(60, TimeUnit.SECONDS).join();
+        return passwords
+                .matches(Requester.LOCAL, "user", password, hash)
+                .orTimeout(60, TimeUnit.SECONDS)
+                .join();
     }
 
     @Test
-    void shouldRefuseWhenTooManyWait() {
-        List<CompletableFuture<PasswordHash>> asked = new ArrayList<>();
-        CompletableFuture<PasswordHash> last;
+    void shouldLetAThousandLoginsWait() {
+        try (Passwords cheap = new Passwords(4)) {
+            PasswordHash hash = cheap.hash(Requester.LOCAL, "right")
+                    .orTimeout(60, TimeUnit.SECONDS)
+                    .join();
+            List<CompletableFuture<Boolean>> logins = IntStream.range(0, 1000)
+                    .mapToObj(port -> cheap.matches(connection(port), "root", "right", hash))
+                    .toList();
+            logins.forEach(
+                    login -> assertTrue(login.orTimeout(120, TimeUnit.SECONDS).join()));
+        }
+    }
+
+    @Test
+    void shouldRefuseOnlyTheGuesserWhenTooManyWait() {
+        PasswordHash hash = hash("right");
+        CompletableFuture<Boolean> guess;
+        int guesses = 0;
         do {
-            last = passwords.hash("a");
-            asked.add(last);
-        } while (!last.isCompletedExceptionally() && asked.size() < 10_000);
-        assertTrue(asked.size() < 1000, asked.size() + " passwords wait");
+            guess = passwords.matches(connection(1), "root", "wrong", hash);
+        } while (!guess.isCompletedExceptionally() && ++guesses < 2 * Passwords.WAITING_MAX);
+        assertTrue(guess.isCompletedExceptionally(), guesses + " passwords wait");
         assertEquals(
-                EtcdError.TOO_MANY_REQUESTS.text(), failure(last).getStatus().getDescription());
+                EtcdError.TOO_MANY_REQUESTS.text(), failure(guess).getStatus().getDescription());
+        // The guesses alone would take minutes.
+        assertTrue(passwords
+                .matches(connection(2), "root", "right", hash)
+                .orTimeout(30, TimeUnit.SECONDS)
+                .join());
+        assertTrue(verifies("new", hash("new")));
+    }
+
+    @Test
+    void shouldNotHashForACallerThatLeft() {
+        CompletableFuture<Boolean> login =
+                passwords.matches(new Requester(ClientId.LOCAL, () -> true), "root", "", null);
+        assertEquals(EtcdError.TIMED_OUT.text(), failure(login).getStatus().getDescription());
+    }
+
+    private static Requester connection(int port) {
+        return Requester.of(new ClientId.Connection(InetSocketAddress.createUnresolved("192.0.2.1", port)));
     }
 
     private PasswordHash hash(String password) {
-        return passwords.hash(password).orTimeout(60, TimeUnit.SECONDS).join();
+        return passwords
+                .hash(Requester.LOCAL, password)
+                .orTimeout(60, TimeUnit.SECONDS)
+                .join();
     }
 
     private static boolean verifies(String password, PasswordHash hash) {
