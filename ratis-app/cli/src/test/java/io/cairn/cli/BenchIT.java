@@ -35,6 +35,22 @@ class BenchIT {
                     assertTrue(run.out().contains(" 0 errors"), run.out());
                 });
             }
+            assertRunsAsAUser("--endpoints=" + etcd.place().clientUrl());
+        }
+    }
+
+    private static void assertRunsAsAUser(String endpoint) {
+        for (String setUp : List.of("user add root:secret", "user grant-role root root", "auth enable")) {
+            CommandLineRun run = CommandLineRun.of((endpoint + " " + setUp).split(" "));
+            assertEquals(0, run.exitCode(), setUp + ": " + run.err());
+        }
+        for (String kind : List.of("put", "login")) {
+            Await.passes(() -> {
+                CommandLineRun run = CommandLineRun.of(
+                        endpoint, "--user=root:secret", "bench", kind, "--rate=10", "--warmup=0s", "--duration=300ms");
+                assertEquals(0, run.exitCode(), kind + ": " + run.err());
+                assertTrue(run.out().contains(" 0 errors"), run.out());
+            });
         }
     }
 }

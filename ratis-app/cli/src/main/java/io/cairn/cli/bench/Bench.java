@@ -1,20 +1,26 @@
 package io.cairn.cli.bench;
 
+import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
@@ -25,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * retries would hide what it measures.
  */
 final class Bench {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
     private final BenchPlan plan;
     private final BenchRequests requests;
 
@@ -37,7 +45,7 @@ final class Bench {
     BenchRecorder.Result run() {
         List<ManagedChannel> channels = open();
         try {
-            BenchWorkload workload = new BenchWorkload(plan, requests, channels);
+            BenchWorkload workload = new BenchWorkload(plan, requests, loggedIn(channels));
             workload.prepare();
             var operations = IntStream.range(0, plan.clients())
                     .mapToObj(workload::operation)
@@ -59,10 +67,28 @@ final class Bench {
     BenchFill.Filled fill() {
         List<ManagedChannel> channels = open();
         try {
-            return new BenchFill(plan, requests).run(channels);
+            return new BenchFill(plan, requests).run(loggedIn(channels));
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
         }
+    }
+
+    /** Logs in once, if there is a user, and sends that token with every request. */
+    private List<Channel> loggedIn(List<ManagedChannel> channels) {
+        if (plan.credentials() == null) {
+            return List.copyOf(channels);
+        }
+        Metadata headers = new Metadata();
+        try {
+            var login = call(channels.get(0), AuthGrpc.getAuthenticateMethod(), requests.login(), plan.timeout());
+            headers.put(TOKEN, login.join().getToken());
+        } catch (CompletionException e) {
+            throw new CliException(ExitCode.ERROR, "cannot log in: " + BenchRecorder.why(status(e)));
+        }
+        ClientInterceptor token = MetadataUtils.newAttachHeadersInterceptor(headers);
+        return channels.stream()
+                .map(channel -> ClientInterceptors.intercept(channel, token))
+                .toList();
     }
 
     private List<ManagedChannel> open() {
@@ -84,6 +110,7 @@ final class Bench {
                 .proxyDetector(address -> null)
                 .disableServiceConfigLookUp()
                 .disableRetry()
+                .maxInboundMessageSize(Integer.MAX_VALUE)
                 .directExecutor()
                 .build();
     }

@@ -32,7 +32,7 @@ final class BenchClient {
 
     private void next() {
         long now = System.nanoTime();
-        if (clock.isOver(now)) {
+        if (clock.isOver(now) || clock.isOver(dueNanos)) {
             finished.complete(null);
         } else if (intervalNanos == 0) {
             send(now);

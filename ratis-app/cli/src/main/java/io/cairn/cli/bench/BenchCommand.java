@@ -13,14 +13,14 @@ import picocli.CommandLine.Parameters;
         description = {
             "Measures requests of closed-loop clients over the plain etcd API; works against etcd too.",
             "mixed is four gets for each put; range reads 1000 keys; list puts a key, then reads all in pages of 500.",
-            "watch counts a put once 100 watchers have received it; renew renews leases.",
+            "watch counts a put once 100 watchers have received it; renew renews leases; login logs in as --user.",
             "fill writes every key of --key-space once, 128 in a transaction, and says how long that took.",
             "Writes keys under --key-prefix and leaves them there."
         })
 public final class BenchCommand extends CliCommand {
     @Parameters(
             index = "0",
-            paramLabel = "put|get|txn|mixed|range|list|watch|renew|fill",
+            paramLabel = "put|get|txn|mixed|range|list|watch|renew|login|fill",
             description = "what to measure")
     private BenchPlan.Kind kind = BenchPlan.Kind.put;
 
@@ -132,7 +132,8 @@ public final class BenchCommand extends CliCommand {
                 rate,
                 serializable,
                 globals().commandTimeout(),
-                globals().access().tls());
+                globals().access().tls(),
+                globals().access().credentials());
     }
 
     private static void positive(String flag, int value) {

@@ -1,5 +1,6 @@
 package io.cairn.cli.bench;
 
+import io.cairn.cli.command.ClusterAccess.UserPassword;
 import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param serializable whether reads may be stale
  * @param timeout of one request
  * @param tls null for plaintext
+ * @param credentials null to send no token
  */
 record BenchPlan(
         Kind kind,
@@ -34,7 +36,8 @@ record BenchPlan(
         int rate,
         boolean serializable,
         Duration timeout,
-        @Nullable SslContext tls) {
+        @Nullable SslContext tls,
+        @Nullable UserPassword credentials) {
     /** More connections would cost the load generator more than they gain. */
     static final int DEFAULT_CONNS_MAX = 16;
 
@@ -61,6 +64,8 @@ record BenchPlan(
         watch,
         /** Renewals of one lease for each client. */
         renew,
+        /** Logins with a password. */
+        login,
         /** Puts every key of the key space once. */
         fill
     }

@@ -40,10 +40,14 @@ final class BenchRecorder {
         return nowNanos - endNanos >= 0;
     }
 
-    /** Records a response, unless it came during the warm-up or too late. */
+    /**
+     * Records a response, unless it came during the warm-up or too late. With a fixed rate, what counts is when its request
+     * was due: otherwise the slowest requests would be left out.
+     */
     void answered(Status status, long sinceNanos) {
         long now = System.nanoTime();
-        if (now - measureNanos < 0 || now - endNanos > 0) {
+        long at = plan.rate() == 0 ? now : sinceNanos;
+        if (at - measureNanos < 0 || at - endNanos > 0) {
             return;
         }
         if (status.isOk()) {

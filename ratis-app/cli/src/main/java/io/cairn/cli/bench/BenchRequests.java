@@ -2,6 +2,7 @@ package io.cairn.cli.bench;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.cairn.api.etcd.AuthenticateRequest;
 import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.RangeRequest;
@@ -10,6 +11,9 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchRequest;
+import io.cairn.cli.command.ClusterAccess.UserPassword;
+import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.ExitCode;
 import java.util.Random;
 import java.util.SplittableRandom;
 
@@ -61,6 +65,17 @@ final class BenchRequests {
         return request.toBuilder()
                 .setKey(last.concat(ByteString.copyFrom(new byte[1])))
                 .setRevision(request.getRevision() == 0 ? page.getHeader().getRevision() : request.getRevision())
+                .build();
+    }
+
+    AuthenticateRequest login() {
+        UserPassword credentials = plan.credentials();
+        if (credentials == null) {
+            throw new CliException(ExitCode.BAD_ARGS, "bench login needs --user");
+        }
+        return AuthenticateRequest.newBuilder()
+                .setName(credentials.user())
+                .setPassword(credentials.password())
                 .build();
     }
 

@@ -1,5 +1,7 @@
 package io.cairn.cli.bench;
 
+import io.cairn.api.etcd.AuthGrpc;
+import io.cairn.api.etcd.AuthenticateRequest;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.RangeRequest;
@@ -7,7 +9,6 @@ import io.cairn.api.etcd.RangeResponse;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.grpc.Channel;
-import io.grpc.ManagedChannel;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -23,10 +24,10 @@ final class BenchWorkload {
 
     private final BenchPlan plan;
     private final BenchRequests requests;
-    private final List<ManagedChannel> channels;
+    private final List<Channel> channels;
     private final BenchWatchers watchers = new BenchWatchers();
 
-    BenchWorkload(BenchPlan plan, BenchRequests requests, List<ManagedChannel> channels) {
+    BenchWorkload(BenchPlan plan, BenchRequests requests, List<Channel> channels) {
         this.plan = plan;
         this.requests = requests;
         this.channels = channels;
@@ -66,6 +67,10 @@ final class BenchWorkload {
             case renew -> {
                 BenchLease lease = await(BenchLease.grant(channel.get(), plan.timeout()));
                 yield () -> withDeadline(lease.renew());
+            }
+            case login -> {
+                AuthenticateRequest login = requests.login();
+                yield () -> Bench.call(channel.get(), AuthGrpc.getAuthenticateMethod(), login, plan.timeout());
             }
             case fill -> throw new IllegalStateException("fills do not run for a time");
         };

@@ -46,7 +46,7 @@ public record ClusterAccess(
                     .exactlyOnce(false)
                     .requestTimeout(commandTimeout)
                     .connectTimeout(dialTimeout);
-            UserPassword credentials = UserPassword.of(user, password);
+            UserPassword credentials = credentials();
             if (credentials != null) {
                 builder.user(credentials.user(), credentials.password());
             }
@@ -55,6 +55,11 @@ public record ClusterAccess(
         } catch (IllegalArgumentException e) {
             throw new CliException(ExitCode.BAD_ARGS, e.getMessage());
         }
+    }
+
+    /** Null without a user. May prompt for the password. */
+    public @Nullable UserPassword credentials() {
+        return UserPassword.of(user, password);
     }
 
     private void secure(CairnClient.Builder builder) {
@@ -98,7 +103,7 @@ public record ClusterAccess(
     }
 
     /** Login credentials. */
-    record UserPassword(String user, String password) {
+    public record UserPassword(String user, String password) {
         /**
          * Follows etcdctl: with a separate password, the user name is not split at a colon. If no password is given,
          * prompts for one on the terminal.
