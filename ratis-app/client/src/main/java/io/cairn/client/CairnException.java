@@ -24,7 +24,7 @@ public final class CairnException extends RuntimeException {
         FUTURE_REVISION,
         /** The request is invalid: an empty key, too many operations, a key put twice, … */
         INVALID_REQUEST,
-        /** The request exceeds the server's size limit. */
+        /** The request, or what it deletes or returns in one revision, exceeds the server's limit. */
         TOO_LARGE,
         /** There is no such lease or member. */
         NOT_FOUND,

@@ -78,7 +78,7 @@ public final class Kv {
     /**
      * An applied delete.
      *
-     * @param header its revision is that of the delete, or the current one if nothing was deleted
+     * @param header its revision is that of the delete (of its last part, if it was split), or the current one if nothing was deleted
      * @param deleted number of keys deleted
      * @param previous the deleted keys, if {@link DeleteOptions#prevKv()} asked for them
      */
@@ -184,7 +184,11 @@ public final class Kv {
         return Calls.await(async.delete(key));
     }
 
-    /** Deletes a range of keys in one revision. */
+    /**
+     * Deletes a range of keys in one revision, if the cluster has the memory for that. Otherwise deletes it in ascending
+     * parts, which needs permission to read the range. Each part has a revision and a request timeout of its own. If one
+     * fails, the earlier ones stay deleted and the failure's {@code applied()} is UNKNOWN. For all or nothing, use a {@link Txn}.
+     */
     public DeleteResult delete(KeyRange range, DeleteOptions options) {
         return Calls.await(async.delete(range, options));
     }
@@ -273,6 +277,10 @@ public final class Kv {
 
         /** See {@link Kv#delete(KeyRange, DeleteOptions)}. */
         public CompletableFuture<DeleteResult> delete(KeyRange range, DeleteOptions options) {
+            return new RangeDelete(this::range, part -> deleteAtOnce(part, options)).start(range);
+        }
+
+        private CompletableFuture<DeleteResult> deleteAtOnce(KeyRange range, DeleteOptions options) {
             return Calls.mapped(
                     keys.write(
                             KVGrpc.getDeleteRangeMethod(), SessionGrpc.getDeleteRangeMethod(), options.request(range)),

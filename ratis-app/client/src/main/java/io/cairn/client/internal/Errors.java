@@ -35,6 +35,9 @@ public final class Errors {
             entry("etcdserver: request timed out, possibly due to connection lost", Kind.TIMEOUT),
             entry("etcdserver: request timed out, waiting for the applied index took too long", Kind.TIMEOUT),
             entry("etcdserver: request is too large", Kind.TOO_LARGE),
+            entry(
+                    "etcdserver: request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers",
+                    Kind.TOO_LARGE),
             entry(SESSION_EXPIRED_TEXT, Kind.ANSWER_LOST),
             entry("etcdserver: corrupt cluster", Kind.CORRUPT),
             entry("etcdserver: permission denied", Kind.PERMISSION_DENIED),

@@ -22,6 +22,10 @@ public enum EtcdError {
     CLIENT_API_VERSION(Code.INVALID_ARGUMENT, "invalid client api version"),
     INVALID_SORT_OPTION(Code.INVALID_ARGUMENT, "invalid sort option"),
     REQUEST_TOO_LARGE(Code.INVALID_ARGUMENT, "request is too large"),
+    /** Not an etcd error: a small request would exceed the {@link io.cairn.statemachine.store.EntryLimit}. */
+    ENTRY_TOO_LARGE(
+            Code.INVALID_ARGUMENT,
+            "request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers"),
     USER_NAME_EMPTY(Code.INVALID_ARGUMENT, "user name is empty"),
     ROLE_NAME_EMPTY(Code.INVALID_ARGUMENT, "role name is empty"),
     PERMISSION_NOT_GIVEN(Code.INVALID_ARGUMENT, "permission not given"),
@@ -145,7 +149,7 @@ public enum EtcdError {
             case NO_USER -> USER_NAME_EMPTY;
             case LOGGED_OUT -> INVALID_TOKEN;
             case PERMISSION_DENIED -> PERMISSION_DENIED;
-            case TOO_LARGE -> REQUEST_TOO_LARGE;
+            case TOO_LARGE -> ENTRY_TOO_LARGE;
             case CROWDED -> TOO_MANY_REQUESTS;
             case INTERNAL, MEMBER_JOINED -> INTERNAL;
         };

@@ -274,6 +274,12 @@ class ErrorTableTest {
                 unavailable(
                         "UNAVAILABLE etcdserver: request timed out, waiting for the applied index took too long",
                         Unavailable.Reason.NOT_READY),
+                row(
+                        "INVALID_ARGUMENT etcdserver: request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers",
+                        t -> {
+                            t.run.server.peer.answerWith(new Outcome.Rejected(3, Outcome.Reason.TOO_LARGE));
+                            t.put(key());
+                        }),
                 row("UNKNOWN etcdserver: internal error, the request changed nothing; see the log of the server", t -> {
                     t.run.server.peer.answerWith(new Outcome.Rejected(3, Outcome.Reason.INTERNAL));
                     t.put(key());

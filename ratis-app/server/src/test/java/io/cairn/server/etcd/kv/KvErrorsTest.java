@@ -80,7 +80,9 @@ class KvErrorsTest {
             Map.entry(Reason.NO_USER, "INVALID_ARGUMENT etcdserver: user name is empty"),
             Map.entry(Reason.LOGGED_OUT, "UNAUTHENTICATED etcdserver: invalid auth token"),
             Map.entry(Reason.PERMISSION_DENIED, "PERMISSION_DENIED etcdserver: permission denied"),
-            Map.entry(Reason.TOO_LARGE, "INVALID_ARGUMENT etcdserver: request is too large"),
+            Map.entry(
+                    Reason.TOO_LARGE,
+                    "INVALID_ARGUMENT etcdserver: request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers"),
             Map.entry(Reason.CROWDED, "UNKNOWN etcdserver: too many requests"),
             Map.entry(Reason.INTERNAL, INTERNAL));
 
