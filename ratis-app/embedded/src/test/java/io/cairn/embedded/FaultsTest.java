@@ -71,6 +71,8 @@ class FaultsTest {
                 command.isEmpty() ? held.join() : Objects.requireNonNullElse(keys.get(command), Bytes.EMPTY);
         try (CairnCluster cluster = CairnCluster.builder().stateMachine(machine).start();
                 CairnClient client = patient(cluster.endpoints()).build()) {
+            // The first command waits until the members' features are known.
+            cluster.submit(Bytes.utf8("other")).get();
             long before = client.kv().put("other", "").header().revision();
             CompletableFuture<Kv.PutResult> put;
             try {
@@ -82,8 +84,14 @@ class FaultsTest {
             } finally {
                 held.complete(Bytes.EMPTY);
             }
-            assertEquals(
-                    "once", cluster.peer("n1").submit(Bytes.utf8("k")).get().text());
+            // Clients take turns, so a later command may overtake the put.
+            Await.until(
+                    "the put is applied",
+                    () -> cluster.peer("n1")
+                            .submit(Bytes.utf8("k"))
+                            .get()
+                            .text()
+                            .equals("once"));
             cluster.kill("n1");
             assertFalse(put.isDone());
 
