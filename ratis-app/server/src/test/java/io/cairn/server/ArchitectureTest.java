@@ -151,6 +151,8 @@ class ArchitectureTest {
     @Test
     void shouldLogThroughSlf4j() {
         noClasses()
+                .that()
+                .doNotHaveSimpleName("GrpcLogFilter")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.util.logging..", "ch.qos.logback..", "org.apache.log4j..")

@@ -3,6 +3,7 @@ package io.cairn.server.etcd;
 import io.cairn.server.contract.MemberControl.MemberRefusal;
 import io.cairn.server.contract.Reads.TooStale;
 import io.cairn.server.contract.Unavailable;
+import io.cairn.server.log.LogThrottle;
 import io.cairn.statemachine.FaultException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -18,6 +19,7 @@ public final class Failures {
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
     private final Consumer<Throwable> failStop;
+    private final LogThrottle unforeseen = new LogThrottle();
 
     /**
      * @param failStop receives failures that leave the peer's state in doubt: a {@link FaultException}, or a JVM error
@@ -50,7 +52,10 @@ public final class Failures {
         if (cause instanceof FaultException || cause instanceof VirtualMachineError) {
             failStop.accept(cause);
         } else {
-            LOG.error("A client's call failed in a way that was not foreseen; the peer goes on", cause);
+            // This is a bug, so the stack trace is needed; but a client may trigger it with every request.
+            unforeseen.log(
+                    line -> LOG.error(line, cause),
+                    "A client's call failed in a way that was not foreseen; the peer goes on");
         }
         return Status.UNKNOWN
                 .withDescription(

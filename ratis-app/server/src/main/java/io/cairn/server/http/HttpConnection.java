@@ -1,6 +1,7 @@
 package io.cairn.server.http;
 
 import io.cairn.server.http.Exchange.Request;
+import io.cairn.server.log.LogThrottle;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -41,6 +42,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     static final long REQUEST_SECONDS = 120;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+    private static final LogThrottle THROTTLE = new LogThrottle();
 
     /** Pipeline event: accept no more requests, and close once the current one is answered. */
     enum Stop {
@@ -222,7 +224,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (cause instanceof IOException) {
             LOG.debug("connection of {} broken", ctx.channel().remoteAddress(), cause);
         } else {
-            LOG.error("unexpected on the connection of {}", ctx.channel().remoteAddress(), cause);
+            THROTTLE.log(LOG::warn, "the connection of " + ctx.channel().remoteAddress() + " failed: " + cause);
         }
         ctx.close();
     }

@@ -1,6 +1,7 @@
 package io.cairn.server.http;
 
 import io.cairn.server.http.Exchange.Request;
+import io.cairn.server.log.LogThrottle;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
@@ -12,6 +13,7 @@ record Page(Source source) {
     static final String JSON = "application/json";
 
     private static final Logger LOG = LoggerFactory.getLogger(Page.class);
+    private static final LogThrottle THROTTLE = new LogThrottle();
 
     /** Builds the response to a request. */
     interface Source {
@@ -47,7 +49,7 @@ record Page(Source source) {
         try {
             answer = source.answer(request);
         } catch (RuntimeException e) {
-            LOG.error("The page {} failed", request.path(), e);
+            THROTTLE.log(line -> LOG.error(line, e), "The page " + request.path() + " failed");
             answer = new Answer(500, TEXT, "Internal Server Error\n");
         }
         answer.send(exchange);

@@ -5,6 +5,7 @@ import io.cairn.api.peer.PeerRequest;
 import io.cairn.api.peer.PeerRequest.CallCase;
 import io.cairn.api.peer.PeerResponse;
 import io.cairn.api.peer.Refusal;
+import io.cairn.server.log.LogThrottle;
 import io.cairn.server.peer.PeerCalls.PeerRefusal;
 import io.cairn.server.transport.PeerHandler;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerService implements PeerHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
+    private static final LogThrottle THROTTLE = new LogThrottle();
 
     /**
      * Handles one request type. Must not block. Rejects a request by failing with {@link PeerRefusal}, which means that
@@ -92,7 +94,8 @@ public final class PeerService implements PeerHandler {
         if (cause instanceof PeerRefusal known) {
             refusal.setReason(known.reason());
         } else {
-            LOG.warn("peer call failed", cause);
+            THROTTLE.log(LOG::warn, "peer call failed: " + cause);
+            LOG.debug("peer call failed", cause);
             refusal.setReason(Refusal.Reason.UNSPECIFIED);
         }
         return PeerResponse.newBuilder().setRefusal(refusal);

@@ -1,13 +1,12 @@
 package io.cairn.server.tls;
 
+import io.cairn.server.log.LogThrottle;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,14 +19,11 @@ public final class Handshakes {
     /** Each holds some tens of kilobytes. A handshake takes milliseconds, so that all clients of a cluster fit at once. */
     static final int MAX = 1000;
 
-    /** Rate-limits warnings, since a misconfigured client keeps retrying. */
-    private static final long WARN_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private static final Logger LOG = LoggerFactory.getLogger(Handshakes.class);
 
     private final String port;
     private final Set<Channel> underWay = new LinkedHashSet<>();
-    private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
+    private final LogThrottle throttle = new LogThrottle();
 
     /** @param port the name used in messages: client or peer */
     public Handshakes(String port) {
@@ -56,17 +52,16 @@ public final class Handshakes {
         underWay.remove(connection);
     }
 
-    /** Logs the rejected client and the reason, at most once a second. */
+    /** Logs the rejected client and the reason, with a rate limit. */
     public void refused(Channel connection, Throwable cause) {
         if (cause instanceof ClosedChannelException) {
             // Typical of probes, which only check that the port is open.
             return;
         }
-        long now = System.nanoTime();
-        long warned = warnedNanos.get();
-        if (now - warned >= WARN_EVERY_NANOS && warnedNanos.compareAndSet(warned, now)) {
-            LOG.warn("rejected connection on {} endpoint from {}: {}", port, connection.remoteAddress(), reason(cause));
-        }
+        throttle.log(
+                LOG::warn,
+                "rejected connection on " + port + " endpoint from " + connection.remoteAddress() + ": "
+                        + reason(cause));
     }
 
     private static String reason(Throwable cause) {

@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.port;
 
+import io.cairn.server.log.GrpcLogFilter;
 import io.cairn.server.transport.EventLoops;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
@@ -33,6 +34,7 @@ final class ClientListeners {
             ServerCredentials ofPorts,
             ServerCredentials ofSockets,
             Function<NettyServerBuilder, Server> build) {
+        GrpcLogFilter.install();
         for (SocketAddress address : addresses) {
             servers.add(build.apply(
                     address instanceof UnixDomainSocketAddress
