@@ -62,7 +62,7 @@ final class AutoTls {
     private static boolean isGood(TlsFiles files, List<String> hosts) {
         try {
             TlsFiles pair = new TlsFiles(files.certificate(), files.key(), null, null, false, AllowedCertificates.ANY);
-            X509Certificate own = Credentials.of(TlsContents.of(pair), AllowedCertificates.ANY)
+            X509Certificate own = Credentials.of(TlsContents.of(pair), AllowedCertificates.ANY, null)
                     .chain()
                     .get(0);
             for (String host : hosts) {

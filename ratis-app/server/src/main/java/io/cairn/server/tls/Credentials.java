@@ -33,8 +33,12 @@ record Credentials(
     /** For a key store that is never persisted. */
     private static final char[] PASSWORD = "memory".toCharArray();
 
-    /** @throws IOException with the file and a human-readable reason */
-    static Credentials of(TlsContents contents, AllowedCertificates allowed) throws IOException {
+    /**
+     * @param before the revocations in force so far, if any
+     * @throws IOException with the file and a human-readable reason
+     */
+    static Credentials of(TlsContents contents, AllowedCertificates allowed, @Nullable Revocations before)
+            throws IOException {
         List<X509Certificate> chain = contents.certificate().read(Pem::certificates);
         PublicKey publicKey = chain.get(0).getPublicKey();
         PrivateKey key = contents.key().read(pem -> Pem.privateKey(pem, publicKey.getAlgorithm()));
@@ -47,7 +51,7 @@ record Credentials(
             Revocations revocations = contents.revocations() == null
                     ? null
                     : contents.revocations()
-                            .read(bytes -> Revocations.read(bytes, List.of(authorities.getAcceptedIssuers())));
+                            .read(bytes -> Revocations.read(bytes, List.of(authorities.getAcceptedIssuers()), before));
             return new Credentials(chain, keys(chain, key), stricter(authorities, allowed, revocations), revocations);
         } catch (GeneralSecurityException e) {
             throw new IOException(contents.certificate().path() + " cannot be used: " + e.getMessage(), e);

@@ -6,15 +6,19 @@ import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The credentials of one port. Polls their files every few seconds and reloads them once they are consistent: a new
- * certificate without its key is ignored. Open connections are unaffected. Thread-safe.
+ * The credentials of one port. Polls their files every few seconds. The certificate with its key, the CAs and the
+ * revocation lists are reloaded independently, so that one broken file cannot keep a removed CA or a revoked certificate
+ * trusted. Thread-safe.
  */
 public final class LiveCredentials implements AutoCloseable {
     /** Polling reads only a few kilobytes, and certificates are renewed hours before expiry, not seconds. */
@@ -34,13 +38,13 @@ public final class LiveCredentials implements AutoCloseable {
     private volatile Credentials current;
     private volatile String keptOld = "";
     private Instant warned = Instant.MIN;
-    private volatile Runnable changed = () -> {};
+    private volatile Consumer<Credentials> changed = before -> {};
 
     private LiveCredentials(String port, TlsFiles files) throws IOException {
         this.port = port;
         this.files = files;
         this.seen = TlsContents.of(files);
-        this.current = Credentials.of(seen, files.allowed());
+        this.current = Credentials.of(seen, files.allowed(), null);
         warnOfEnd(Instant.now());
     }
 
@@ -62,8 +66,8 @@ public final class LiveCredentials implements AutoCloseable {
         return current;
     }
 
-    /** Sets the action to run after every reload, replacing any earlier one. It must not block. */
-    void onChange(Runnable action) {
+    /** Sets the action to run after every reload, replacing any earlier one. It gets the old credentials, and must not block. */
+    void onChange(Consumer<Credentials> action) {
         changed = action;
     }
 
@@ -97,30 +101,52 @@ public final class LiveCredentials implements AutoCloseable {
                 .toInstant();
     }
 
+    /** Reads some of the files again. */
+    private interface Part {
+        TlsContents reread(TlsContents old) throws IOException;
+    }
+
     private void look() {
-        try {
-            TlsContents found = TlsContents.of(files);
-            if (!found.equals(seen)) {
-                Credentials next = Credentials.of(found, files.allowed());
-                current = next;
-                seen = found;
-                warned = Instant.MIN;
-                LOG.info("the {} port has new certificates; its own is good until {}", port, end());
-                changed.run();
+        Credentials next = current;
+        List<String> faults = new ArrayList<>();
+        for (Part part : List.<Part>of(
+                TlsContents::rereadPair, TlsContents::rereadAuthorities, TlsContents::rereadRevocations)) {
+            try {
+                TlsContents found = part.reread(seen);
+                if (!found.equals(seen)) {
+                    next = Credentials.of(found, files.allowed(), next.revocations());
+                    seen = found;
+                }
+            } catch (IOException | RuntimeException e) {
+                faults.add(String.valueOf(e.getMessage()));
             }
-            keptOld = "";
-        } catch (IOException | RuntimeException e) {
-            stay(String.valueOf(e.getMessage()));
         }
+        if (next != current) {
+            use(next);
+        }
+        stay(String.join("; ", faults));
         warnOfEnd(Instant.now());
+    }
+
+    private void use(Credentials next) {
+        Credentials before = current;
+        current = next;
+        warned = Instant.MIN;
+        LOG.info("the {} port has new certificates; its own is good until {}", port, end());
+        try {
+            changed.accept(before);
+        } catch (RuntimeException e) {
+            // An exception would end the polling for good.
+            LOG.error("cannot check the open connections of the {} port", port, e);
+        }
     }
 
     /** Logs the fault once rather than on every poll. */
     private void stay(String fault) {
-        if (!fault.equals(keptOld)) {
-            LOG.warn("the {} port keeps its old certificates: {}", port, fault);
-            keptOld = fault;
+        if (!fault.isEmpty() && !fault.equals(keptOld)) {
+            LOG.warn("the {} port keeps the old contents of a file: {}", port, fault);
         }
+        keptOld = fault;
     }
 
     private void warnOfEnd(Instant now) {
@@ -132,6 +158,13 @@ public final class LiveCredentials implements AutoCloseable {
             warned = now;
         }
         Revocations revocations = current.revocations();
+        if (revocations != null && !revocations.verified()) {
+            LOG.warn(
+                    "no trusted CA has signed the revocation list of the {} port, {}; it applies nonetheless",
+                    port,
+                    files.revocations());
+            warned = now;
+        }
         if (revocations != null && revocations.nextUpdate().filter(now::isAfter).isPresent()) {
             // The list is still enforced: listed certificates are rejected, all others accepted.
             LOG.warn("the revocation list of the {} port, {}, is out of date: renew it", port, files.revocations());

@@ -14,19 +14,30 @@ import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
-/** Rejects certificates revoked by the CRLs in a file (RFC 5280, section 5). */
-record Revocations(List<X509CRL> lists) implements StricterTrust.Rule {
+/**
+ * Rejects certificates revoked by the CRLs in a file (RFC 5280, section 5).
+ *
+ * <p>A list can only deny, so it applies even if no trusted CA has signed it. Its issuer may be an intermediate CA, or
+ * one that was just removed from the trusted CAs, which must not fail because of its list.
+ *
+ * @param verified whether a trusted CA has signed at least one list in the file
+ */
+record Revocations(List<X509CRL> lists, boolean verified) implements StricterTrust.Rule {
     /**
      * Parses CRLs in PEM or DER.
      *
-     * @param authorities each CRL must be signed by one of these
+     * @param authorities the trusted CAs
+     * @param before the lists in force so far, if any; an unverified file does not lift those of trusted CAs
      * @throws IOException with a human-readable reason
      */
-    static Revocations read(byte[] bytes, Collection<X509Certificate> authorities) throws IOException {
+    static Revocations read(byte[] bytes, Collection<X509Certificate> authorities, @Nullable Revocations before)
+            throws IOException {
         List<X509CRL> lists;
         try {
             lists = CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(bytes)).stream()
@@ -38,13 +49,12 @@ record Revocations(List<X509CRL> lists) implements StricterTrust.Rule {
         if (lists.isEmpty()) {
             throw new IOException("no revocation list is in it");
         }
-        for (X509CRL list : lists) {
-            if (authorities.stream().noneMatch(authority -> signed(list, authority))) {
-                throw new IOException(
-                        "no trusted authority has signed the revocation list of " + list.getIssuerX500Principal());
-            }
-        }
-        return new Revocations(lists);
+        Predicate<X509CRL> trusted = list -> authorities.stream().anyMatch(authority -> signed(list, authority));
+        boolean verified = lists.stream().anyMatch(trusted);
+        Stream<X509CRL> kept = verified || before == null
+                ? Stream.empty()
+                : before.lists.stream().filter(trusted);
+        return new Revocations(Stream.concat(lists.stream(), kept).toList(), verified);
     }
 
     /** The chain that the remote side presented; throws if there is none. */

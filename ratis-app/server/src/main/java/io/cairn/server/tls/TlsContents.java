@@ -24,6 +24,19 @@ record TlsContents(
                 optional(files.revocations()));
     }
 
+    /** Reads the certificate and its key again. */
+    TlsContents rereadPair() throws IOException {
+        return new TlsContents(certificate.reread(), key.reread(), authorities, revocations);
+    }
+
+    TlsContents rereadAuthorities() throws IOException {
+        return new TlsContents(certificate, key, authorities == null ? null : authorities.reread(), revocations);
+    }
+
+    TlsContents rereadRevocations() throws IOException {
+        return new TlsContents(certificate, key, authorities, revocations == null ? null : revocations.reread());
+    }
+
     private static @Nullable Content optional(@Nullable Path path) throws IOException {
         return path == null ? null : Content.of(path);
     }
@@ -45,6 +58,10 @@ record TlsContents(
             } catch (IOException e) {
                 throw new IOException(path + " cannot be read: " + e.getMessage(), e);
             }
+        }
+
+        Content reread() throws IOException {
+            return of(path);
         }
 
         <T> T read(Reader<T> reader) throws IOException {

@@ -1,8 +1,10 @@
 package io.cairn.server.tls;
 
 import io.cairn.server.config.TlsProtocols;
+import io.cairn.server.log.LogThrottle;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
@@ -28,9 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,22 +53,29 @@ public final class TlsEndpoint {
             "http/1.1",
             "h2");
 
+    /** The JDK's name for the key exchange of TLS 1.3, which is independent of the certificate. */
+    private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
+
     private static final int P_384_BITS = 384;
 
     /** The TLS 1.2 suites that BoringSSL is sure to support. Given others, it would silently offer none. */
     private static final Pattern USUAL_SUITE = Pattern.compile("TLS_ECDHE_.*_(GCM|POLY1305)_.*");
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsEndpoint.class);
+    private static final LogThrottle THROTTLE = new LogThrottle();
 
     private final LiveCredentials credentials;
     private final TlsProtocols protocols;
     private final long resumeSeconds;
-    private final Map<Channel, X509Certificate[]> shown = new ConcurrentHashMap<>();
+    private final Map<Channel, Remote> remotes = new ConcurrentHashMap<>();
     private final Context server = new Context(this::serverSide);
     private final Context client = new Context(this::clientSide);
 
     /** TLS sessions resume only within one context, so a new context revalidates all clients. */
     private record Made(Credentials of, SslContext context) {}
+
+    /** The other side of an open connection. */
+    private record Remote(X509Certificate[] chain, boolean isServer) {}
 
     /** A resumed session presents no certificate and would readmit a peer whose own has expired; 1 s is the minimum. */
     public static TlsEndpoint forPeers(LiveCredentials credentials, TlsProtocols protocols) {
@@ -82,7 +91,7 @@ public final class TlsEndpoint {
         this.resumeSeconds = resumeSeconds;
         this.credentials = credentials;
         this.protocols = protocols;
-        credentials.onChange(this::closeRevoked);
+        credentials.onChange(this::closeUntrusted);
     }
 
     /** Whether the common name of a client's certificate is its user. */
@@ -109,40 +118,56 @@ public final class TlsEndpoint {
     public void secure(Channel connection, SslHandler handler) {
         handler.handshakeFuture().addListener(handshake -> {
             if (handshake.isSuccess()) {
-                connected(connection, handler.engine().getSession());
+                connected(connection, handler.engine());
             }
         });
         connection.pipeline().addFirst(handler);
     }
 
-    /** Records the other side's certificate chain, so that its connection is closed on revocation. */
-    public void connected(Channel connection, SSLSession session) {
-        X509Certificate[] chain;
+    /** Records the other side's certificate chain, so that its connection is closed once that is no longer trusted. */
+    public void connected(Channel connection, SSLEngine engine) {
+        Remote remote;
         try {
-            chain = Revocations.shown(session);
+            remote = new Remote(Revocations.shown(engine.getSession()), engine.getUseClientMode());
         } catch (SSLPeerUnverifiedException showedNone) {
             return;
         }
-        shown.put(connection, chain);
-        connection.closeFuture().addListener(closed -> shown.remove(connection));
+        remotes.put(connection, remote);
+        connection.closeFuture().addListener(closed -> remotes.remove(connection));
         // The files may have changed since the handshake checked them.
-        closeIfRevoked(connection, chain);
+        closeIfUntrusted(connection, remote, true);
     }
 
-    private void closeRevoked() {
-        shown.forEach(this::closeIfRevoked);
+    /** Validates chains anew only if a CA was removed: a routine renewal must not end connections that have outlived their certificate. */
+    private void closeUntrusted(Credentials before) {
+        boolean removed = !List.of(credentials.current().trust().getAcceptedIssuers())
+                .containsAll(List.of(before.trust().getAcceptedIssuers()));
+        remotes.forEach((connection, remote) -> closeIfUntrusted(connection, remote, removed));
     }
 
-    private void closeIfRevoked(Channel connection, X509Certificate[] chain) {
-        Revocations revocations = credentials.current().revocations();
-        if (revocations == null) {
-            return;
-        }
+    private void closeIfUntrusted(Channel connection, Remote remote, boolean validate) {
+        Credentials current = credentials.current();
         try {
-            revocations.check(chain);
-        } catch (CertificateException revoked) {
-            LOG.warn("closed the connection of {}: {}", connection.remoteAddress(), revoked.getMessage());
-            connection.close();
+            if (validate && remote.isServer()) {
+                current.trust().checkServerTrusted(remote.chain(), ANY_KEY_EXCHANGE);
+            } else if (validate) {
+                current.trust().checkClientTrusted(remote.chain(), ANY_KEY_EXCHANGE);
+            } else if (current.revocations() != null) {
+                current.revocations().check(remote.chain());
+            }
+        } catch (CertificateException untrusted) {
+            THROTTLE.log(
+                    LOG::warn,
+                    "closed the connection of " + connection.remoteAddress() + ": " + untrusted.getMessage());
+            abort(connection);
+        }
+    }
+
+    /** Bypasses the handlers: HTTP/2 would wait for open streams to end, and TLS for the other side to read. */
+    private static void abort(Channel connection) {
+        ChannelHandlerContext first = connection.pipeline().firstContext();
+        if (first != null) {
+            first.close();
         }
     }
 

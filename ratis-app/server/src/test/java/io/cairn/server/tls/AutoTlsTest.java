@@ -39,7 +39,7 @@ final class AutoTlsTest {
 
     private byte[] certificateFor(List<String> hosts) throws IOException {
         AutoTls.provide(files, hosts);
-        assertDoesNotThrow(() -> Credentials.of(TlsContents.of(files), AllowedCertificates.ANY));
+        assertDoesNotThrow(() -> Credentials.of(TlsContents.of(files), AllowedCertificates.ANY, null));
         return Files.readAllBytes(files.certificate());
     }
 

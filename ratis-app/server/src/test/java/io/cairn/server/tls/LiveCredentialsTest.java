@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.server.config.TlsFiles;
+import io.cairn.tls.Authority;
 import io.cairn.tls.Authority.Issued;
 import io.cairn.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -46,6 +49,23 @@ class LiveCredentialsTest {
             Files.delete(folder.resolve("ca.pem"));
             await(() -> live.keptOld().endsWith("ca.pem: no such file"));
             assertEquals(next.certificate(), live.current().chain().get(0));
+        }
+    }
+
+    @Test
+    void shouldLiftNoRevocationForAListOfAnotherAuthority() throws Exception {
+        TlsFiles files = certificates.withRevocations();
+        Issued lost = certificates.client("lost");
+        certificates.revoke(lost);
+        try (LiveCredentials live = LiveCredentials.open("client", files)) {
+            Duration day = Duration.ofDays(1);
+            certificates.replace(
+                    "crl.pem", Pem.text(Authority.create("test", day).revoke(List.of(), day)));
+
+            await(() -> !live.current().revocations().verified());
+            X509Certificate[] chain = {lost.certificate()};
+            assertThrows(
+                    CertificateException.class, () -> live.current().trust().checkClientTrusted(chain, "EC"));
         }
     }
 

@@ -48,6 +48,11 @@ public final class TestCertificates {
         authority = next;
     }
 
+    /** Ends a CA rotation. */
+    public void removeOldAuthority() throws IOException {
+        replace("ca.pem", Pem.text(List.of(authority.own().certificate())));
+    }
+
     /** A new certificate and key for the port. */
     public Issued renew() throws IOException {
         Issued port = authority.issue(Profile.ofPeer("port", List.of("127.0.0.1", "localhost"), VALID));

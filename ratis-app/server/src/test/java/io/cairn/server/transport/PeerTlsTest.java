@@ -45,6 +45,24 @@ class PeerTlsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldCloseAnOpenConnectionWhenItsAuthorityIsRemoved(boolean portRemovesIt) throws IOException {
+        LiveCredentials old = LiveCredentials.open("peer", certificates.withClientCertificates(false));
+        // From here on it keeps the files as they were.
+        old.close();
+        try (LiveCredentials live = LiveCredentials.open("peer", certificates.withRevocations());
+                PeerPort port = echo("127.0.0.1", portRemovesIt ? live : old);
+                PeerTransport transport = new PeerTransport("test", tls(portRemovesIt ? old : live))) {
+            assertTrue(reaches(transport, "127.0.0.1", port));
+
+            certificates.changeAuthority();
+            certificates.removeOldAuthority();
+
+            Await.until("the connection is closed", () -> !reaches(transport, "127.0.0.1", port));
+        }
+    }
+
     @Test
     void shouldRejectACertificateForAnotherHost() throws IOException {
         try (LiveCredentials both = LiveCredentials.open("peer", certificates.withClientCertificates(false));

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.function.Function;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
@@ -44,9 +45,9 @@ final class Handshake extends ChannelInboundHandlerAdapter {
             return;
         }
         if (done.isSuccess()) {
-            SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
-            tls.connected(ctx.channel(), session);
-            ctx.pipeline().replace(this, null, next.apply(client(session)));
+            SSLEngine engine = ctx.pipeline().get(SslHandler.class).engine();
+            ctx.pipeline().replace(this, null, next.apply(client(engine.getSession())));
+            tls.connected(ctx.channel(), engine);
         } else {
             handshakes.refused(ctx.channel(), done.cause());
             ctx.close();

@@ -12,16 +12,23 @@ import io.cairn.api.etcd.AuthUserGrantRoleRequest;
 import io.cairn.api.etcd.AuthenticateRequest;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.PutRequest;
+import io.cairn.api.etcd.WatchCreateRequest;
+import io.cairn.api.etcd.WatchGrpc;
+import io.cairn.api.etcd.WatchRequest;
+import io.cairn.api.etcd.WatchResponse;
 import io.cairn.server.config.TlsFiles;
 import io.cairn.server.config.TlsProtocols;
 import io.cairn.server.etcd.EtcdError;
 import io.cairn.server.etcd.StoreServer;
 import io.cairn.server.etcd.TestServer;
+import io.cairn.server.thread.DaemonThreads;
 import io.cairn.server.tls.LiveCredentials;
 import io.cairn.server.tls.TestCertificates;
 import io.cairn.server.tls.TlsEndpoint;
+import io.cairn.testkit.Await;
 import io.cairn.tls.Authority;
 import io.cairn.tls.Authority.Issued;
+import io.cairn.tls.Pem;
 import io.cairn.tls.Profile;
 import io.cairn.tls.Profile.Use;
 import io.grpc.Channel;
@@ -30,10 +37,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
+import io.grpc.stub.BlockingClientCall;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -52,7 +61,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
@@ -276,6 +288,64 @@ class ClientTlsTest {
         assertThrows(StatusRuntimeException.class, () -> put(channel, "k"));
         channel.shutdownNow();
         put(server.channel, "k");
+    }
+
+    @Test
+    void shouldEndTheOpenStreamsOfARevokedClient() throws Exception {
+        TestServer server = serve(certificates.withRevocations());
+        Issued lost = certificates.client("lost");
+        List<CompletableFuture<?>> ends = watch(server, lost);
+        List<CompletableFuture<?>> others = watch(server, certificates.client("good"));
+
+        certificates.revoke(lost);
+
+        Await.until("both watches end", () -> ends.stream().allMatch(CompletableFuture::isDone));
+        put(server.channel, "k");
+        assertTrue(others.stream().noneMatch(CompletableFuture::isDone));
+    }
+
+    /** The revocation list is still the old CA's, and the port's own key is half replaced. */
+    @Test
+    void shouldPartWithTheClientsOfARemovedAuthority() throws Exception {
+        TlsFiles files = certificates.withRevocations();
+        Issued old = certificates.client("old");
+        certificates.changeAuthority();
+        Issued port = certificates.renew();
+        TestServer server = serve(files);
+        List<CompletableFuture<?>> ends = watch(server, old);
+        List<CompletableFuture<?>> others = watch(server, certificates.client("new"));
+
+        certificates.replace("port.key", "");
+        certificates.removeOldAuthority();
+
+        Await.until("both watches end", () -> ends.stream().allMatch(CompletableFuture::isDone));
+        assertThrows(IOException.class, () -> put(http(old), address(server)));
+        put(server.channel, "k");
+        assertTrue(others.stream().noneMatch(CompletableFuture::isDone));
+        certificates.replace("port.key", Pem.text(port.key()));
+        LiveCredentials.open("restarted", files).close();
+    }
+
+    /** Opens a watch over gRPC and one over HTTP. The futures complete when they end. */
+    private List<CompletableFuture<?>> watch(TestServer server, Issued client) throws Exception {
+        BlockingClientCall<WatchRequest, WatchResponse> call =
+                WatchGrpc.newBlockingV2Stub(server.channel(grpc(client))).watch();
+        call.write(WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("w")))
+                .build());
+        assertTrue(call.read(CALL_SECONDS, TimeUnit.SECONDS).getCreated());
+
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("https://127.0.0.1:" + address(server).getPort() + "/v3/watch"))
+                .POST(BodyPublishers.ofString("{\"create_request\":{\"key\":\"dw==\"}}"))
+                .build();
+        HttpResponse<InputStream> json = http(client).send(request, BodyHandlers.ofInputStream());
+        assertEquals(200, json.statusCode());
+        return List.of(inBackground(call::read), inBackground(json.body()::readAllBytes));
+    }
+
+    private static CompletableFuture<?> inBackground(Callable<?> read) {
+        return CompletableFuture.runAsync(new FutureTask<>(read), task -> DaemonThreads.start("reader", task));
     }
 
     @Test
