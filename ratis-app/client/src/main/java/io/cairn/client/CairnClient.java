@@ -211,10 +211,11 @@ public final class CairnClient implements AutoCloseable {
         }
 
         /**
-         * Enables TLS and presents this client certificate to servers that request one.
+         * Enables TLS and presents this client certificate to servers that request one. Both files, like that of
+         * {@link #trust}, are read again for every new connection.
          *
          * @param certificate PEM file with the certificate and its chain
-         * @param key PEM file with the private key
+         * @param key PEM file with the unencrypted private key, in PKCS#8, PKCS#1 or SEC 1
          */
         public Builder certificate(Path certificate, Path key) {
             Tls so = tls();

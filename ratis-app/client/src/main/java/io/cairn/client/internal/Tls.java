@@ -1,12 +1,7 @@
 package io.cairn.client.internal;
 
-import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,26 +20,6 @@ public record Tls(
 
     /** @throws IllegalArgumentException if a file is missing or invalid */
     SslContext context() {
-        SslContextBuilder builder = GrpcSslContexts.forClient();
-        if (trustsAnybody) {
-            builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-        } else if (authorities != null) {
-            builder.trustManager(readable(authorities).toFile());
-        }
-        if (certificate != null && key != null) {
-            builder.keyManager(readable(certificate).toFile(), readable(key).toFile());
-        }
-        try {
-            return builder.build();
-        } catch (SSLException e) {
-            throw new IllegalArgumentException("TLS cannot be set up: " + e.getMessage(), e);
-        }
-    }
-
-    private static Path readable(Path file) {
-        if (!Files.isReadable(file)) {
-            throw new IllegalArgumentException("cannot read " + file);
-        }
-        return file;
+        return new ReloadingSslContext(this);
     }
 }

@@ -1,0 +1,112 @@
+package io.cairn.client.internal;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads certificates and unencrypted keys in PKCS#8, PKCS#1 or SEC 1. The JDK reads only PKCS#8, and Bouncy Castle
+ * would add 9 MB to every program that uses the client.
+ */
+final class PemFile {
+    private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END");
+    private static final Pattern KEY = Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([^-]*)-----END");
+
+    private static final int SEQUENCE = 0x30;
+    private static final int OCTET_STRING = 0x04;
+    private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
+
+    /** In DER, this bit marks a length that is given in further bytes; the other bits count them. */
+    private static final int LONG_LENGTH = 0x80;
+
+    private final Path path;
+    private final String text;
+
+    private PemFile(Path path, String text) {
+        this.path = path;
+        this.text = text;
+    }
+
+    static PemFile read(Path path) throws IOException {
+        try {
+            return new PemFile(path, Files.readString(path, StandardCharsets.ISO_8859_1));
+        } catch (IOException e) {
+            throw new IOException("cannot read " + path, e);
+        }
+    }
+
+    /** In file order; never empty. */
+    List<X509Certificate> certificates() throws IOException {
+        List<X509Certificate> all = new ArrayList<>();
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            for (Matcher block = CERTIFICATE.matcher(text); block.find(); ) {
+                byte[] der = Base64.getMimeDecoder().decode(block.group(1));
+                all.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der)));
+            }
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException(path + " holds a malformed certificate", e);
+        }
+        if (all.isEmpty()) {
+            throw new IOException(path + " holds no certificate in PEM");
+        }
+        return List.copyOf(all);
+    }
+
+    /** The first private key, which must have the algorithm of the given public key. */
+    PrivateKey privateKey(PublicKey publicKey) throws IOException {
+        Matcher block = KEY.matcher(text);
+        if (!block.find()) {
+            throw new IOException(path + " holds no unencrypted private key in PEM");
+        }
+        try {
+            byte[] der = Base64.getMimeDecoder().decode(block.group(2));
+            byte[] pkcs8 = block.group(1) == null
+                    ? der
+                    : element(SEQUENCE, VERSION_0, algorithmOf(publicKey), element(OCTET_STRING, der));
+            return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException(path + " holds no valid key for " + publicKey.getAlgorithm(), e);
+        }
+    }
+
+    /** PKCS#8 is the older formats plus an algorithm identifier, which is also the first element of a public key. */
+    private static byte[] algorithmOf(PublicKey key) {
+        byte[] der = key.getEncoded();
+        int start = (der[1] & LONG_LENGTH) == 0 ? 2 : 2 + (der[1] & (LONG_LENGTH - 1));
+        // The identifiers of RSA and of named curves are short enough for a length of one byte.
+        return Arrays.copyOfRange(der, start, start + 2 + der[start + 1]);
+    }
+
+    /** Encodes a DER element of less than 64 KiB. */
+    private static byte[] element(int tag, byte[]... parts) {
+        int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
+        ByteArrayOutputStream der = new ByteArrayOutputStream();
+        der.write(tag);
+        if (length > 0xff) {
+            der.write(LONG_LENGTH | 2);
+            der.write(length >> Byte.SIZE);
+        } else if (length >= LONG_LENGTH) {
+            der.write(LONG_LENGTH | 1);
+        }
+        der.write(length);
+        Arrays.stream(parts).forEach(der::writeBytes);
+        return der.toByteArray();
+    }
+}
