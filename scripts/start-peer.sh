@@ -134,6 +134,8 @@ run_supervised() {
 read_arguments "$@"
 require_build
 java_command
+# Data files are for this user alone. An archive of classes is for all: root may make it for a service.
+[[ -n ${CAIRN_SAVE_CLASSES:-} ]] || umask 077
 if [[ $supervise == true ]]; then
   run_supervised
 fi

@@ -96,6 +96,9 @@ expect "doctor" '^nothing is wrong: 3 members, n[123] leads, 1 may fail$' cairn 
 expect_failure "a fourth peer" 'member add n4 --peer-urls=http://127.0.0.1:12380 && scripts/start-cluster.sh n4$' "$SCRIPTS/start-cluster.sh" n4
 expect_failure "busy port" 'port 2379, which n1 needs, is taken by pid [0-9]+' env CAIRN_DATA="$CAIRN_DATA/other" "$SCRIPTS/start-cluster.sh" n1
 
+step "no other user can read the data"
+expect "files open to others" '^0$' wc -l < <(find "$CAIRN_DATA"/n[123] -perm /077)
+
 step "every endpoint takes put, get and txn"
 etcdctl=
 find_etcdctl

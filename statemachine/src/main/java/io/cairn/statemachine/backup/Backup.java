@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -88,6 +89,8 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
     /** Durably records a successful verification. */
     public void markVerified(long nowMillis) throws IOException {
         Path next = directory.resolveSibling("." + directory.getFileName() + "." + VERIFIED);
+        Files.deleteIfExists(next);
+        Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.write(next, CheckedText.encode(List.of(AT + nowMillis)));
         sync(next);
         Files.move(next, directory.resolve(VERIFIED), StandardCopyOption.ATOMIC_MOVE);

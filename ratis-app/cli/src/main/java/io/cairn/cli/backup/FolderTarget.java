@@ -26,7 +26,7 @@ final class FolderTarget implements BackupTarget {
 
     /** @param root created if missing */
     FolderTarget(Path root) throws IOException {
-        this.root = Files.createDirectories(root.toAbsolutePath().normalize());
+        this.root = Files.createDirectories(root.toAbsolutePath().normalize(), StagingFolder.ONLY_MINE);
     }
 
     @Override

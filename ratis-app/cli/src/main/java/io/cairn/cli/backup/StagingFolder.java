@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +23,7 @@ final class StagingFolder implements AutoCloseable {
     private static final String LOCK = ".lock";
 
     /** Backups contain clients' secrets and data from which passwords can be guessed. */
-    private static final FileAttribute<?> ONLY_MINE =
+    static final FileAttribute<Set<PosixFilePermission>> ONLY_MINE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private final Path path;
@@ -55,6 +56,8 @@ final class StagingFolder implements AutoCloseable {
         FileChannel channel;
         try {
             Files.createDirectories(path, ONLY_MINE);
+            // It may have existed already. This fails if it belongs to another user.
+            Files.setPosixFilePermissions(path, ONLY_MINE.value());
             channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (AccessDeniedException e) {
             throw new IOException("cannot write to " + e.getFile() + "; name another folder with --staging", e);

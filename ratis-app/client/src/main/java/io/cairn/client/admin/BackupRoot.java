@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -20,9 +22,14 @@ record BackupRoot(Path path) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+    /** A backup holds all values, the password hashes and the token key, so only its owner may read it. */
+    private static final String DIRECTORY_MODE = "rwx------";
+
+    private static final String FILE_MODE = "rw-------";
+
     static BackupRoot open(Path path) throws IOException {
         Path absolute = path.toAbsolutePath().normalize();
-        Files.createDirectories(absolute);
+        Files.createDirectories(absolute, mode(absolute, DIRECTORY_MODE));
         return new BackupRoot(absolute);
     }
 
@@ -39,6 +46,22 @@ record BackupRoot(Path path) {
         Files.move(complete, target, StandardCopyOption.ATOMIC_MOVE);
         sync(path);
         return target;
+    }
+
+    static Path createDirectory(Path directory) throws IOException {
+        return Files.createDirectory(directory, mode(directory, DIRECTORY_MODE));
+    }
+
+    static Path createFile(Path file) throws IOException {
+        return Files.createFile(file, mode(file, FILE_MODE));
+    }
+
+    private static FileAttribute<?>[] mode(Path path, String permissions) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
     }
 
     static void sync(Path fileOrFolder) throws IOException {
@@ -72,7 +95,7 @@ record BackupRoot(Path path) {
         /** Creates it under a name that no other process uses. */
         static Partial in(Path root) throws IOException {
             String name = ".saving-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
-            Partial partial = new Partial(Files.createDirectory(root.resolve(name)));
+            Partial partial = new Partial(createDirectory(root.resolve(name)));
             try {
                 Runtime.getRuntime().addShutdownHook(partial.whenEnding);
                 return partial;

@@ -46,7 +46,7 @@ final class BackupWriter implements AutoCloseable {
         this.progress = progress;
         this.partial = root.begin();
         this.folder = partial.folder();
-        Files.createDirectory(folder.resolve(FILES));
+        BackupRoot.createDirectory(folder.resolve(FILES));
     }
 
     /** The peer broke the protocol or sent damaged data. */
@@ -96,7 +96,7 @@ final class BackupWriter implements AutoCloseable {
     private void next() throws IOException {
         for (BackupFile file = missing.peek(); file != null; file = missing.peek()) {
             sum.reset();
-            open = FileChannel.open(path(file), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            open = FileChannel.open(BackupRoot.createFile(path(file)), StandardOpenOption.WRITE);
             if (file.getSize() > 0) {
                 return;
             }
@@ -160,7 +160,7 @@ final class BackupWriter implements AutoCloseable {
     }
 
     private void write(String name, ByteString content) throws IOException {
-        Path file = folder.resolve(name);
+        Path file = BackupRoot.createFile(folder.resolve(name));
         Files.write(file, content.toByteArray());
         BackupRoot.sync(file);
     }

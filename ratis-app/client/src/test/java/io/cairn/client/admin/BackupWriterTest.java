@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -159,5 +160,18 @@ class BackupWriterTest {
         assertThrows(BackupWriter.Broken.class, () -> save(proof()));
         assertThrows(BackupWriter.Broken.class, () -> save(head(5, file("../x", "good")), data("good"), proof()));
         assertEquals(List.of(), names());
+    }
+
+    @Test
+    void shouldLetNoOtherUserReadABackup() throws Exception {
+        folder = folder.resolve("backups");
+        save(head(1, file("a", "secret")), data("secret"), proof());
+
+        try (Stream<Path> all = Files.walk(folder)) {
+            for (Path path : all.toList()) {
+                String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+                assertEquals(Files.isDirectory(path) ? "rwx------" : "rw-------", mode, path.toString());
+            }
+        }
     }
 }

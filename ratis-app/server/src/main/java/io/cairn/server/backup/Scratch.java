@@ -1,5 +1,6 @@
 package io.cairn.server.backup;
 
+import io.cairn.server.disk.OwnerOnly;
 import io.cairn.server.offline.FileTrees;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -21,7 +22,7 @@ final class Scratch implements AutoCloseable {
     /** Returns a path for a new subdirectory. Creates its parent lazily, since a backup may be on read-only storage. */
     Path room(String name) throws IOException {
         try {
-            Path room = Files.createDirectories(folder).resolve(name);
+            Path room = OwnerOnly.create(folder).resolve(name);
             FileTrees.delete(room);
             return room;
         } catch (AccessDeniedException e) {

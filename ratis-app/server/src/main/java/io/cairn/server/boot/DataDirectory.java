@@ -1,6 +1,7 @@
 package io.cairn.server.boot;
 
 import io.cairn.server.boot.Identity.Phase;
+import io.cairn.server.disk.OwnerOnly;
 import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -51,6 +52,8 @@ public final class DataDirectory implements AutoCloseable {
                 Identity known = file.exists() ? known(file, path, name, token) : fresh(path, name, token);
                 Identity counted = known.nextIncarnation();
                 file.write(counted);
+                // Only now is it certain that the path is a data directory, and not a mistyped one.
+                OwnerOnly.restrict(path);
                 return new DataDirectory(path, lockFile, file, counted);
             } catch (IOException | StartRefused | RuntimeException | Error e) {
                 lockFile.close();

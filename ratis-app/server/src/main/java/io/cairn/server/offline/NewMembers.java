@@ -1,6 +1,7 @@
 package io.cairn.server.offline;
 
 import io.cairn.server.boot.RestoredIdentity;
+import io.cairn.server.disk.OwnerOnly;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.checkpoint.Checkpoint.Claim;
 import io.cairn.statemachine.checkpoint.Checkpoints;
@@ -111,7 +112,7 @@ public final class NewMembers {
         Files.createDirectories(parent);
         Path half = parent.resolve(directory.getFileName() + HALF_MADE);
         FileTrees.delete(half);
-        Files.createDirectory(half);
+        OwnerOnly.create(half);
         try {
             StoredState state = fill(half, source, name);
             Files.deleteIfExists(directory);
@@ -129,6 +130,7 @@ public final class NewMembers {
         StoredState state = Seed.begin(store, beginning());
         checkpoint(half, store, state);
         identities.writeTo(half, name);
+        OwnerOnly.restrict(half);
         FileTrees.sync(half);
         return state;
     }

@@ -1,5 +1,6 @@
 package io.cairn.server.recover;
 
+import io.cairn.server.disk.OwnerOnly;
 import io.cairn.server.offline.NewMembers;
 import io.cairn.server.offline.Report;
 import io.cairn.server.raft.model.EntryConsumer;
@@ -16,7 +17,6 @@ import io.cairn.statemachine.store.Seed;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -38,7 +38,7 @@ final class Recovered implements NewMembers.Source {
      * @param scratch does not exist yet; the caller deletes it
      */
     static Recovered make(Survivor from, Path scratch, Report report) throws IOException {
-        Files.createDirectories(scratch);
+        OwnerOnly.create(scratch);
         Path directory = scratch.resolve("store");
         Base base = from.base();
         if (base != null) {

@@ -16,6 +16,7 @@ import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.View;
+import io.cairn.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -143,5 +144,15 @@ class RestoreBackupTest {
                 List.of("one"),
                 List.of(String.valueOf(backup.getParent().toFile().list()[0])));
         assertEquals(1, backup.getParent().toFile().list().length);
+    }
+
+    @Test
+    void shouldLetNoOtherUserReadTheNewDirectoryOrAScratchCopy() throws Exception {
+        restore("a", "n1", "t");
+        assertEquals(List.of(), Folders.openToOthers(folder.resolve("a/n1")));
+
+        try (Scratch scratch = new Scratch(backup)) {
+            assertEquals(List.of(), Folders.openToOthers(scratch.room("copy").getParent()));
+        }
     }
 }

@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.server.boot.Identity.Phase;
 import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.testkit.Folders;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,5 +111,24 @@ class DataDirectoryTest {
             assertEquals(Phase.STARTED, directory.identity().phase());
             assertEquals(founders, directory.identity().founders());
         }
+    }
+
+    @Test
+    void shouldShutOtherUsersOutOfANewDirectoryAndOfAnOldOne() throws Exception {
+        Path data = folder.resolve("n1");
+        open("n1", "t").close();
+        assertEquals(List.of(), Folders.openToOthers(data));
+
+        Path table =
+                Files.createFile(Files.createDirectory(data.resolve("store")).resolve("table"));
+        Path outside = Files.createFile(folder.resolve("outside"));
+        for (Path path : List.of(data, table.getParent(), table, outside)) {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        Path link = Files.createSymbolicLink(data.resolve("link"), outside);
+        refusal("n2", "t");
+        assertTrue(Folders.openToOthers(data).contains(data), "a directory that it refuses stays as it is");
+        open("n1", "t").close();
+        assertEquals(List.of(link), Folders.openToOthers(data));
     }
 }
