@@ -24,7 +24,9 @@ import io.cairn.server.contract.FailStop.Removed;
 import io.cairn.server.contract.PeerInfo;
 import io.cairn.server.contract.Proposals;
 import io.cairn.server.contract.SlowRequests;
+import io.cairn.server.determinism.CorruptionCheck;
 import io.cairn.server.determinism.DeterminismCheck;
+import io.cairn.server.determinism.HashService;
 import io.cairn.server.lease.FormerLeader;
 import io.cairn.server.lease.LeaseCallService;
 import io.cairn.server.lease.LeaseRouter;
@@ -92,6 +94,8 @@ public final class Peer implements AutoCloseable {
     private final DataDirectory directory;
     private final Store store;
     private final Housekeeping housekeeping;
+    private final HashService hashes;
+    private final CorruptionCheck corruption;
     private final Applier applier;
     private final MetricRegistry metrics = new MetricRegistry();
     private final PeerMeters meters = new PeerMeters(metrics);
@@ -223,6 +227,10 @@ public final class Peer implements AutoCloseable {
         housekeeping = resources.push(new Housekeeping(
                 config, own.id(), log, store, state.checkpoints(), checkpointer, proposer, calls, this.failStop));
         housekeeping.register(service);
+        hashes = new HashService(store::view, applier.appliedIndex(), this.failStop);
+        service.serve(CallCase.HISTORY_HASH, hashes);
+        corruption = new CorruptionCheck(
+                config.corruptionChecks(), store::view, neighbours, log::leadsReady, proposer, this.failStop);
         members = new MemberCalls(own.id(), log, memberService, calls, applier.appliedIndex(), store);
         status = new OwnStatus(
                 config,
@@ -393,6 +401,7 @@ public final class Peer implements AutoCloseable {
             lessor.start();
             // Keeps clients on other peers until this one has applied everything acknowledged before it started.
             boolean hasMajority = startBarrier.await();
+            corruption.start();
             if (submissions != null) {
                 submissions.start();
             }
@@ -526,6 +535,8 @@ public final class Peer implements AutoCloseable {
         CloseStack.inOrder(
                 () -> leave(orderly),
                 housekeeping::stop,
+                corruption,
+                hashes,
                 () -> stopServing(orderly),
                 proposer,
                 fetcher::close,

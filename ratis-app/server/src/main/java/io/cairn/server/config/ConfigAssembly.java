@@ -2,6 +2,7 @@ package io.cairn.server.config;
 
 import io.cairn.server.config.PeerConfig.Authentication;
 import io.cairn.server.config.PeerConfig.AutoCompaction;
+import io.cairn.server.config.PeerConfig.CorruptionChecks;
 import io.cairn.server.config.PeerConfig.DiskMarks;
 import io.cairn.server.config.PeerConfig.HttpAccess;
 import io.cairn.server.config.PeerConfig.Tracing;
@@ -54,6 +55,7 @@ final class ConfigAssembly {
                 diskMarks(),
                 electionTimeout(),
                 AutoCompaction.read(given(Setting.AUTO_COMPACTION_MODE), given(Setting.AUTO_COMPACTION_RETENTION)),
+                CorruptionChecks.read(layers),
                 maxRequestBytes(),
                 maxTxnOps(),
                 watchProgressInterval(),
@@ -71,7 +73,28 @@ final class ConfigAssembly {
         checkLogBounds(config);
         checkCluster(config);
         checkPeerTls(config);
+        warnOfPlaintext(
+                Setting.LISTEN_CLIENT_URLS,
+                Setting.CERT_FILE,
+                Setting.TRUSTED_CA_FILE,
+                Setting.CLIENT_CERT_AUTH,
+                Setting.AUTO_TLS);
+        warnOfPlaintext(
+                Setting.LISTEN_PEER_URLS,
+                Setting.PEER_CERT_FILE,
+                Setting.PEER_TRUSTED_CA_FILE,
+                Setting.PEER_CLIENT_CERT_AUTH);
         return config;
+    }
+
+    /** As in etcd, only the URL turns TLS on. Whoever sets these without it probably believes that the port is protected. */
+    private void warnOfPlaintext(Setting urls, Setting... tls) throws ConfigException {
+        if (Addresses.ports(given(urls)).stream().noneMatch(HostPort::secure)) {
+            Stream.of(tls)
+                    .filter(setting -> !given(setting).text().equals(setting.defaultText()))
+                    .forEach(setting ->
+                            layers.warn(given(setting).say("has no effect: " + urls.flag() + " has no https:// URL")));
+        }
     }
 
     private @Nullable TlsFiles clientTls() throws ConfigException {

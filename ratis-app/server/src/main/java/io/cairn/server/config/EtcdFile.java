@@ -22,8 +22,9 @@ final class EtcdFile {
     private static final Map<String, String> SECTIONS =
             Map.of("client-transport-security", "", "peer-transport-security", PEER);
 
-    /** In etcd's configuration file, and only there, this value is in nanoseconds. */
-    private static final String IN_NANOS = "watch-progress-notify-interval";
+    /** In etcd's configuration file, and only there, these values are in nanoseconds. */
+    private static final String IN_NANOS =
+            "watch-progress-notify-interval|(experimental-)?(corrupt|compact-hash)-check-time";
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -80,7 +81,7 @@ final class EtcdFile {
         }
         if (value instanceof List<?> list) {
             texts.put(key, list.stream().map(String::valueOf).collect(Collectors.joining(",")));
-        } else if (key.equals(IN_NANOS) && value instanceof Number nanos) {
+        } else if (key.matches(IN_NANOS) && value instanceof Number nanos) {
             texts.put(key, nanos.longValue() / NANOS_PER_MILLI + "ms");
         } else {
             texts.put(key, String.valueOf(value));

@@ -2,6 +2,7 @@ package io.cairn.server.config;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -25,7 +26,23 @@ final class EtcdFlags {
     /** On by default in etcd, so whoever sets one to false expects an effect. */
     private static final Set<String> ALWAYS_ON = Set.of("strict-reconfig-check", "pre-vote");
 
+    /** etcd's other names for Cairn's settings. */
+    private static final Map<String, Setting> ALIASES = Map.of(
+            "experimental-initial-corrupt-check", Setting.INITIAL_CORRUPT_CHECK,
+            "experimental-corrupt-check-time", Setting.CORRUPT_CHECK_TIME,
+            "experimental-compact-hash-check-enabled", Setting.COMPACT_HASH_CHECK,
+            "experimental-compact-hash-check-time", Setting.COMPACT_HASH_CHECK_TIME);
+
+    /** The feature gates that protect data. The others tune etcd's implementation. */
+    private static final Map<String, Setting> GATES = Map.of(
+            "InitialCorruptCheck", Setting.INITIAL_CORRUPT_CHECK, "CompactHashCheck", Setting.COMPACT_HASH_CHECK);
+
+    /** Cairn always skips this check, so it is {@code false} that cannot be ignored. */
+    private static final String SKIP_SAN = "(experimental-)?peer-skip-client-san-verification";
+
     static {
+        REFUSED.put("peer-client-cert-file", "use one --peer-cert-file that is valid for servers and clients");
+        REFUSED.put("peer-client-key-file", "use one --peer-key-file for both directions");
         REFUSED.put("peer-auto-tls", "it would let anybody in who speaks TLS; make certificates with 'cairn cert'");
         ignore("the JSON API needs no certificate of its own", "client-cert-file client-key-file");
         ignore("the certificate of --auto-tls is renewed by itself at a start", "self-signed-cert-validity");
@@ -38,11 +55,8 @@ final class EtcdFlags {
                         + " max-wals snapshot-catchup-entries experimental-snapshot-catchup-entries");
         ignore("the log is in the data directory", "wal-dir");
         ignore("it follows from --election-timeout", "heartbeat-interval initial-election-tick-advance");
-        ignore(
-                "Cairn always does this",
-                "strict-reconfig-check pre-vote"
-                        + " experimental-initial-corrupt-check experimental-corrupt-check-time corrupt-check-time"
-                        + " experimental-compact-hash-check-enabled experimental-compact-hash-check-time compact-hash-check-time");
+        // CandidateTest and LeaderMembersTest hold these two claims, and PowerLossIT the one about syncing.
+        ignore("Cairn always does this", "strict-reconfig-check pre-vote");
         ignore("there is no v2 API", "enable-v2 v2-deprecation");
         ignore("Cairn always syncs its log", "unsafe-no-fsync");
         ignore(
@@ -52,10 +66,11 @@ final class EtcdFlags {
                         + " compaction-sleep-interval experimental-compaction-sleep-interval"
                         + " bootstrap-defrag-threshold-megabytes experimental-bootstrap-defrag-threshold-megabytes");
         ignore(
-                "Cairn's features are always on",
-                "feature-gates experimental-enable-lease-checkpoint"
-                        + " experimental-enable-lease-checkpoint-persist experimental-txn-mode-write-with-shared-buffer"
-                        + " experimental-stop-grpc-service-on-defrag");
+                "a new leader takes the remaining times of leases from the old one, if that still runs",
+                "experimental-enable-lease-checkpoint experimental-enable-lease-checkpoint-persist");
+        ignore(
+                "it tunes etcd's implementation",
+                "experimental-txn-mode-write-with-shared-buffer experimental-stop-grpc-service-on-defrag");
         ignore(
                 "etcd's defaults hold",
                 "max-concurrent-streams grpc-keepalive-min-time grpc-keepalive-interval"
@@ -68,7 +83,8 @@ final class EtcdFlags {
                         + " warning-apply-duration"
                         + " experimental-warning-apply-duration");
         ignore("it is --warning-unary-request-duration now", "experimental-warning-unary-request-duration");
-        ignore("/metrics always has everything", "metrics enable-pprof");
+        ignore("/metrics has one level of detail", "metrics");
+        ignore("pprof is for programs written in Go", "enable-pprof");
         ignore(
                 "write it without 'experimental-'",
                 "experimental-enable-distributed-tracing experimental-distributed-tracing-address"
@@ -90,15 +106,28 @@ final class EtcdFlags {
     }
 
     /**
-     * Warns about a flag that has no effect, and rejects one that must not be ignored.
+     * Translates a flag that Cairn has under another name, warns about one that has no effect, and rejects one that must not be ignored.
      *
      * @param text the flag's value; empty or false is accepted silently
      * @return false if etcd has no such flag
      */
     static boolean take(String key, String text, String origin, Layers layers) throws ConfigException {
+        if (ALIASES.containsKey(key)) {
+            layers.put(ALIASES.get(key), text, origin);
+            return true;
+        }
+        if (key.equals("feature-gates")) {
+            gates(text, origin, layers);
+            return true;
+        }
+        if (key.matches(SKIP_SAN) && text.matches(EtcdValues.FALSE)) {
+            throw new ConfigException(
+                    "--" + key + "=false (" + origin
+                            + ") is not supported: a peer's address is not looked for in its certificate; remove it, and restrict peers with --peer-cert-allowed-cn or --peer-cert-allowed-hostname");
+        }
         String instead = REFUSED.get(key);
         String why = IGNORED.get(key);
-        boolean off = text.equals("false") && !ALWAYS_ON.contains(key);
+        boolean off = text.matches(EtcdValues.FALSE) && !ALWAYS_ON.contains(key);
         if (!text.isEmpty() && !off) {
             if (instead != null) {
                 throw new ConfigException("--" + key + " (" + origin + ") is not supported: " + instead);
@@ -108,5 +137,23 @@ final class EtcdFlags {
             }
         }
         return instead != null || why != null;
+    }
+
+    /** Both gates are alpha in etcd, so {@code AllAlpha} sets those that are not named. */
+    private static void gates(String text, String origin, Layers layers) {
+        Map<String, String> gates = new LinkedHashMap<>();
+        for (String gate : text.split(",")) {
+            String[] pair = gate.split("=", 2);
+            gates.put(pair[0].strip(), pair.length == 2 ? pair[1] : "");
+        }
+        GATES.forEach((gate, setting) -> {
+            String value = gates.getOrDefault(gate, gates.get("AllAlpha"));
+            if (value != null) {
+                layers.put(setting, value, origin);
+            }
+        });
+        gates.keySet().stream()
+                .filter(gate -> !gate.isEmpty() && !gate.equals("AllAlpha") && !GATES.containsKey(gate))
+                .forEach(gate -> layers.warn("the feature gate " + gate + " (" + origin + ") means nothing here"));
     }
 }

@@ -9,13 +9,22 @@ import java.util.Set;
 
 /** Translates etcd's special values into ordinary ones, so that {@link ConfigAssembly} need not handle them. */
 final class EtcdValues {
-    private static final List<Setting> ZERO_IS_DEFAULT =
-            List.of(Setting.QUOTA_BACKEND_BYTES, Setting.AUTH_TOKEN_TTL, Setting.WATCH_PROGRESS_NOTIFY_INTERVAL);
+    private static final List<Setting> ZERO_IS_DEFAULT = List.of(
+            Setting.QUOTA_BACKEND_BYTES,
+            Setting.AUTH_TOKEN_TTL,
+            Setting.WATCH_PROGRESS_NOTIFY_INTERVAL,
+            Setting.CORRUPT_CHECK_TIME,
+            Setting.COMPACT_HASH_CHECK_TIME);
 
     /** For etcd's "no quota": more than any disk has. */
     private static final String UNLIMITED = "1024TiB";
 
     private static final String ETCD_DEFAULT_NAME = "default";
+    /** The spellings of Go's {@code strconv.ParseBool}, as patterns. */
+    static final String TRUE = "1|t|T|true|True|TRUE";
+
+    static final String FALSE = "0|f|F|false|False|FALSE";
+
     private static final String ANY_PORT = ":0";
 
     private final Layers layers;
@@ -40,8 +49,8 @@ final class EtcdValues {
     private void switches() {
         for (Setting setting : Setting.values()) {
             if (setting.isSwitch() && setting != Setting.SUPERVISE) {
-                replaceIf(setting, "1|t|T|True|TRUE", "true");
-                replaceIf(setting, "0|f|F|False|FALSE", "false");
+                replaceIf(setting, TRUE, "true");
+                replaceIf(setting, FALSE, "false");
             }
         }
     }

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param disk free disk space thresholds
  * @param electionTimeout shortest time without a leader after which this peer stands for election
  * @param autoCompaction history compaction policy, run by the leader
+ * @param corruptionChecks when this peer compares its data with the other members
  * @param maxRequestBytes maximum size of a write request
  * @param maxTxnOps maximum operations per transaction
  * @param watchProgressInterval interval between progress notifications, for watches that request them
@@ -75,6 +76,7 @@ public record PeerConfig(
         DiskMarks disk,
         Duration electionTimeout,
         AutoCompaction autoCompaction,
+        CorruptionChecks corruptionChecks,
         int maxRequestBytes,
         int maxTxnOps,
         Duration watchProgressInterval,
@@ -196,6 +198,24 @@ public record PeerConfig(
             return period.isZero()
                     ? NONE
                     : new AutoCompaction(Mode.PERIODIC, Limits.atLeast(retention, period, Limits.RETENTION_MIN), 0);
+        }
+    }
+
+    /**
+     * When a peer compares its data with the other members. A zero interval disables that check.
+     *
+     * @param initial whether it does so before it serves clients
+     * @param interval time between the leader's checks
+     * @param compactionInterval how often the leader looks for a new compaction, after which it checks
+     */
+    public record CorruptionChecks(boolean initial, Duration interval, Duration compactionInterval) {
+        static CorruptionChecks read(Layers layers) throws ConfigException {
+            SettingValue time = layers.get(Setting.COMPACT_HASH_CHECK_TIME);
+            boolean afterCompaction = layers.get(Setting.COMPACT_HASH_CHECK).isFirst("true", "false");
+            return new CorruptionChecks(
+                    layers.get(Setting.INITIAL_CORRUPT_CHECK).isFirst("true", "false"),
+                    Quantities.duration(layers.get(Setting.CORRUPT_CHECK_TIME)),
+                    afterCompaction ? Quantities.duration(time) : Duration.ZERO);
         }
     }
 

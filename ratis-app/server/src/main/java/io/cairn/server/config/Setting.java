@@ -162,6 +162,23 @@ enum Setting {
             "1h",
             "how much history automatic compaction keeps; a plain number means hours, or revisions in revision mode;"
                     + " 0 keeps everything"),
+    INITIAL_CORRUPT_CHECK(
+            "initial-corrupt-check",
+            "true|false",
+            "false",
+            "compare data with the other members at startup, and stop if it differs and no majority confirms it"),
+    CORRUPT_CHECK_TIME(
+            "corrupt-check-time",
+            "DURATION",
+            "0s",
+            "how often the leader compares the members' data, raising the CORRUPT alarm if it differs; 0s for never"),
+    COMPACT_HASH_CHECK(
+            "compact-hash-check",
+            "true|false",
+            "false",
+            "have the leader also compare the members' data after each compaction"),
+    COMPACT_HASH_CHECK_TIME(
+            "compact-hash-check-time", "DURATION", "1m", "how often compact-hash-check looks for a new compaction"),
     ELECTION_TIMEOUT(
             "election-timeout",
             "DURATION",

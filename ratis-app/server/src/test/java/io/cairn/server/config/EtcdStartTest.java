@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.config.PeerConfig.CorruptionChecks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +70,7 @@ final class EtcdStartTest {
                         "ETCD_ROOT_PASWORD is no setting of etcd or Cairn, and is ignored",
                         "--snapshot-count (from the command line) means nothing here:"
                                 + " checkpoints have settings of their own, --snapshot-entries and others",
-                        "--enable-pprof (from the command line) means nothing here: /metrics always has everything"),
+                        "--enable-pprof (from the command line) means nothing here: pprof is for programs written in Go"),
                 warnings);
     }
 
@@ -100,7 +101,8 @@ final class EtcdStartTest {
                 "--watch-progress-notify-interval=5s");
 
         assertEquals(Duration.ofSeconds(5), config.watchProgressInterval());
-        assertEquals(2, warnings.size(), warnings::toString);
+        assertEquals(1, warnings.size(), warnings::toString);
+        assertTrue(config.corruptionChecks().initial());
         assertTrue(config.clientTls().namesUsers());
         assertEquals(
                 Path.of("/etc/kubernetes/pki/etcd/ca.crt"), config.peerTls().authorities());
@@ -241,5 +243,42 @@ final class EtcdStartTest {
         read(Map.of(), "--pre-vote=false");
         assertEquals(
                 List.of("--pre-vote (from the command line) means nothing here: Cairn always does this"), warnings);
+    }
+
+    @Test
+    void shouldObeyEverySpellingOfTheCorruptionChecks() throws Exception {
+        CorruptionChecks all = new CorruptionChecks(true, Duration.ofHours(1), Duration.ofMinutes(1));
+        Path file = Files.writeString(folder.resolve("etcd.yml"), """
+                feature-gates: AllAlpha=true
+                corrupt-check-time: 3600000000000
+                compact-hash-check-time: 0
+                """);
+        for (String flags : List.of(
+                "--feature-gates=InitialCorruptCheck=true,CompactHashCheck=true --corrupt-check-time=1h",
+                "--experimental-initial-corrupt-check --experimental-compact-hash-check-enabled=1 --experimental-corrupt-check-time 60m",
+                "--config-file=" + file)) {
+            assertEquals(all, read(Map.of(), flags.split(" ")).corruptionChecks(), flags);
+        }
+        assertEquals(List.of(), warnings);
+
+        assertEquals(
+                new CorruptionChecks(false, Duration.ZERO, Duration.ZERO),
+                read(Map.of("ETCD_FEATURE_GATES", "InitialCorruptCheck=false,LeaseCheckpoint=true"))
+                        .corruptionChecks());
+        assertEquals(
+                List.of("the feature gate LeaseCheckpoint (from ETCD_FEATURE_GATES) means nothing here"), warnings);
+    }
+
+    @Test
+    void shouldNotSilentlyDropAProtection() throws ConfigException {
+        assertThrows(ConfigException.class, () -> read(Map.of(), "--peer-skip-client-san-verification=false"));
+        assertThrows(ConfigException.class, () -> read(Map.of("ETCD_PEER_CLIENT_CERT_FILE", "c.pem")));
+
+        read(Map.of(), "--client-cert-auth", "--peer-trusted-ca-file=ca.pem");
+        assertEquals(
+                List.of(
+                        "--client-cert-auth=true (from the command line): has no effect: --listen-client-urls has no https:// URL",
+                        "--peer-trusted-ca-file=ca.pem (from the command line): has no effect: --listen-peer-urls has no https:// URL"),
+                warnings);
     }
 }

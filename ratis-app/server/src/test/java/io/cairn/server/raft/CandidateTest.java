@@ -49,6 +49,7 @@ class CandidateTest {
 
     private final Delivered delivered = new Delivered();
     private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Long> termsAtPreVotes = new LinkedBlockingQueue<>();
     private final BlockingQueue<Path> syncs = new LinkedBlockingQueue<>();
     private final CountDownLatch tried = new CountDownLatch(1);
     private final CountDownLatch disk = new CountDownLatch(1);
@@ -114,6 +115,13 @@ class CandidateTest {
     }
 
     @Test
+    void shouldWinAPreVoteBeforeItRaisesItsTerm() throws Exception {
+        takePart();
+
+        assertEquals(0L, termsAtPreVotes.peek());
+    }
+
+    @Test
     void shouldAskNobodyAndStopWhenItsVoteCannotBeMadeDurable() throws Exception {
         broken = true;
         disk.countDown();
@@ -140,6 +148,8 @@ class CandidateTest {
             // A pre-vote promises nothing, so nothing has to be durable for it.
             if (!request.getPreVote()) {
                 asked.add(onDisk(request.getCandidateTerm()));
+            } else {
+                termsAtPreVotes.add(request.getCandidateTerm());
             }
             return super.vote(request);
         }
