@@ -75,7 +75,7 @@ add_cairn() {
   add_jars
   mkdir -p "$home/scripts/lib"
   cp -r "$CAIRN_HOME/conf" "$CAIRN_HOME/LICENSE" "$home"
-  cp "$CAIRN_HOME"/scripts/lib/{jvm,ports}.sh "$home/scripts/lib"
+  cp "$CAIRN_HOME"/scripts/lib/{jvm,memory,ports}.sh "$home/scripts/lib"
   cp "$SOURCES/place.sh" "$home"
   cp "$SOURCES"/cairn* "$root/usr/bin"
   cp "$SOURCES/peer.properties" "$root/etc/cairn"

@@ -2,7 +2,7 @@
 # Starts peers on loopback: start-cluster.sh [--secure] [--from-etcd FILE [--exact]] [N | NAME...]
 # Builds if needed, then starts the peers that are not running yet: the first N of n1 to n5 (3 by default), or those
 # named. Waits until they are ready and shows the cluster. Safe to repeat. Data, logs and pids are in data/, or in
-# CAIRN_DATA.
+# CAIRN_DATA. CAIRN_MEMORY_LIMIT=256MiB sets the memory of each peer.
 # --secure creates a cluster with TLS, client certificates and users. Client credentials are written to data/tls.
 # --from-etcd creates a cluster from an etcd or Cairn snapshot written by 'etcdctl snapshot save FILE'. FILE may also be
 # the data directory of a stopped etcd.
@@ -255,6 +255,7 @@ for name in "${missing[@]}"; do
 done
 found_cluster
 prepare_peers
+share_memory "$(belonging | wc -l)"
 for name in "${missing[@]}"; do
   initial_cluster "$name"
   start_peer "$name" "${cluster_flags[@]}"

@@ -3,7 +3,7 @@
 #   --supervise      restart the peer after a fail-stop, backing off from 1 s to 30 s; on a full disk, retry until
 #                    there is space. No restart after a clean stop, a kill, invalid settings, or removal from
 #                    the cluster
-#   CAIRN_JAVA_OPTS  extra JVM flags, for example -Xmx2g (the default heap is 512 MiB)
+#   CAIRN_JAVA_OPTS  extra JVM flags; for more or less memory, use --memory-limit
 #   CAIRN_GC         the JVM flags that select and tune the garbage collector
 set -euo pipefail
 # shellcheck source=lib/common.sh
@@ -47,7 +47,7 @@ java_command() {
   find_java java
   peer_archive
   fits "$PEER_ARCHIVE" || PEER_ARCHIVE=
-  peer_jvm "$CAIRN_HOME" "$CAIRN_DIST" "$PEER_ARCHIVE"
+  peer_jvm "$CAIRN_HOME" "$CAIRN_DIST" "$PEER_ARCHIVE" "${peer_args[@]}"
   command=("$JAVA_HOME/bin/java" "${PEER_JVM[@]}" -cp "$CAIRN_DIST/lib/*" "$PEER_CLASS" "${peer_args[@]}")
 }
 

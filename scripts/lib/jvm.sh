@@ -4,11 +4,15 @@
 # shellcheck disable=SC2034 # for whoever sources this
 readonly PEER_CLASS=io.cairn.server.PeerMain CLI_CLASS=io.cairn.cli.Cairn
 
+# shellcheck source=memory.sh
+source "${BASH_SOURCE[0]%/*}/memory.sh"
+
 # docs/benchmarks.md lists what else was tried.
-readonly HEAP=(-Xms48m -Xmx512m)
 # G1 frees old log entries without a full collection. Objects live either for one request or for seconds, so the young generation is small.
 # A peer has no classes to unload, and looking for them makes each of the frequent marking cycles pause for 15 ms instead of 1.
 readonly DEFAULT_GC='-XX:+UseG1GC -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=2 -XX:GCTimeRatio=4 -XX:-ClassUnloadingWithConcurrentMark'
+# In a small heap a full collection is short, and G1 would round each large value up to whole regions.
+readonly SMALL_GC='-XX:+UseSerialGC -XX:MaxNewSize=16m'
 # Shallow inlining cuts the CPU time of the optimizing compiler (C2), which competes with requests after every start.
 readonly INLINING=(-XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800)
 # With an archive of Java 25: profile a method after 8,000 calls instead of 50,000, and map the archive at its own address, so that its
@@ -61,18 +65,22 @@ class_archive() {
   fi
 }
 
-# peer_jvm HOME DIST ARCHIVE: sets PEER_JVM, all flags but the class path. HOME has conf/, DIST has lib/.
+# peer_jvm HOME DIST ARCHIVE ARGUMENT...: sets PEER_JVM for a peer with these arguments, all flags but the class path. HOME has conf/,
+# DIST has lib/.
 peer_jvm() {
-  local archive more gc jit=("${LATE_OPTIMIZER[@]}") trim=()
+  local archive more gc=$DEFAULT_GC jit=("${LATE_OPTIMIZER[@]}") trim=()
+  memory_limit "${@:4}"
+  memory_flags
+  ((MEMORY_MIB >= MEMORY_SMALL_MIB)) || gc=$SMALL_GC
   peer_jvm_flags
   class_archive "$3"
   [[ $JAVA_MAJOR != 25 || ${archive[0]:-} != -XX:AOTCache=* ]] || jit=("${TRAINED[@]}")
   # Returns flushed memtables to the operating system.
   ((JAVA_MAJOR < 22)) || trim=(-XX:TrimNativeHeapInterval=10000)
-  read -r -a gc <<<"${CAIRN_GC:-$DEFAULT_GC}"
+  read -r -a gc <<<"${CAIRN_GC:-$gc}"
   read -r -a more <<<"${CAIRN_JAVA_OPTS:-}"
   # shellcheck disable=SC2034 # for whoever sources this
-  PEER_JVM=("${HEAP[@]}" "${gc[@]}" "${trim[@]}" "${INLINING[@]}" "${jit[@]}" "${QUICK_START[@]}" "$NO_LEAK_DETECTION"
+  PEER_JVM=("${MEMORY_FLAGS[@]}" "${gc[@]}" "${trim[@]}" "${INLINING[@]}" "${jit[@]}" "${QUICK_START[@]}" "$NO_LEAK_DETECTION"
     -XX:+ExitOnOutOfMemoryError "${PEER_FLAGS[@]}"
     -Djava.library.path="$2/lib/native"
     -Djdk.tls.rejectClientInitiatedRenegotiation=true

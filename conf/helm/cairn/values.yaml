@@ -20,10 +20,10 @@ storage:
   # By default the class of the cluster. Choose fast local disks if you can: every write waits for a sync.
   className: ""
 
-# The JVM's heap is 512 MiB; RocksDB's caches and threads come on top.
+# A peer sizes its heap, buffers and caches by the memory limit, 256Mi at least, and may use all of it: request as much.
 resources:
   requests: {cpu: 500m, memory: 1Gi}
-  limits: {memory: 2Gi}
+  limits: {memory: 1Gi}
 
 # Peers on one node fail together. preferred: on different nodes if there are enough; required: otherwise they wait.
 antiAffinity: preferred

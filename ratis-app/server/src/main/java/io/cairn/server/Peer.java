@@ -159,7 +159,8 @@ public final class Peer implements AutoCloseable {
                         config.listenPeer().host(),
                         config.listenPeer().port(),
                         config.electionTimeout(),
-                        credentials.peerTls()),
+                        credentials.peerTls(),
+                        config.memory()),
                 applier,
                 service,
                 identity.clusterId(),
@@ -173,13 +174,14 @@ public final class Peer implements AutoCloseable {
         features = new MemberFeatures(own.id(), log::configuration, calls, hasStateMachine);
         transfers = resources.push(new Transfers(config, own.id(), log, state.checkpoints(), calls));
         transfers.register(service);
-        groupCommit = new GroupCommit(log, transfers::holdNanos);
+        groupCommit = new GroupCommit(log, config.memory(), transfers::holdNanos);
         slow = new SlowRequests(config.slowRequest());
         proposer = new Proposer(
                 own,
                 new Forwarder(own.id(), groupCommit, calls),
                 new WriteAdmission(() -> takesPart, this::logFull, this::lag),
-                slow);
+                slow,
+                config.memory());
         groupCommit.pumpedBy(proposer::wake);
         LeaderBarrier leaderBarrier = new LeaderBarrier(own.id(), log, applier, calls);
         reads = resources.push(new ReadBarrier(
@@ -204,6 +206,7 @@ public final class Peer implements AutoCloseable {
                 log,
                 new CheckpointPolicy(
                         config.logMaxBytes(),
+                        config.memory().logEntries(),
                         config.snapshotLogBytes(),
                         config.snapshotEntries(),
                         config.snapshotAge(),
@@ -214,7 +217,8 @@ public final class Peer implements AutoCloseable {
         fetcher = transfers.fetcher(directory, checkpointer, metrics);
         lag = new Lag(log::clusterCommit, () -> applier.delivered().index(), this::isCutOff);
         applier.listen(new Applier.Listeners(proposer, fetcher, new LeadershipChanges(), this::applied, log::commit));
-        watches = resources.push(new WatchPump(store::view, config.watchProgressInterval(), this.failStop));
+        watches = resources.push(
+                new WatchPump(store::view, config.watchProgressInterval(), config.memory(), this.failStop));
         store.listen(watches);
         garbage = resources.push(new GarbageCollector(store, watches::told, this.failStop));
         JoinProgress catchUp = new JoinProgress(

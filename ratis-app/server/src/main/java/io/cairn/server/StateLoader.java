@@ -39,7 +39,7 @@ final class StateLoader {
                     identity.clusterId(),
                     identity.token(),
                     TransferRoom.of(config.disk(), config.dataDir())::bytes);
-            return OpenedState.open(directory, config.snapshotKeep(), others::fetch);
+            return OpenedState.open(directory, config.memory().store(), config.snapshotKeep(), others::fetch);
         }
     }
 

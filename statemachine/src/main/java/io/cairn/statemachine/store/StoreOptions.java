@@ -3,7 +3,7 @@ package io.cairn.statemachine.store;
 /**
  * How much memory a store may use outside the heap.
  *
- * @param blockCacheBytes cache of decompressed blocks; the tables' indexes and filters take about 1 % of the files' size besides
+ * @param blockCacheBytes cache of decompressed blocks; see also {@link #partitionsIndexes}
  * @param memtableBytes bytes written before a flush starts; up to three times as much is held during flushes
  */
 public record StoreOptions(long blockCacheBytes, long memtableBytes) {
@@ -19,5 +19,13 @@ public record StoreOptions(long blockCacheBytes, long memtableBytes) {
         if (blockCacheBytes <= 0 || memtableBytes <= 0) {
             throw new IllegalArgumentException("sizes must be above 0: " + blockCacheBytes + ", " + memtableBytes);
         }
+    }
+
+    /**
+     * Whether new tables get indexes and filters that are read in parts, through the cache. Otherwise they stay in memory
+     * beside it, which takes about 1 % of the files' size: too much for a peer that cannot even afford the default cache.
+     */
+    boolean partitionsIndexes() {
+        return blockCacheBytes < DEFAULT_BLOCK_CACHE_BYTES;
     }
 }

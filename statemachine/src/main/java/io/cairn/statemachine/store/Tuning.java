@@ -12,6 +12,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Filter;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 
@@ -82,6 +83,9 @@ final class Tuning implements AutoCloseable {
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
         // Indexes and filters stay with their open tables: in the cache, scans would evict them.
         BlockBasedTableConfig table = new BlockBasedTableConfig().setBlockCache(cache);
+        if (options.partitionsIndexes()) {
+            table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
+        }
         if (FILTERED.contains(family)) {
             table.setFilterPolicy(filter);
         }

@@ -10,6 +10,7 @@ import io.cairn.statemachine.checkpoint.Checkpoint;
 import io.cairn.statemachine.checkpoint.Checkpoint.Claim;
 import io.cairn.statemachine.checkpoint.Checkpoints;
 import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,8 @@ public record OpenedState(Store store, Checkpoints checkpoints, Position from) {
     private static final Logger LOG = LoggerFactory.getLogger(OpenedState.class);
 
     /** @throws StartRefused if the disk has lost state that other peers may rely on */
-    public static OpenedState open(DataDirectory directory, int keepCheckpoints, Supply others) throws StartRefused {
+    public static OpenedState open(DataDirectory directory, StoreOptions options, int keepCheckpoints, Supply others)
+            throws StartRefused {
         try {
             Checkpoints checkpoints = Checkpoints.open(directory.checkpoints(), keepCheckpoints);
             Checkpoint received = checkpoints.adoptIfFinished(directory.incoming());
@@ -36,7 +38,7 @@ public record OpenedState(Store store, Checkpoints checkpoints, Position from) {
                 LOG.warn("a checkpoint was received but not opened before the last end: {}", received.claim());
             }
             checkpoints.problems().forEach(p -> LOG.error("a checkpoint was set aside: {}", p.getMessage()));
-            StoreRepair repair = new StoreRepair(directory, checkpoints, others);
+            StoreRepair repair = new StoreRepair(directory, checkpoints, others, options);
             Store store = repair.open();
             try {
                 return fit(directory, store, checkpoints, repair);

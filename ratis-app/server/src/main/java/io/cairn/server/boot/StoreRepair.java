@@ -35,11 +35,13 @@ final class StoreRepair {
     private final DataDirectory directory;
     private final Checkpoints checkpoints;
     private final Supply others;
+    private final StoreOptions options;
 
-    StoreRepair(DataDirectory directory, Checkpoints checkpoints, Supply others) {
+    StoreRepair(DataDirectory directory, Checkpoints checkpoints, Supply others, StoreOptions options) {
         this.directory = directory;
         this.checkpoints = checkpoints;
         this.others = others;
+        this.options = options;
     }
 
     /** The live store, or an empty one if that is damaged. */
@@ -47,7 +49,7 @@ final class StoreRepair {
         boolean damaged = directory.isSuspect() && !isWhole();
         if (!damaged) {
             try {
-                return Store.open(directory.store(), StoreOptions.DEFAULTS);
+                return Store.open(directory.store(), options);
             } catch (FaultException fault) {
                 if (!fault.isDamage()) {
                     throw fault;
@@ -57,7 +59,7 @@ final class StoreRepair {
         }
         delete(directory.damagedStore());
         Files.move(directory.store(), directory.damagedStore(), StandardCopyOption.ATOMIC_MOVE);
-        return Store.open(directory.store(), StoreOptions.DEFAULTS);
+        return Store.open(directory.store(), options);
     }
 
     private boolean isWhole() throws IOException {

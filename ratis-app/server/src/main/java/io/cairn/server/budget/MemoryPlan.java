@@ -1,6 +1,7 @@
 package io.cairn.server.budget;
 
 import io.cairn.statemachine.store.EntryLimit;
+import io.cairn.statemachine.store.StoreOptions;
 
 /**
  * How a peer's memory is divided. Every local limit on memory is derived here; docs/operations.md has the table.
@@ -17,6 +18,9 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     /** Applies if neither the operator nor a cgroup sets a limit. Three such peers fit on a laptop. */
     public static final long LIMIT_DEFAULT = 1024 * MIB;
 
+    /** The plan for {@link #LIMIT_DEFAULT}. */
+    public static final MemoryPlan DEFAULT = new MemoryPlan(LIMIT_DEFAULT, heapFor(LIMIT_DEFAULT));
+
     /** Set aside for the JVM's classes and code before the rest is halved. scripts/lib/memory.sh sizes the heap alike. */
     private static final long JVM_BYTES = 64 * MIB;
 
@@ -26,10 +30,16 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     /** A program's heap may have to hold three peers and the program itself. */
     private static final int PEERS_PER_SHARED_HEAP = 4;
 
+    /** Ratis keeps the position of each entry of the log on the heap. */
+    private static final int LOG_INDEX_ENTRY_BYTES = 256;
+
+    /** A watch without its keys. */
+    private static final int WATCH_BYTES = 512;
+
     /** The plan for this limit, with less heap if this JVM has less. */
     public static MemoryPlan of(long limitBytes) {
-        long heap = (limitBytes - JVM_BYTES) / 2;
-        return new MemoryPlan(limitBytes, Math.min(heap, Runtime.getRuntime().maxMemory()));
+        return new MemoryPlan(
+                limitBytes, Math.min(heapFor(limitBytes), Runtime.getRuntime().maxMemory()));
     }
 
     /** The smallest limit under which a peer can accept write requests of this size. */
@@ -41,6 +51,10 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     public static long limitInSharedHeap(long jvmHeapBytes) {
         long limit = limitForHeap(jvmHeapBytes / PEERS_PER_SHARED_HEAP);
         return Math.max(LIMIT_MIN, Math.min(limit, LIMIT_DEFAULT));
+    }
+
+    private static long heapFor(long limitBytes) {
+        return (limitBytes - JVM_BYTES) / 2;
     }
 
     private static long limitForHeap(long heapBytes) {
@@ -65,5 +79,49 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     /** Applying one log entry. The cluster uses the smallest value of its members; see {@link EntryLimit}. */
     public long entryBytes() {
         return Math.max(EntryLimit.BYTES_MIN, Math.min(heapBytes / 4, EntryLimit.BYTES_MAX));
+    }
+
+    /** Commands that wait for this peer's proposer. They are copies of requests. */
+    public long proposalBytes() {
+        return heapBytes / 8;
+    }
+
+    /** Batches of all peers that wait for the leader's log. */
+    public long batchBytes() {
+        return heapBytes / 8;
+    }
+
+    /** The most entries that the log should hold, however small they are. */
+    public long logEntries() {
+        return heapBytes / 8 / LOG_INDEX_ENTRY_BYTES;
+    }
+
+    /** The size of a log file. Ratis keeps a few of them on the heap, where small entries take four times their size. */
+    public long logSegmentBytes() {
+        return Long.highestOneBit(heapBytes / 40);
+    }
+
+    /** The most watches of all clients together. */
+    public long watches() {
+        return heapBytes / 8 / WATCH_BYTES;
+    }
+
+    /** The keys of all watches, since one key may be as long as a request. */
+    public long watchKeyBytes() {
+        return heapBytes / 32;
+    }
+
+    /** Recent events, for watches that lag slightly. With their encodings they take two or three times this. */
+    public long watchWindowBytes() {
+        return heapBytes / 120;
+    }
+
+    /**
+     * RocksDB's memory, outside the heap. In a small limit the JVM leaves little, so the share of the cache grows with the
+     * limit: from 1/64 at 256 MiB and 1/32 at 1 GiB up to a sixth.
+     */
+    public StoreOptions store() {
+        long cache = Math.max(4 * MIB, limitBytes / Math.max(6, 32 * LIMIT_DEFAULT / limitBytes));
+        return new StoreOptions(cache, Math.min(cache, StoreOptions.DEFAULT_MEMTABLE_BYTES));
     }
 }

@@ -7,12 +7,14 @@ import java.time.Duration;
  * When to take a checkpoint and how much of the log to retain.
  *
  * @param logMaxBytes maximum log size on disk, including preallocation
+ * @param logEntriesMax entries that the log should not exceed, since each takes heap; overrides {@code everyEntries}
  * @param everyBytes batch bytes applied since the last checkpoint
  * @param everyEntries entries applied since the last checkpoint
  * @param every time since the last checkpoint, if anything changed
  * @param keep number of finished checkpoints to keep, at least 2
  */
-public record CheckpointPolicy(long logMaxBytes, long everyBytes, long everyEntries, Duration every, int keep) {
+public record CheckpointPolicy(
+        long logMaxBytes, long logEntriesMax, long everyBytes, long everyEntries, Duration every, int keep) {
     /** Segments that may be written between two disk checks. */
     private static final int SEGMENTS_AHEAD = 2;
 
@@ -23,7 +25,10 @@ public record CheckpointPolicy(long logMaxBytes, long everyBytes, long everyEntr
     private static final double RETAIN_UNTIL = 0.75;
 
     boolean isDue(long bytes, long entries, Duration age) {
-        return entries > 0 && (bytes >= everyBytes || entries >= everyEntries || age.compareTo(every) >= 0);
+        return entries > 0
+                && (bytes >= everyBytes
+                        || entries >= Math.min(everyEntries, retainEntries())
+                        || age.compareTo(every) >= 0);
     }
 
     /**
@@ -65,5 +70,10 @@ public record CheckpointPolicy(long logMaxBytes, long everyBytes, long everyEntr
     /** Log bytes to keep behind the reported checkpoint, for followers that lag. */
     long retainBytes() {
         return everyBytes;
+    }
+
+    /** The same in entries. The other half of the log is for entries that no checkpoint covers yet. */
+    long retainEntries() {
+        return logEntriesMax / 2;
     }
 }

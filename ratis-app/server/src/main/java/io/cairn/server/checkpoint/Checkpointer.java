@@ -143,7 +143,8 @@ public final class Checkpointer implements SnapshotControl, AutoCloseable {
                 }
             } finally {
                 // On a full disk, this may be what the checkpoint needs to succeed.
-                Position purge = retention.mayPurge(applier.meter().bytes(), logBytes, heldFrom);
+                Position purge = retention.mayPurge(
+                        applier.claim().index(), applier.meter().bytes(), logBytes, heldFrom);
                 if (purge != null) {
                     purge(purge);
                 }

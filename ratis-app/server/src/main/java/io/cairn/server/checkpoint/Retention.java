@@ -30,9 +30,10 @@ final class Retention {
      * @param heldFrom retain the log after this index while space allows; {@link Long#MAX_VALUE} for no hold
      */
     @Nullable
-    Position mayPurge(long appliedBytes, long logBytes, long heldFrom) {
+    Position mayPurge(long appliedIndex, long appliedBytes, long logBytes, long heldFrom) {
         for (Mark mark : newestFirst) {
-            boolean old = appliedBytes - mark.appliedBytes() >= policy.retainBytes();
+            boolean old = appliedBytes - mark.appliedBytes() >= policy.retainBytes()
+                    || appliedIndex - mark.claim().index() >= policy.retainEntries();
             if ((policy.isUrgent(logBytes) || old) && mayName(mark, logBytes, heldFrom)) {
                 return mark.claim();
             }

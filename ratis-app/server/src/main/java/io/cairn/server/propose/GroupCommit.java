@@ -1,5 +1,6 @@
 package io.cairn.server.propose;
 
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.raft.EntryLog;
 import io.cairn.server.raft.ProposalLog;
 import io.cairn.server.raft.Refused;
@@ -37,6 +38,7 @@ public final class GroupCommit implements ProposalLog {
     private record Flight(long term) {}
 
     private final EntryLog log;
+    private final long bytesMax;
     private final LongUnaryOperator holdNanos;
     private final ConcurrentLinkedQueue<PendingBatch> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
@@ -52,13 +54,14 @@ public final class GroupCommit implements ProposalLog {
     private volatile Runnable pumper = () -> {};
 
     /** @param holdNanos maps an entry's size to how long it stays in flight after the log has completed it */
-    public GroupCommit(EntryLog log, LongUnaryOperator holdNanos) {
-        this(log, holdNanos, new Linger());
+    public GroupCommit(EntryLog log, MemoryPlan memory, LongUnaryOperator holdNanos) {
+        this(log, memory, holdNanos, new Linger());
     }
 
-    GroupCommit(EntryLog log, LongUnaryOperator holdNanos, Linger linger) {
+    GroupCommit(EntryLog log, MemoryPlan memory, LongUnaryOperator holdNanos, Linger linger) {
         this.linger = linger;
         this.log = log;
+        this.bytesMax = memory.batchBytes();
         this.holdNanos = holdNanos;
     }
 
@@ -83,7 +86,7 @@ public final class GroupCommit implements ProposalLog {
         PendingBatch pending = new PendingBatch(term, batch, bytes, appended);
         commandsWaiting.addAndGet(pending.commands());
         boolean room = count.incrementAndGet() <= ProposalLimits.WAITING_BATCHES_MAX
-                & bytesWaiting.addAndGet(bytes.length) <= ProposalLimits.WAITING_BATCHES_BYTES_MAX;
+                & bytesWaiting.addAndGet(bytes.length) <= bytesMax;
         if (!room) {
             leaves(pending);
             return CompletableFuture.failedFuture(new Refused(Refused.Reason.TOO_BUSY));

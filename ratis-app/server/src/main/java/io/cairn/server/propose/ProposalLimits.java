@@ -10,9 +10,6 @@ public final class ProposalLimits {
     /** Maximum queued commands per peer. At 20,000 writes a second, less than half a second of work. */
     static final int WAITING_MAX = 8192;
 
-    /** Bytes of waiting commands; with {@link #WAITING_MAX} it bounds the heap that a burst can take. */
-    static final long WAITING_BYTES_MAX = 64L << 20;
-
     /** What a command costs besides its bytes when clients take turns: about what its call holds on the heap. */
     static final int COMMAND_OVERHEAD_BYTES = 1 << 10;
 
@@ -48,9 +45,6 @@ public final class ProposalLimits {
 
     /** Maximum batches queued on the leader. Each peer has one in flight but may have sent it several times. */
     static final int WAITING_BATCHES_MAX = 64;
-
-    /** Maximum total size of the queued batches: an eighth of the default heap. */
-    static final long WAITING_BATCHES_BYTES_MAX = 64L << 20;
 
     /** Maximum encoded command size; above the largest that the API accepts (10 MiB). */
     static final int COMMAND_BYTES_MAX = 21 << 19;

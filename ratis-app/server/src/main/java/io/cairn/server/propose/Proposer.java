@@ -2,6 +2,7 @@ package io.cairn.server.propose;
 
 import io.cairn.server.apply.Applier.OwnBatches;
 import io.cairn.server.apply.OwnIdentity;
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.budget.Requester;
 import io.cairn.server.contract.Proposals;
 import io.cairn.server.contract.SlowRequests;
@@ -31,7 +32,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     private final SlowRequests slow;
     private final long answerNanos;
     private final Linger linger;
-    private final WaitingQueue queue = new WaitingQueue();
+    private final WaitingQueue queue;
     private final Wakeup wakeup = new Wakeup();
     private final Thread thread;
     private volatile @Nullable InFlight inFlight;
@@ -43,8 +44,9 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
 
     private long sequence;
 
-    public Proposer(OwnIdentity identity, Forwarder forwarder, Admission admission, SlowRequests slow) {
-        this(identity, forwarder, admission, slow, ProposalLimits.ANSWER_WITHIN, new Linger());
+    public Proposer(
+            OwnIdentity identity, Forwarder forwarder, Admission admission, SlowRequests slow, MemoryPlan memory) {
+        this(identity, forwarder, admission, slow, memory, ProposalLimits.ANSWER_WITHIN, new Linger());
     }
 
     /** @param answerWithin the request timeout */
@@ -53,6 +55,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
             Forwarder forwarder,
             Admission admission,
             SlowRequests slow,
+            MemoryPlan memory,
             Duration answerWithin,
             Linger linger) {
         this.answerNanos = answerWithin.toNanos();
@@ -61,6 +64,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
         this.forwarder = forwarder;
         this.admission = admission;
         this.slow = slow;
+        this.queue = new WaitingQueue(memory.proposalBytes());
         this.thread = DaemonThreads.of("proposer", this::run);
     }
 

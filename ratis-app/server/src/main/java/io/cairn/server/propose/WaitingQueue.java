@@ -20,6 +20,8 @@ final class WaitingQueue {
 
     private final FairQueue<PendingCommand> clients = new FairQueue<>();
 
+    private final long bytesMax;
+
     /** Written under the lock. */
     private volatile int size;
 
@@ -27,6 +29,10 @@ final class WaitingQueue {
     private volatile long bytes;
 
     private @Nullable Long lastScanNanos;
+
+    WaitingQueue(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
 
     /** If the queue is full, fails the newest commands of the longest backlog; this one may be among them. */
     void add(PendingCommand command) {
@@ -44,7 +50,7 @@ final class WaitingQueue {
             return List.of(command);
         }
         List<PendingCommand> refused = new ArrayList<>();
-        while (clients.size() > ProposalLimits.WAITING_MAX || clientBytes() > ProposalLimits.WAITING_BYTES_MAX) {
+        while (clients.size() > ProposalLimits.WAITING_MAX || clientBytes() > bytesMax) {
             refused.add(clients.pollLongest());
         }
         publishTotals();

@@ -1,6 +1,7 @@
 package io.cairn.server.raft;
 
 import io.cairn.api.admin.Role;
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.contract.SnapshotControl.LogExtent;
 import io.cairn.server.raft.model.LogConsumer;
 import io.cairn.server.raft.model.RaftIds;
@@ -66,7 +67,7 @@ public final class ConsensusLog implements MemberChanges, EntryLog, PurgedLog, A
     /** Ratis' entry size limit, minus headroom for its framing. */
     public static final int ENTRY_BYTES_MAX = LogFiles.ENTRY_BYTES_MAX - (1 << 20);
 
-    /** Size of a log segment, which is fully preallocated. */
+    /** The largest size of a log segment, which is fully preallocated. */
     public static final long SEGMENT_BYTES = RaftSettings.SEGMENT_BYTES;
 
     private static final Duration START_MAX = Duration.ofSeconds(60);
@@ -82,9 +83,10 @@ public final class ConsensusLog implements MemberChanges, EntryLog, PurgedLog, A
             String host,
             int port,
             Duration electionTimeout,
-            @Nullable TlsEndpoint tls) {
+            @Nullable TlsEndpoint tls,
+            MemoryPlan memory) {
         Options(Path directory, long id, String host, int port, Duration electionTimeout) {
-            this(directory, id, host, port, electionTimeout, null);
+            this(directory, id, host, port, electionTimeout, null, MemoryPlan.DEFAULT);
         }
     }
 

@@ -30,7 +30,7 @@ final class RaftSettings {
         RaftServerConfigKeys.setStorageDir(p, List.of(options.directory().toFile()));
         p.set(RaftConfigKeys.Rpc.TYPE_KEY, RaftRpcType.class.getName());
         elections(p, options.electionTimeout());
-        log(p);
+        log(p, Math.min(SEGMENT_BYTES, options.memory().logSegmentBytes()));
         replication(p);
         snapshots(p);
         return p;
@@ -51,10 +51,10 @@ final class RaftSettings {
         RaftServerConfigKeys.setStagingTimeout(p, TimeDuration.valueOf(60, TimeUnit.SECONDS));
     }
 
-    private static void log(RaftProperties p) {
-        Log.setSegmentSizeMax(p, SizeInBytes.valueOf(SEGMENT_BYTES));
+    private static void log(RaftProperties p, long segmentBytes) {
+        Log.setSegmentSizeMax(p, SizeInBytes.valueOf(segmentBytes));
         // Preallocate whole segments: an fsync into preallocated space takes 60% as long as one after an append.
-        Log.setPreallocatedSize(p, SizeInBytes.valueOf(SEGMENT_BYTES));
+        Log.setPreallocatedSize(p, SizeInBytes.valueOf(segmentBytes));
         // The longest entry must fit, with its length and checksum.
         Log.setWriteBufferSize(p, SizeInBytes.valueOf(LogFiles.ENTRY_BYTES_MAX + (1 << 10)));
         Log.setForceSyncNum(p, 1024);

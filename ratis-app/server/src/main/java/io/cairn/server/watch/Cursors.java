@@ -1,5 +1,6 @@
 package io.cairn.server.watch;
 
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.watch.Cursor.State;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
@@ -18,12 +19,17 @@ final class Cursors {
     private final CursorIndex index = new CursorIndex();
     private final TreeSet<Cursor> behind = new TreeSet<>(Cursor.FURTHEST_BEHIND);
     private final Set<WatchStream> streams = new LinkedHashSet<>();
+    private final MemoryPlan memory;
     private long made;
     private long keyBytes;
     private int ended;
     private volatile int active;
     private volatile int following;
     private volatile int open;
+
+    Cursors(MemoryPlan memory) {
+        this.memory = memory;
+    }
 
     /** The number of active watches. Thread-safe. */
     int active() {
@@ -41,7 +47,7 @@ final class Cursors {
     }
 
     boolean hasRoomFor(WatchSpec spec) {
-        return active + ended < WatchLimits.WATCHES_MAX && keyBytes + spec.keyBytes() <= WatchLimits.KEY_BYTES_MAX;
+        return active + ended < memory.watches() && keyBytes + spec.keyBytes() <= memory.watchKeyBytes();
     }
 
     void open(WatchStream stream) {

@@ -15,14 +15,15 @@ import java.util.List;
 final class Feed {
     private final Cursors cursors;
     private final Delivery delivery;
-    private final EventWindow window = new EventWindow(WatchLimits.WINDOW_BYTES);
+    private final EventWindow window;
     private final List<Cursor> touched = new ArrayList<>();
     private long collectedBytes;
     private volatile long head;
 
-    Feed(Cursors cursors, Delivery delivery) {
+    Feed(Cursors cursors, Delivery delivery, long windowBytes) {
         this.cursors = cursors;
         this.delivery = delivery;
+        this.window = new EventWindow(windowBytes);
     }
 
     /** All events up to this revision have been dispatched. Thread-safe. */

@@ -1,5 +1,6 @@
 package io.cairn.server.watch;
 
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.watch.Cursor.State;
 import io.cairn.server.watch.Receiver.Refusal;
 import io.cairn.statemachine.command.Outcome;
@@ -15,18 +16,22 @@ import org.jspecify.annotations.Nullable;
 /** The pump thread's logic: handles stream requests and advances their cursors each turn. */
 final class WatchDispatcher {
     private final Supplier<View> views;
-    private final Cursors cursors = new Cursors();
-    private final Delivery delivery = new Delivery(cursors);
-    private final Feed feed = new Feed(cursors, delivery);
-    private final WatchCatchUp catchUp = new WatchCatchUp(cursors, delivery, feed);
+    private final Cursors cursors;
+    private final Delivery delivery;
+    private final Feed feed;
+    private final WatchCatchUp catchUp;
     private final ProgressClock clock;
     private final Map<WatchStream, Long> asked = new LinkedHashMap<>();
     /** The auth state that permissions were last checked against; see {@link View#usersAndRoles}. */
     private @Nullable Object usersAndRoles;
 
-    WatchDispatcher(Supplier<View> views, ProgressClock clock) {
+    WatchDispatcher(Supplier<View> views, ProgressClock clock, MemoryPlan memory) {
         this.views = views;
         this.clock = clock;
+        this.cursors = new Cursors(memory);
+        this.delivery = new Delivery(cursors);
+        this.feed = new Feed(cursors, delivery, memory.watchWindowBytes());
+        this.catchUp = new WatchCatchUp(cursors, delivery, feed);
     }
 
     Cursors cursors() {

@@ -2,7 +2,7 @@ package io.cairn.server.watch;
 
 import io.cairn.statemachine.store.View.Events;
 
-/** Limits on the memory of watches and on how long one watch can delay the others. */
+/** Limits on how long one watch can delay the others. Those on their memory are in the memory plan. */
 public final class WatchLimits {
     /** Same as etcd's batch size. */
     static final int PAGE_REVISIONS = 1000;
@@ -15,20 +15,11 @@ public final class WatchLimits {
     /** New events are sent once this much is collected for all watches together; far below what clients accept. */
     static final long COLLECTED_BYTES_GOAL = 256 << 10;
 
-    /** A few seconds of small writes, for slightly lagging watches. With encodings it takes two or three times this. */
-    static final long WINDOW_BYTES = 4 << 20;
-
     /** Maximum cursors per catch-up turn, as in etcd; serving all lagging cursors at once would delay new events. */
     static final int CURSORS_PER_TURN = 512;
 
     /** Requests handled between two checks for new events. */
     static final int REQUESTS_PER_TURN = 256;
-
-    /** Maximum watches per peer: at half a kilobyte each, a good part of the default heap. */
-    static final int WATCHES_MAX = 1 << 19;
-
-    /** Maximum total key size of all watches, since one key may be as long as a request. */
-    static final long KEY_BYTES_MAX = 64 << 20;
 
     /** Keeps streams opened together from sending progress in lockstep: 10%, as in etcd. */
     static final double PROGRESS_JITTER = 0.1;

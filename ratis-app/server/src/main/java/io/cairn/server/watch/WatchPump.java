@@ -1,5 +1,6 @@
 package io.cairn.server.watch;
 
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.contract.FailStop;
 import io.cairn.server.thread.DaemonThreads;
 import io.cairn.server.thread.Wakeup;
@@ -39,8 +40,8 @@ public final class WatchPump implements PublishListener, AutoCloseable {
      * @param views newest published states, to be closed by the pump
      * @param progressEvery the interval of progress notifications for idle watches that request them
      */
-    public WatchPump(Supplier<View> views, Duration progressEvery, FailStop failStop) {
-        this.dispatcher = new WatchDispatcher(views, new ProgressClock(progressEvery));
+    public WatchPump(Supplier<View> views, Duration progressEvery, MemoryPlan memory, FailStop failStop) {
+        this.dispatcher = new WatchDispatcher(views, new ProgressClock(progressEvery), memory);
         this.failStop = failStop;
         this.thread = DaemonThreads.of("watch-pump", this::run);
     }

@@ -15,6 +15,7 @@ import io.cairn.statemachine.backup.BackupState;
 import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
 import io.cairn.testkit.Folders;
 import java.io.IOException;
@@ -57,7 +58,7 @@ class RestoreBackupTest {
         restore("a", "n1", "t");
         try (DataDirectory directory = DataDirectory.open(folder.resolve("a/n1"), "n1", "t")) {
             assertEquals(Identity.Phase.RESTORED, directory.identity().phase());
-            OpenedState state = OpenedState.open(directory, 2, (index, lenders, folder) -> {});
+            OpenedState state = OpenedState.open(directory, StoreOptions.DEFAULTS, 2, (index, lenders, folder) -> {});
             try (View view = state.store().view()) {
                 assertEquals(SampleBackup.KEYS + 1 + BUMP, view.revision());
                 assertEquals(view.revision(), view.compactedRevision());

@@ -98,7 +98,7 @@ class OpenedStateTest {
     }
 
     private OpenedState open() throws StartRefused {
-        return OpenedState.open(directory, 2, others);
+        return OpenedState.open(directory, StoreOptions.DEFAULTS, 2, others);
     }
 
     private void opensAt(long storeIndex, long from) throws StartRefused {

@@ -1,6 +1,8 @@
 package io.cairn.server.checkpoint;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.server.raft.ConsensusLog;
 import java.time.Duration;
@@ -10,7 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CheckpointPolicyTest {
     private static final long LOG_MAX = 100 * ConsensusLog.SEGMENT_BYTES;
-    private final CheckpointPolicy policy = new CheckpointPolicy(LOG_MAX, 1000, 50, Duration.ofSeconds(10), 2);
+    private final CheckpointPolicy policy =
+            new CheckpointPolicy(LOG_MAX, Long.MAX_VALUE, 1000, 50, Duration.ofSeconds(10), 2);
 
     @ParameterizedTest
     @CsvSource({
@@ -24,6 +27,13 @@ class CheckpointPolicyTest {
     })
     void shouldBeDueByBytesEntriesOrAge(long bytes, long entries, long seconds, boolean due) {
         assertEquals(due, policy.isDue(bytes, entries, Duration.ofSeconds(seconds)));
+    }
+
+    @Test
+    void shouldBeDueBeforeTheLogHasMoreEntriesThanTheHeapAllows() {
+        CheckpointPolicy small = new CheckpointPolicy(LOG_MAX, 40, 1000, 50, Duration.ofSeconds(10), 2);
+        assertFalse(small.isDue(0, 19, Duration.ZERO));
+        assertTrue(small.isDue(0, 20, Duration.ZERO));
     }
 
     @Test

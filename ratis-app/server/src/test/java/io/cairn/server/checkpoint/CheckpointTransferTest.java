@@ -81,7 +81,7 @@ class CheckpointTransferTest {
                 follower.store(),
                 follower.applier(),
                 NoLog.in(folder.resolve("log")),
-                new CheckpointPolicy(1 << 30, 1 << 20, 1 << 20, Duration.ofDays(1), 2),
+                new CheckpointPolicy(1 << 30, Long.MAX_VALUE, 1 << 20, 1 << 20, Duration.ofDays(1), 2),
                 () -> 9,
                 (what, cause) -> stops.add(what),
                 AlwaysMine.ALONE);

@@ -73,7 +73,7 @@ class CheckpointerTest {
                 entries.store(),
                 entries.applier(),
                 log,
-                new CheckpointPolicy(LOG_MAX, everyBytes, everyEntries, every, 2),
+                new CheckpointPolicy(LOG_MAX, Long.MAX_VALUE, everyBytes, everyEntries, every, 2),
                 this::clusterId,
                 (what, cause) -> stops.add(what),
                 new CheckpointCoordination(turns, () -> holds, new WriteThrottle(), heldUp::add));

@@ -121,7 +121,7 @@ class FollowerTransferTest {
                 receiver.store(),
                 receiver.applier(),
                 NoLog.in(folder.resolve("log")),
-                new CheckpointPolicy(1 << 30, 1 << 20, 1 << 20, Duration.ofDays(1), 2),
+                new CheckpointPolicy(1 << 30, Long.MAX_VALUE, 1 << 20, 1 << 20, Duration.ofDays(1), 2),
                 () -> 9,
                 (what, cause) -> {},
                 AlwaysMine.ALONE);

@@ -40,7 +40,7 @@ class OutrunTransferTest {
     Path folder;
 
     private final CheckpointPolicy policy =
-            new CheckpointPolicy(LOG_MAX, 8 << 20, Long.MAX_VALUE, Duration.ofDays(1), 2);
+            new CheckpointPolicy(LOG_MAX, Long.MAX_VALUE, 8 << 20, Long.MAX_VALUE, Duration.ofDays(1), 2);
     private final WriteThrottle throttle = new WriteThrottle();
     private Checkpoints checkpoints;
     private OutgoingTransfers outgoing;

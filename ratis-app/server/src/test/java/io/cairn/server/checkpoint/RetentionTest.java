@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Retains 1000 bytes of batches before the reported checkpoint, until the log is three quarters full. */
 class RetentionTest {
     private static final long LOG_MAX = 100L << 20;
+    private static final long ENTRIES_MAX = 200;
     private static final long NOBODY = Long.MAX_VALUE;
 
     /** Three segments below the bound. */
@@ -17,19 +18,26 @@ class RetentionTest {
 
     private static final long FULL = LOG_MAX;
     private final Retention retention =
-            new Retention(new CheckpointPolicy(LOG_MAX, 1000, 50, Duration.ofSeconds(10), 2));
+            new Retention(new CheckpointPolicy(LOG_MAX, ENTRIES_MAX, 1000, 50, Duration.ofSeconds(10), 2));
 
     private static Position at(long index) {
         return new Position(1, index);
     }
 
     @Test
+    void shouldKeepNoMoreSmallEntriesThanTheHeapAllows() {
+        retention.finished(at(10), 500);
+        assertNull(retention.mayPurge(109, 600, 0, NOBODY));
+        assertEquals(at(10), retention.mayPurge(110, 600, 0, NOBODY));
+    }
+
+    @Test
     void shouldKeepTheLogForAWhileForThoseThatLag() {
         retention.finished(at(10), 500);
-        assertNull(retention.mayPurge(1499, 0, NOBODY));
-        assertEquals(at(10), retention.mayPurge(1500, 0, NOBODY));
+        assertNull(retention.mayPurge(30, 1499, 0, NOBODY));
+        assertEquals(at(10), retention.mayPurge(30, 1500, 0, NOBODY));
         retention.purged(at(10));
-        assertNull(retention.mayPurge(9000, 0, NOBODY), "it was said once");
+        assertNull(retention.mayPurge(30, 9000, 0, NOBODY), "it was said once");
     }
 
     @Test
@@ -37,20 +45,20 @@ class RetentionTest {
         retention.finished(at(10), 500);
         retention.finished(at(20), 1000);
         retention.finished(at(30), 1600);
-        assertEquals(at(20), retention.mayPurge(2000, 0, NOBODY));
+        assertEquals(at(20), retention.mayPurge(30, 2000, 0, NOBODY));
         retention.purged(at(20));
-        assertEquals(at(30), retention.mayPurge(2600, 0, NOBODY));
+        assertEquals(at(30), retention.mayPurge(30, 2600, 0, NOBODY));
         retention.purged(at(30));
-        assertNull(retention.mayPurge(9000, FULL, NOBODY));
+        assertNull(retention.mayPurge(30, 9000, FULL, NOBODY));
     }
 
     @Test
     void shouldNameTheNewestWhenTheLogIsNearlyFull() {
         retention.finished(at(10), 500);
         retention.finished(at(20), 1000);
-        assertEquals(at(20), retention.mayPurge(1000, FULL, NOBODY));
+        assertEquals(at(20), retention.mayPurge(30, 1000, FULL, NOBODY));
         retention.purged(at(20));
-        assertNull(retention.mayPurge(9000, FULL, NOBODY));
+        assertNull(retention.mayPurge(30, 9000, FULL, NOBODY));
     }
 
     @Test
@@ -68,18 +76,18 @@ class RetentionTest {
         retention.finished(at(10), 500);
         retention.finished(at(20), 1000);
         retention.finished(at(30), 1600);
-        assertEquals(at(20), retention.mayPurge(9000, LETS_GO - 1, 25));
+        assertEquals(at(20), retention.mayPurge(30, 9000, LETS_GO - 1, 25));
         retention.purged(at(20));
-        assertNull(retention.mayPurge(9000, LETS_GO - 1, 29));
-        assertEquals(at(30), retention.mayPurge(9000, LETS_GO - 1, 30), "needed no more");
+        assertNull(retention.mayPurge(30, 9000, LETS_GO - 1, 29));
+        assertEquals(at(30), retention.mayPurge(30, 9000, LETS_GO - 1, 30), "needed no more");
     }
 
     @Test
     void shouldLetGoOfWhoNeedsTheLogBeforeWritesWouldStop() {
         retention.finished(at(10), 500);
         retention.finished(at(20), 1000);
-        assertNull(retention.mayPurge(9000, LETS_GO - 1, 9));
-        assertEquals(at(20), retention.mayPurge(9000, LETS_GO, 9));
+        assertNull(retention.mayPurge(30, 9000, LETS_GO - 1, 9));
+        assertEquals(at(20), retention.mayPurge(30, 9000, LETS_GO, 9));
     }
 
     @Test

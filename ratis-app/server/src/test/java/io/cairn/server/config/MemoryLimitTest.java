@@ -27,6 +27,18 @@ final class MemoryLimitTest {
     }
 
     @Test
+    void shouldTakeAQuarterOfTheHeapOfAProgramWithinBounds() {
+        assertEquals(
+                96 * MIB, MemoryPlan.of(MemoryPlan.limitInSharedHeap(128 * MIB)).heapBytes());
+        assertEquals(
+                256 * MIB,
+                MemoryPlan.of(MemoryPlan.limitInSharedHeap(1024 * MIB)).heapBytes());
+        assertEquals(
+                480 * MIB,
+                MemoryPlan.of(MemoryPlan.limitInSharedHeap(8192 * MIB)).heapBytes());
+    }
+
+    @Test
     void shouldRefuseALimitThatCannotWork() {
         assertEquals(
                 "--memory-limit=255MiB (from the command line): a peer needs at least 256MiB",

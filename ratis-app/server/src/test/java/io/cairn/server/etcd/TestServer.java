@@ -10,6 +10,7 @@ import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.LeaseGrpc;
 import io.cairn.api.etcd.MaintenanceGrpc;
 import io.cairn.server.admin.AdminService;
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.config.TlsProtocols;
 import io.cairn.server.contract.FakePeer;
 import io.cairn.server.contract.SlowRequests;
@@ -97,7 +98,7 @@ public final class TestServer implements AutoCloseable {
             Duration electionTimeout,
             @Nullable LiveCredentials tls,
             @Nullable SslContext client) {
-        pump = new WatchPump(peer::view, progressEvery, (what, fault) -> stops.add(fault));
+        pump = new WatchPump(peer::view, progressEvery, MemoryPlan.DEFAULT, (what, fault) -> stops.add(fault));
         pump.start();
         Tokens tokens = new SimpleTokens(Duration.ofMinutes(5));
         BooleanSupplier learner = () -> peer.role == Role.LISTENER;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.api.peer.PeerResponse;
 import io.cairn.api.peer.Refusal;
 import io.cairn.server.apply.OwnIdentity;
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.contract.SlowRequests;
 import io.cairn.server.peer.ScriptedTransport;
 import io.cairn.server.peer.ScriptedTransport.Sent;
@@ -88,6 +89,7 @@ class ForwarderTest {
                 forwarder,
                 Admissions.unless(() -> null),
                 new SlowRequests(answerWithin),
+                MemoryPlan.DEFAULT,
                 answerWithin,
                 new Linger())) {
             proposer.start();

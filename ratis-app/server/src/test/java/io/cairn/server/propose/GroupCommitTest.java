@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.raft.EntryLog;
 import io.cairn.server.raft.Refused;
 import io.cairn.statemachine.Bytes;
@@ -91,7 +92,8 @@ class GroupCommitTest {
 
     private volatile long holdNanos;
     private final Log log = new Log();
-    private final GroupCommit commit = new GroupCommit(log, bytes -> holdNanos, new Linger(Duration.ZERO, 0));
+    private final GroupCommit commit =
+            new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> holdNanos, new Linger(Duration.ZERO, 0));
     private final AtomicInteger wakes = new AtomicInteger();
 
     private static Batch batch(long origin, int valueBytes) {
@@ -140,7 +142,8 @@ class GroupCommitTest {
 
     @Test
     void shouldWaitForThePeerWhoseClientsWereJustAnswered() {
-        GroupCommit patient = new GroupCommit(log, bytes -> 0, new Linger(Duration.ofMinutes(5), 1_000_000_000));
+        GroupCommit patient =
+                new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> 0, new Linger(Duration.ofMinutes(5), 1_000_000_000));
         appendTens(patient, 1, 2, 3);
         log.land(0);
         patient.pump();
@@ -153,7 +156,8 @@ class GroupCommitTest {
 
     @Test
     void shouldNotWaitWhenNoFurtherBatchCanCome() {
-        GroupCommit patient = new GroupCommit(log, bytes -> 0, new Linger(Duration.ofMinutes(5), 1_000_000_000));
+        GroupCommit patient =
+                new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> 0, new Linger(Duration.ofMinutes(5), 1_000_000_000));
         appendTens(patient, 1);
         log.land(0);
         patient.append(5, batch(1, 1), BatchCodec.encode(batch(1, 1)));
@@ -163,7 +167,8 @@ class GroupCommitTest {
     @Test
     void shouldAskToBePumpedWhenThatPeerDoesNotComeBack() throws InterruptedException {
         Semaphore woken = new Semaphore(0);
-        GroupCommit brief = new GroupCommit(log, bytes -> 0, new Linger(Duration.ofMillis(200), 1_000_000_000));
+        GroupCommit brief =
+                new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> 0, new Linger(Duration.ofMillis(200), 1_000_000_000));
         brief.pumpedBy(woken::release);
         appendTens(brief, 1, 2);
         log.land(0);
@@ -270,7 +275,7 @@ class GroupCommitTest {
         while (!commit.append(5, batch(2, 1), large).isDone()) {
             taken++;
         }
-        assertEquals(ProposalLimits.WAITING_BATCHES_BYTES_MAX / large.length, taken);
+        assertEquals(MemoryPlan.DEFAULT.batchBytes() / large.length, taken);
         log.land(0);
         commit.pump();
         assertFalse(commit.append(5, batch(2, 1), large).isDone(), "there is room again");
@@ -281,7 +286,7 @@ class GroupCommitTest {
     void shouldForgetNoBatchWhenTwoTermsTakeAtOnce() throws Exception {
         int threads = 3;
         RestlessLog restless = new RestlessLog();
-        GroupCommit racing = new GroupCommit(restless, bytes -> 0);
+        GroupCommit racing = new GroupCommit(restless, MemoryPlan.DEFAULT, bytes -> 0);
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             List<Future<List<CompletableFuture<Void>>>> appenders = IntStream.range(0, threads)

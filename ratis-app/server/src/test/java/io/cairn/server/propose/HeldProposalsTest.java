@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.server.apply.OwnIdentity;
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.contract.SlowRequests;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.server.peer.ScriptedTransport;
@@ -67,6 +68,7 @@ class HeldProposalsTest {
                 new Forwarder(SELF, log, transport.calls()),
                 admission,
                 new SlowRequests(answerWithin),
+                MemoryPlan.DEFAULT,
                 answerWithin,
                 new Linger());
     }

@@ -12,6 +12,7 @@ import io.cairn.api.peer.PeerResponse;
 import io.cairn.api.peer.ProposeResponse;
 import io.cairn.api.peer.Refusal;
 import io.cairn.server.apply.OwnIdentity;
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.contract.SlowRequests;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.server.peer.ScriptedTransport;
@@ -66,6 +67,7 @@ class ProposerTest {
                 new Forwarder(SELF, log, transport.calls()),
                 Admissions.unless(() -> refusal),
                 slow,
+                MemoryPlan.DEFAULT,
                 answerWithin,
                 linger);
     }

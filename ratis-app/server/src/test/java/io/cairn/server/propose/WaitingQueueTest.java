@@ -19,7 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WaitingQueueTest {
-    private final WaitingQueue queue = new WaitingQueue();
+    private static final long BYTES_MAX = 64L << 20;
+
+    private final WaitingQueue queue = new WaitingQueue(BYTES_MAX);
 
     private static PendingCommand waiting(String key, int bytes, long deadline) {
         return waiting(Requester.LOCAL, key, bytes, deadline);
@@ -58,7 +60,7 @@ class WaitingQueueTest {
 
     @Test
     void shouldHoldSoManyBytesAndNoMore() {
-        int half = (int) (ProposalLimits.WAITING_BYTES_MAX / 2);
+        int half = (int) (BYTES_MAX / 2);
         assertTrue(offer(waiting("k", half, 0)));
         assertTrue(offer(waiting("k", half, 0)));
         assertFalse(offer(waiting("k", 1, 0)));
@@ -139,7 +141,7 @@ class WaitingQueueTest {
         }
         assertNull(reason(add(user("quiet"), 1 << 20)));
         assertEquals(Unavailable.Reason.TOO_MANY_REQUESTS, reason(newest));
-        assertTrue(queue.size() <= ProposalLimits.WAITING_MAX && queue.bytes() <= ProposalLimits.WAITING_BYTES_MAX);
+        assertTrue(queue.size() <= ProposalLimits.WAITING_MAX && queue.bytes() <= BYTES_MAX);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.raft.rpc.RaftRpcType;
 import io.cairn.server.transport.TransportLimits;
 import java.nio.file.Path;
@@ -92,6 +93,19 @@ class RaftSettingsTest {
         assertTrue(ConsensusLog.ENTRY_BYTES_MAX + (1 << 20) <= entry, "entry limit " + entry);
         assertTrue(Log.writeBufferSize(p).getSize() > entry, "write buffer " + Log.writeBufferSize(p));
         assertTrue(TransportLimits.MESSAGE_BYTES_MAX > entry);
+    }
+
+    @Test
+    void shouldCacheSmallerSegmentsInASmallHeap() {
+        RaftProperties small = RaftSettings.properties(new ConsensusLog.Options(
+                FOLDER, 1, "127.0.0.1", 2380, Duration.ofSeconds(1), null, MemoryPlan.of(MemoryPlan.LIMIT_MIN)));
+
+        assertEquals(ConsensusLog.SEGMENT_BYTES, Log.segmentSizeMax(p).getSize());
+        assertEquals(2 << 20, Log.segmentSizeMax(small).getSize());
+        assertEquals(
+                Log.Appender.bufferByteLimit(p).getSize(),
+                Log.Appender.bufferByteLimit(small).getSize(),
+                "peers of any size mix");
     }
 
     @Test

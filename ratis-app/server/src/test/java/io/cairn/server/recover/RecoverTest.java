@@ -16,6 +16,7 @@ import io.cairn.server.offline.Report;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -126,7 +127,7 @@ class RecoverTest {
         Path made = folder.resolve("new/m1");
         try (DataDirectory directory = DataDirectory.open(made, "m1", TOKEN)) {
             assertEquals(Identity.Phase.RESTORED, directory.identity().phase());
-            OpenedState state = OpenedState.open(directory, 2, (index, lenders, folder) -> {});
+            OpenedState state = OpenedState.open(directory, StoreOptions.DEFAULTS, 2, (index, lenders, folder) -> {});
             try (View view = state.store().view()) {
                 assertEquals(8, ((Outcome.Range) view.range(Range.of(KeyRange.all()))).count(), "k2 to k9");
                 assertEquals(9 + BUMP, view.revision());

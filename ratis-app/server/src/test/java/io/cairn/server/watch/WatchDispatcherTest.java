@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.etcd.WatchResponse;
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Command.Compact;
@@ -28,6 +29,7 @@ class WatchDispatcherTest {
                 throw new AssertionError("not started");
             },
             Duration.ofHours(1),
+            MemoryPlan.DEFAULT,
             (what, why) -> {});
     private static final WatchSpec ALL = new WatchSpec(0, KeyRange.all(), 0, true, true, false, false, false);
 
@@ -42,7 +44,7 @@ class WatchDispatcherTest {
     @BeforeEach
     void open() throws Exception {
         live = new LiveStore(directory.resolve("store"));
-        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofHours(1)));
+        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofHours(1)), MemoryPlan.DEFAULT);
         dispatcher.open(stream);
     }
 
@@ -145,7 +147,7 @@ class WatchDispatcherTest {
         dispatcher.create(stream, ALL);
         receiver.room = 0;
         String large = "x".repeat(64 << 10);
-        int count = (int) (2 * WatchLimits.WINDOW_BYTES / large.length());
+        int count = (int) (2 * MemoryPlan.DEFAULT.watchWindowBytes() / large.length());
         for (int i = 0; i < count; i++) {
             live.apply(put("k" + i, large));
             turns();
@@ -283,7 +285,7 @@ class WatchDispatcherTest {
 
     @Test
     void shouldTellQuietWatchesFromTimeToTimeHowFarTheyAre() throws Exception {
-        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofMillis(1)));
+        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofMillis(1)), MemoryPlan.DEFAULT);
         dispatcher.open(stream);
         WatchSpec progress = new WatchSpec(0, KeyRange.single(Bytes.utf8("a")), 0, true, true, false, true, false);
         dispatcher.create(stream, progress);
@@ -297,6 +299,20 @@ class WatchDispatcherTest {
         assertTrue(told.get().get(0).getHeader().getRevision() <= 3);
         assertTrue(told.get().stream().allMatch(r -> r.getWatchId() == 0 && r.getEventsCount() == 0));
         assertEquals(List.of(), receiver.of(1));
+    }
+
+    @Test
+    void shouldRefuseWatchesBeyondTheMemoryPlan() {
+        MemoryPlan tiny = new MemoryPlan(MemoryPlan.LIMIT_MIN, 16 << 10);
+        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofHours(1)), tiny);
+        dispatcher.open(stream);
+
+        dispatcher.create(stream, key("k".repeat((int) tiny.watchKeyBytes() + 1)));
+        assertEquals(0, dispatcher.cursors().active());
+        for (int i = 0; i <= tiny.watches(); i++) {
+            dispatcher.create(stream, key("k"));
+        }
+        assertEquals(tiny.watches(), dispatcher.cursors().active());
     }
 
     @Test

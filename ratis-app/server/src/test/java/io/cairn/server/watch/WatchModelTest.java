@@ -12,6 +12,7 @@ import io.cairn.api.etcd.WatchResponse;
 import io.cairn.chaos.check.EventLog;
 import io.cairn.chaos.check.WatchChecker;
 import io.cairn.chaos.check.WatchChecker.Recording;
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Command;
@@ -57,7 +58,7 @@ class WatchModelTest {
         random = new Random(seed);
         leader = new LiveStore(directory.resolve("leader"));
         peer = new LiveStore(directory.resolve("peer"));
-        dispatcher = new WatchDispatcher(peer::view, new ProgressClock(Duration.ofNanos(1000)));
+        dispatcher = new WatchDispatcher(peer::view, new ProgressClock(Duration.ofNanos(1000)), MemoryPlan.DEFAULT);
         for (int i = 0; i < 5; i++) {
             RecordingReceiver receiver = new RecordingReceiver();
             WatchStream stream = new WatchStream(WatchDispatcherTest.NO_PUMP, i, null, receiver);

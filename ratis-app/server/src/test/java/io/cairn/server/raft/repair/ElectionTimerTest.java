@@ -3,6 +3,7 @@ package io.cairn.server.raft.repair;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.raft.ConsensusLog;
 import io.cairn.server.raft.Delivered;
 import io.cairn.server.raft.ForgedHeartbeat;
@@ -110,7 +111,8 @@ class ElectionTimerTest {
         Participant leader = new Participant(2, "127.0.0.1:1", true);
         try (ConsensusLog log = new Delivered()
                 .log(
-                        new ConsensusLog.Options(folder, 1, "127.0.0.1", port, Duration.ofHours(1), null),
+                        new ConsensusLog.Options(
+                                folder, 1, "127.0.0.1", port, Duration.ofHours(1), null, MemoryPlan.DEFAULT),
                         CLUSTER,
                         new Configuration(List.of(self, leader), List.of()))) {
             log.start(CLUSTER);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.raft.ConsensusLog;
 import io.cairn.server.raft.Delivered;
 import io.cairn.server.raft.ForgedHeartbeat;
@@ -28,7 +29,7 @@ class InlineRepliesTest {
         Participant self = new Participant(1, "127.0.0.1:" + port, true);
         Participant leader = new Participant(2, "127.0.0.1:1", true);
         ConsensusLog.Options options =
-                new ConsensusLog.Options(folder, 1, "127.0.0.1", port, Duration.ofHours(1), null);
+                new ConsensusLog.Options(folder, 1, "127.0.0.1", port, Duration.ofHours(1), null, MemoryPlan.DEFAULT);
         try (ConsensusLog log =
                 new Delivered().log(options, CLUSTER, new Configuration(List.of(self, leader), List.of()))) {
             log.start(CLUSTER);

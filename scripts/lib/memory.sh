@@ -1,0 +1,100 @@
+# shellcheck shell=bash
+# What a peer's JVM must know of --memory-limit before it starts. The peer divides the rest itself (MemoryPlan), and is the one that
+# refuses a limit. Sourced; needs no program but bash.
+
+readonly MEMORY_MIN_MIB=256 MEMORY_DEFAULT_MIB=1024
+# Below this, the JVM does without G1 and the optimizing compiler, whose own memory would not fit.
+readonly MEMORY_SMALL_MIB=512
+# A larger heap would need wider pointers, and could not use the archive of classes.
+readonly HEAP_MAX_MIB=30720
+
+# setting KEY ARGUMENT...: sets SETTING to what a peer with these arguments reads for this key; empty for the default.
+setting() {
+  local key=$1 variable=${1^^} line
+  variable=${variable//-/_}
+  shift
+  local given=("$@") cairn=CAIRN_$variable etcd=ETCD_$variable i
+  SETTING=${!cairn:-${!etcd:-}}
+  for ((i = 0; i < ${#given[@]}; i++)); do
+    case ${given[i]} in
+      "--$key="* | "-$key="*) SETTING=${given[i]#*=} ;;
+      "--$key" | "-$key") SETTING=${given[i + 1]:-} ;;
+    esac
+  done
+  [[ -z $SETTING && $key != config-file ]] || return 0
+  setting config-file "$@"
+  local file=$SETTING pattern="^[[:space:]]*${key}[[:space:]=:]+[\"']?([^\"'#]*[^\"'#[:space:]])"
+  SETTING=
+  [[ -f $file && -r $file ]] || return 0
+  while IFS= read -r line || [[ -n $line ]]; do
+    [[ ! $line =~ $pattern ]] || SETTING=${BASH_REMATCH[1]}
+  done <"$file"
+}
+
+# cgroup_memory ROOT: sets CGROUP_BYTES to the lowest limit of this process's cgroup and its ancestors; empty without one.
+# In a container the path may be the host's, while only its last part is mounted: then the search finds the limit at the top.
+cgroup_memory() {
+  local root=$1 controllers path file bytes
+  CGROUP_BYTES=
+  [[ -r $root/proc/self/cgroup ]] || return 0
+  while IFS=: read -r _ controllers path; do
+    while true; do
+      case ,$controllers, in
+        ,,) file=$root/sys/fs/cgroup$path/memory.max ;;
+        *,memory,*) file=$root/sys/fs/cgroup/memory$path/memory.limit_in_bytes ;;
+        *) break ;;
+      esac
+      # No limit is "max" in version 2, and a number of 19 digits in version 1.
+      if [[ -r $file ]] && read -r bytes <"$file" && [[ $bytes =~ ^[0-9]{1,18}$ ]] && ((bytes <= ${CGROUP_BYTES:-bytes})); then
+        CGROUP_BYTES=$bytes
+      fi
+      [[ $path == */* ]] || break
+      path=${path%/*}
+    done
+  done <"$root/proc/self/cgroup"
+}
+
+# memory_limit ARGUMENT...: sets MEMORY_MIB for a peer with these arguments, and tells the peer the limit of its cgroup.
+# shellcheck disable=SC2120 # jvm.sh passes arguments
+memory_limit() {
+  local -A shifts=([b]=0 [kib]=10 [mib]=20 [gib]=30 [tib]=40)
+  cgroup_memory /
+  unset CAIRN_CGROUP_MEMORY
+  MEMORY_MIB=$MEMORY_DEFAULT_MIB
+  if [[ -n $CGROUP_BYTES ]]; then
+    export CAIRN_CGROUP_MEMORY=$CGROUP_BYTES
+    MEMORY_MIB=$((CGROUP_BYTES >> 20))
+  fi
+  setting memory-limit "$@"
+  if [[ ${SETTING,,} =~ ^\ *([0-9]+)\ *(b|[kmgt]ib)?\ *$ ]]; then
+    MEMORY_MIB=$((10#${BASH_REMATCH[1]} << ${shifts[${BASH_REMATCH[2]:-b}]} >> 20))
+  fi
+  ((MEMORY_MIB >= MEMORY_MIN_MIB)) || MEMORY_MIB=$MEMORY_MIN_MIB
+}
+
+# memory_flags: sets MEMORY_FLAGS for MEMORY_MIB.
+memory_flags() {
+  local heap=$(((MEMORY_MIB - 64) / 2))
+  ((heap <= HEAP_MAX_MIB)) || heap=$HEAP_MAX_MIB
+  # The budgets bound direct memory far below this. Netty keeps a chunk of 2 MiB in each arena, and by default has two arenas per core.
+  MEMORY_FLAGS=(-Xms48m "-Xmx${heap}m" "-XX:MaxDirectMemorySize=$((MEMORY_MIB - heap))m"
+    "-Dio.netty.allocator.numDirectArenas=$((MEMORY_MIB / MEMORY_MIN_MIB))")
+  # Memory that was freed in one of glibc's arenas is of no use to the others, and by default it has eight per core.
+  export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-$((MEMORY_MIB / 128))}
+  if ((MEMORY_MIB < MEMORY_SMALL_MIB)); then
+    MEMORY_FLAGS+=(-XX:TieredStopAtLevel=1)
+    # Otherwise glibc learns to keep freed blocks of the size of large values.
+    export MALLOC_MMAP_THRESHOLD_=131072
+  fi
+}
+
+# share_memory PEERS: if nothing sets their limit, keeps peers that run in one cgroup from each taking all of it.
+share_memory() {
+  # shellcheck disable=SC2119 # local peers get the limit from variables only
+  memory_limit
+  [[ -n $CGROUP_BYTES && ${SETTING:-auto} == auto ]] || return 0
+  local share=$((MEMORY_MIB / $1))
+  ((share <= MEMORY_DEFAULT_MIB)) || share=$MEMORY_DEFAULT_MIB
+  ((share >= MEMORY_MIN_MIB)) || share=$MEMORY_MIN_MIB
+  export CAIRN_MEMORY_LIMIT=${share}MiB
+}

@@ -1,0 +1,37 @@
+package io.cairn.statemachine.store;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.WriteOptions;
+
+class TuningTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldKeepFewIndexesBesideASmallCache() throws Exception {
+        long usual = bytesBesideTheCache("usual", StoreOptions.DEFAULTS);
+        long small = bytesBesideTheCache("small", new StoreOptions(4 << 20, StoreOptions.DEFAULT_MEMTABLE_BYTES));
+
+        assertTrue(small * 10 < usual, small + " and " + usual + " bytes");
+    }
+
+    private long bytesBesideTheCache(String name, StoreOptions options) throws Exception {
+        Database database = Database.open(directory.resolve(name), options, true);
+        try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
+            for (int i = 0; i < 50_000; i++) {
+                byte[] key = ("key-" + i).getBytes(StandardCharsets.UTF_8);
+                database.rocks().put(database.handle(Family.LATEST), unlogged, key, new byte[200]);
+            }
+            database.flush();
+            return database.sum("rocksdb.estimate-table-readers-mem", Set.of(Family.LATEST));
+        } finally {
+            database.release();
+        }
+    }
+}
