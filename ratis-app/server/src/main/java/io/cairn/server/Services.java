@@ -4,6 +4,8 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.Role;
 import io.cairn.server.admin.AdminService;
 import io.cairn.server.admin.StatusPage;
+import io.cairn.server.budget.PortBudgets;
+import io.cairn.server.budget.SpoolDisk;
 import io.cairn.server.config.HostPort;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.Version;
@@ -43,6 +45,7 @@ import io.cairn.server.gateway.NamelessClients;
 import io.cairn.server.http.BrowserGuard;
 import io.cairn.server.http.HttpEndpoints;
 import io.cairn.server.http.HttpHandler;
+import io.cairn.server.metrics.BudgetGauges;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.metrics.MeteredProposals;
 import io.cairn.server.metrics.MetricsPage;
@@ -124,20 +127,24 @@ final class Services implements AutoCloseable {
         ProcessGauges.register(registry);
         WatchPump watches = parts.watches();
         WatchGauges.register(registry, watches::streams, watches::watches, watches::slowWatches, watches::events);
+        PortBudgets budgets = PortBudgets.ofClientPort(config.memory(), spoolDisk(config));
+        PortBudgets metricsBudgets = PortBudgets.ofMetricsPort(spoolDisk(config));
+        BudgetGauges.register(registry, budgets);
+        BudgetGauges.register(registry, metricsBudgets);
         Workers workers = new Workers();
         Passwords passwords = new Passwords(config.authentication().bcryptCost());
         Failures failures = new Failures(fault -> failStop.stop("answering a request", fault));
-        Replies replies = new Replies(workers, failures, parts.slow());
+        Replies replies = new Replies(workers, failures, parts.slow(), budgets.spools());
         AdminService admin = admin(parts, replies);
         try {
-            HttpEndpoints http = http(config, parts, admin, registry);
+            HttpEndpoints http = http(config, metricsBudgets, parts, admin, registry);
             try {
                 for (HostPort other :
                         config.listenHttp().subList(1, config.listenHttp().size())) {
                     http.listen(address(other));
                 }
                 ClientServer client =
-                        clientServer(config, parts, admin, registry, passwords, replies, failures, http, tls);
+                        clientServer(config, budgets, parts, admin, registry, passwords, replies, failures, http, tls);
                 Gateway gateway = new Gateway(client::channel);
                 HttpHandler api =
                         tls != null && tls.namesUsers() ? new NamelessClients(gateway, parts.reads()) : gateway;
@@ -154,17 +161,23 @@ final class Services implements AutoCloseable {
         }
     }
 
+    /** Spooled responses never take the disk to where the peer would refuse writes. */
+    private static SpoolDisk spoolDisk(PeerConfig config) {
+        return SpoolDisk.keepingFree(config.dataDir(), config.disk().refuseBytes() / 2 * 3);
+    }
+
     /** Peers started on one machine with etcd-style flags compete for the default HTTP port. */
-    private static HttpEndpoints http(PeerConfig config, Parts parts, AdminService admin, MetricRegistry registry)
+    private static HttpEndpoints http(
+            PeerConfig config, PortBudgets budgets, Parts parts, AdminService admin, MetricRegistry registry)
             throws IOException {
         InetSocketAddress wanted = address(config.listenHttp().get(0));
         try {
-            return http(wanted, parts, admin, registry);
+            return http(wanted, budgets, parts, admin, registry);
         } catch (IOException taken) {
             if (config.httpAsked()) {
                 throw taken;
             }
-            HttpEndpoints free = http(new InetSocketAddress(wanted.getAddress(), 0), parts, admin, registry);
+            HttpEndpoints free = http(new InetSocketAddress(wanted.getAddress(), 0), budgets, parts, admin, registry);
             LOG.warn(
                     "{}; metrics and health are on port {} instead, and on the client port",
                     taken.getMessage(),
@@ -174,9 +187,11 @@ final class Services implements AutoCloseable {
     }
 
     private static HttpEndpoints http(
-            InetSocketAddress address, Parts parts, AdminService admin, MetricRegistry registry) throws IOException {
+            InetSocketAddress address, PortBudgets budgets, Parts parts, AdminService admin, MetricRegistry registry)
+            throws IOException {
         return HttpEndpoints.start(
                 address,
+                budgets,
                 parts.info(),
                 parts.reads(),
                 new MetricsPage(registry, List.of(RatisRegistries::open)),
@@ -197,6 +212,7 @@ final class Services implements AutoCloseable {
 
     private static ClientServer clientServer(
             PeerConfig config,
+            PortBudgets budgets,
             Parts parts,
             AdminService admin,
             MetricRegistry registry,
@@ -209,7 +225,8 @@ final class Services implements AutoCloseable {
         BooleanSupplier learner = () -> parts.info().role() == Role.LISTENER;
         MaintenanceService maintenance = new MaintenanceService(parts.maintenance(), replies);
         Proposals proposals = new MeteredProposals(parts.proposals(), registry);
-        RequestLimits limits = new RequestLimits(config.maxRequestBytes(), config.maxTxnOps());
+        RequestLimits limits =
+                new RequestLimits(config.maxRequestBytes(), config.maxTxnOps(), config.maxConcurrentStreams());
         TrafficMonitor traffic = new TrafficMonitor();
         Tokens tokens = Tokens.of(config.authentication());
         Function<Proposals, KvService> keys = through -> new KvService(
@@ -221,6 +238,7 @@ final class Services implements AutoCloseable {
                                 config.clientSockets().stream().map(UnixDomainSocketAddress::of))
                         .toList(),
                 limits,
+                budgets,
                 List.of(
                         keys.apply(proposals),
                         new SessionService(proposals, parts.sessions(), keys, replies),
@@ -241,7 +259,7 @@ final class Services implements AutoCloseable {
                                 parts.watches(),
                                 limits,
                                 replies),
-                        new WatchService(parts.info(), parts.watches(), limits, failures),
+                        new WatchService(parts.info(), parts.watches(), limits, budgets.spools(), failures),
                         maintenance,
                         new ClusterService(parts.info(), parts.reads(), members(parts, replies), limits, replies),
                         new AuthService(parts.info(), proposals, parts.reads(), passwords, tokens, limits, replies),
@@ -257,7 +275,7 @@ final class Services implements AutoCloseable {
                 traffic,
                 parts.traces(),
                 config.electionTimeout(),
-                http::serve,
+                connection -> http.serve(connection, limits.jsonBytes()),
                 tls == null ? null : new TlsEndpoint(tls, config.tlsProtocols()),
                 tls == null ? Set.of() : plain(config.listenClient()));
     }

@@ -2,7 +2,10 @@ package io.cairn.statemachine.command;
 
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.KeyValue;
+import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** An operation in a transaction branch. */
 public sealed interface Operation {
@@ -45,6 +48,27 @@ public sealed interface Operation {
         /** Reads the whole range at the current revision, in key order. */
         public static Range of(KeyRange range) {
             return new Range(range, 0, 0, Order.NONE, Target.KEY, false, false, 0, 0, 0, 0);
+        }
+
+        /** The limit, or {@link Long#MAX_VALUE} if there is none. */
+        public long resultsMax() {
+            return limit > 0 ? limit : Long.MAX_VALUE;
+        }
+
+        /** The order of the results; null for key order, which also breaks ties. */
+        public @Nullable Comparator<KeyValue> comparator() {
+            boolean descending = order == Order.DESCEND;
+            if (target == Target.KEY && !descending) {
+                return null;
+            }
+            Comparator<KeyValue> ascending = switch (target) {
+                case KEY -> Comparator.comparing(KeyValue::key);
+                case VERSION -> Comparator.comparingLong(KeyValue::version);
+                case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
+                case MOD -> Comparator.comparingLong(KeyValue::modRevision);
+                case VALUE -> Comparator.comparing(KeyValue::value);
+            };
+            return descending ? ascending.reversed() : ascending;
         }
     }
 

@@ -6,6 +6,7 @@ import io.cairn.statemachine.store.Collector.CollectorRow;
 import io.cairn.statemachine.store.View.Events;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class EventScan {
     /** Per-event overhead on top of key and value, so that pages of empty events are bounded too. */
     private static final int EVENT_OVERHEAD_BYTES = 64;
+
+    /** The most of one revision that a page holds, unless it is one event or the limits allow more. Above a default request. */
+    private static final long REVISION_BYTES_MAX = 2 << 20;
 
     private EventScan() {}
 
@@ -27,33 +31,51 @@ final class EventScan {
         if (from > last) {
             return new Events.Page(List.of(), from);
         }
-        List<Event> events = new ArrayList<>();
-        long next = scan(rows, Math.max(0, from), last, limits, events);
-        return new Events.Page(events, next);
+        return page(rows, Math.max(0, from), last, limits);
     }
 
-    private static long scan(Rows rows, long from, long last, Events.Limits limits, List<Event> events) {
+    private static Events page(Rows rows, long from, long last, Events.Limits limits) {
+        List<Event> events = new ArrayList<>();
         int revisions = 0;
         long bytes = 0;
         long current = -1;
+        int eventsBefore = 0;
+        long bytesBefore = 0;
         try (Scan history = rows.scan(Family.HISTORY, RowKeys.history(last + 1, 0, false))) {
             for (boolean more = history.seek(RowKeys.history(from, 0, false)); more; more = history.next()) {
-                byte[] row = history.key();
-                long main = RowKeys.historyMain(row);
+                long main = RowKeys.historyMain(history.key());
                 if (main != current) {
                     if (revisions == limits.revisions() || bytes > limits.bytes()) {
-                        return main;
+                        return new Events.Page(events, main);
                     }
                     revisions++;
                     current = main;
+                    eventsBefore = events.size();
+                    bytesBefore = bytes;
+                } else if (bytes - bytesBefore > Math.max(REVISION_BYTES_MAX, limits.bytes())) {
+                    return eventsBefore == 0
+                            ? new Events.Large(main)
+                            : new Events.Page(List.copyOf(events.subList(0, eventsBefore)), main);
                 }
                 byte[] value = history.value();
                 bytes += value.length + EVENT_OVERHEAD_BYTES;
-                KeyValue kv = KeyValueRow.decode(value);
-                events.add(RowKeys.isTombstone(row) ? Event.delete(kv.key(), main) : new Event(kv, false));
+                events.add(event(history.key(), value));
             }
         }
-        return last + 1;
+        return new Events.Page(events, last + 1);
+    }
+
+    static void visit(Rows rows, long revision, Consumer<Event> visitor) {
+        try (Scan history = rows.scan(Family.HISTORY, RowKeys.history(revision + 1, 0, false))) {
+            for (boolean more = history.seek(RowKeys.history(revision, 0, false)); more; more = history.next()) {
+                visitor.accept(event(history.key(), history.value()));
+            }
+        }
+    }
+
+    private static Event event(byte[] row, byte[] value) {
+        KeyValue kv = KeyValueRow.decode(value);
+        return RowKeys.isTombstone(row) ? Event.delete(kv.key(), RowKeys.historyMain(row)) : new Event(kv, false);
     }
 
     static @Nullable KeyValue previous(Rows rows, Event event) {

@@ -11,7 +11,6 @@ import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.Principal;
-import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
@@ -19,10 +18,10 @@ import io.cairn.statemachine.command.Right;
 import io.cairn.statemachine.store.View.Events;
 import io.cairn.statemachine.store.View.HashResult;
 import io.cairn.statemachine.store.View.KeyChange;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One reader's reference to a published state. */
@@ -62,25 +61,22 @@ final class PinnedView implements View {
     }
 
     @Override
+    public Outcome scan(Range range, Consumer<KeyValue> candidates) {
+        return Query.scan(rows(), range, candidates);
+    }
+
+    @Override
     public Outcome page(Page page) {
         return Query.page(rows(), page);
     }
 
     @Override
-    public Outcome readOnlyTxn(Txn txn) {
+    public Outcome branch(Txn txn) {
         TxnPlan plan = TxnPlan.of(rows(), txn);
         Outcome.Reason reason = plan.refuse(rows);
-        if (reason != null) {
-            return new Outcome.Rejected(revision(), reason);
-        }
-        List<Outcome> outcomes = new ArrayList<>();
-        for (Operation operation : plan.operations()) {
-            if (!(operation instanceof Range range)) {
-                throw new IllegalArgumentException("not read-only: " + operation.getClass());
-            }
-            outcomes.add(Query.run(rows, range));
-        }
-        return new Outcome.Txn(revision(), plan.succeeded(), outcomes);
+        return reason == null
+                ? new Outcome.Txn(revision(), plan.succeeded(), List.of())
+                : new Outcome.Rejected(revision(), reason);
     }
 
     @Override
@@ -127,6 +123,11 @@ final class PinnedView implements View {
     }
 
     @Override
+    public void events(long revision, Consumer<Event> visitor) {
+        EventScan.visit(rows(), revision, visitor);
+    }
+
+    @Override
     public @Nullable KeyValue previous(Event event) {
         return EventScan.previous(rows(), event);
     }
@@ -167,15 +168,16 @@ final class PinnedView implements View {
     }
 
     @Override
-    public List<Bytes> leaseKeys(long id) {
-        List<Bytes> keys = new ArrayList<>();
-        rows().leases().keys(id, keys::add);
-        return keys;
+    public void leaseKeys(long id, Consumer<Bytes> visitor) {
+        rows().leases().keys(id, key -> {
+            visitor.accept(key);
+            return true;
+        });
     }
 
     @Override
-    public List<Lease> leases() {
-        return rows().leases().all();
+    public void leases(Consumer<Lease> visitor) {
+        rows().leases().all(visitor);
     }
 
     /** Raw row access for store internals. */

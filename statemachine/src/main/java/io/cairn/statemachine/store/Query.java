@@ -8,28 +8,58 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Answers one {@link Range} over a state, by etcd's rules. */
 final class Query {
     private final State state;
     private final Range range;
     private final long at;
-    private final Consumer<KeyValue> held;
+    private final Consumer<KeyValue> candidates;
+    private long found;
 
-    private Query(State state, Range range, long at, Consumer<KeyValue> held) {
+    private Query(State state, Range range, long at, Consumer<KeyValue> candidates) {
         this.state = state;
         this.range = range;
         this.at = at;
-        this.held = held;
+        this.candidates = candidates;
     }
 
     static Outcome run(State state, Range range) {
         return run(state, range, kv -> {});
     }
 
-    /** @param held called for each key-value retained on the heap; may throw */
+    /** @param held called for each key-value that may be retained on the heap; may throw */
     static Outcome run(State state, Range range, Consumer<KeyValue> held) {
+        List<KeyValue> kvs = new ArrayList<>();
+        Outcome outcome = scan(state, range, kv -> {
+            held.accept(kv);
+            kvs.add(kv);
+            if (kvs.size() / 2 > range.resultsMax()) {
+                keepResults(range, kvs);
+            }
+        });
+        if (!(outcome instanceof Outcome.Range scanned)) {
+            return outcome;
+        }
+        keepResults(range, kvs);
+        if (range.keysOnly()) {
+            kvs.replaceAll(KeyValue::withoutValue);
+        }
+        return new Outcome.Range(scanned.revision(), List.copyOf(kvs), scanned.more(), scanned.count());
+    }
+
+    private static void keepResults(Range range, List<KeyValue> kvs) {
+        Comparator<KeyValue> order = range.comparator();
+        if (order != null) {
+            kvs.sort(order);
+        }
+        if (kvs.size() > range.resultsMax()) {
+            kvs.subList((int) range.limit(), kvs.size()).clear();
+        }
+    }
+
+    /** See {@link View#scan}. */
+    static Outcome scan(State state, Range range, Consumer<KeyValue> candidates) {
         long current = state.revision();
         long at = range.revision() <= 0 ? current : range.revision();
         if (at > current) {
@@ -38,8 +68,9 @@ final class Query {
         if (at < state.compactedRevision()) {
             return new Outcome.Rejected(current, Outcome.Reason.COMPACTED);
         }
-        Query query = new Query(state, range, at, held);
-        return range.range().isSingle() ? query.single() : query.many();
+        Query query = new Query(state, range, at, candidates);
+        long count = range.range().isSingle() ? query.single() : query.many();
+        return new Outcome.Range(current, List.of(), query.found > range.resultsMax(), count);
     }
 
     static Outcome page(State state, View.Page page) {
@@ -65,36 +96,19 @@ final class Query {
         return new Outcome.Range(current, kvs, false, kvs.size());
     }
 
-    private Outcome.Range single() {
+    /** Passes on the candidate, if there is one, and returns the number of keys in the range. */
+    private long single() {
         KeyValue kv = state.get(range.range().start(), at);
-        if (kv == null) {
-            return answer(List.of(), false, 0);
+        if (kv != null && !range.countOnly() && passes(kv)) {
+            candidates.accept(shape(kv));
         }
-        if (range.countOnly() || !passes(kv)) {
-            return answer(List.of(), false, 1);
-        }
-        KeyValue shaped = shape(kv);
-        held.accept(shaped);
-        return answer(List.of(shaped), false, 1);
+        return kv == null ? 0 : 1;
     }
 
-    private Outcome.Range many() {
+    private long many() {
         if (range.countOnly()) {
-            return answer(List.of(), false, state.count(range.range(), at));
+            return state.count(range.range(), at);
         }
-        List<KeyValue> kvs = new ArrayList<>();
-        long count = load(kvs);
-        Comparator<KeyValue> order = order();
-        if (order != null) {
-            kvs.sort(order);
-        }
-        boolean more = range.limit() > 0 && kvs.size() > range.limit();
-        List<KeyValue> cut = more ? kvs.subList(0, (int) range.limit()) : kvs;
-        return answer(range.keysOnly() ? cut.stream().map(this::shape).toList() : List.copyOf(cut), more, count);
-    }
-
-    /** Adds the candidates for the answer, and returns the number of all keys in the range. */
-    private long load(List<KeyValue> kvs) {
         long limit = loadLimit();
         long count = 0;
         try (State.Cursor cursor = state.cursor(range.range(), at)) {
@@ -106,9 +120,8 @@ final class Query {
                 }
                 KeyValue kv = cursor.keyValue();
                 if (passes(kv)) {
-                    KeyValue kept = range.target() == Range.Target.VALUE ? kv : shape(kv);
-                    held.accept(kept);
-                    kvs.add(kept);
+                    found++;
+                    candidates.accept(range.target() == Range.Target.VALUE ? kv : shape(kv));
                 }
             }
         }
@@ -141,29 +154,5 @@ final class Query {
 
     private KeyValue shape(KeyValue kv) {
         return range.keysOnly() ? kv.withoutValue() : kv;
-    }
-
-    /** Returns null for natural key order, which also breaks ties. */
-    private @Nullable Comparator<KeyValue> order() {
-        boolean descending = range.order() == Range.Order.DESCEND;
-        if (range.target() == Range.Target.KEY && !descending) {
-            return null;
-        }
-        Comparator<KeyValue> ascending = by(range.target());
-        return descending ? ascending.reversed() : ascending;
-    }
-
-    private static Comparator<KeyValue> by(Range.Target target) {
-        return switch (target) {
-            case KEY -> Comparator.comparing(KeyValue::key);
-            case VERSION -> Comparator.comparingLong(KeyValue::version);
-            case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
-            case MOD -> Comparator.comparingLong(KeyValue::modRevision);
-            case VALUE -> Comparator.comparing(KeyValue::value);
-        };
-    }
-
-    private Outcome.Range answer(List<KeyValue> kvs, boolean more, long count) {
-        return new Outcome.Range(state.revision(), kvs, more, count);
     }
 }

@@ -6,9 +6,8 @@ import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.store.State.LeaseTable;
 import io.cairn.statemachine.store.State.MetaState;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -150,15 +149,13 @@ final class Rows implements State {
             return true;
         }
 
-        /** All leases, by unsigned id. */
-        List<Lease> all() {
-            List<Lease> leases = new ArrayList<>();
+        /** Visits all leases, by unsigned id. */
+        void all(Consumer<Lease> visitor) {
             try (Scan scan = rows.scan(Family.LEASE, LeaseKeys.afterLeases())) {
                 for (boolean more = scan.seek(LeaseKeys.firstLease()); more; more = scan.next()) {
-                    leases.add(LeaseKeys.decode(LeaseKeys.id(scan.key()), scan.value()));
+                    visitor.accept(LeaseKeys.decode(LeaseKeys.id(scan.key()), scan.value()));
                 }
             }
-            return leases;
         }
     }
 

@@ -16,7 +16,9 @@ import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.Right;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +35,19 @@ public interface View extends AutoCloseable {
     /** The last entry that is in this view. */
     Position position();
 
-    /** {@link Outcome.Range}, or {@link Outcome.Rejected} for a compacted or future revision. */
+    /**
+     * {@link Outcome.Range}, or {@link Outcome.Rejected} for a compacted or future revision. Holds up to twice the result
+     * on the heap; use {@link #scan} where a client decides its size.
+     */
     Outcome range(Range range);
+
+    /**
+     * Like {@link #range}, but holds nothing: the outcome has no key-values.
+     *
+     * @param candidates receives key-values in key order, and may throw. The result is the first {@link Range#resultsMax}
+     *     of them by {@link Range#comparator}. They keep their values if they are sorted by them
+     */
+    Outcome scan(Range range, Consumer<KeyValue> candidates);
 
     /**
      * Returns the first keys of a range, for pagination; reads at most one key beyond them.
@@ -43,8 +56,12 @@ public interface View extends AutoCloseable {
      */
     Outcome page(Page page);
 
-    /** Runs a transaction that contains only ranges, each answered as by {@link #range}. */
-    Outcome readOnlyTxn(Txn txn);
+    /**
+     * Evaluates a transaction's guards and checks the operations of the branch taken, but runs none of them.
+     *
+     * @return an {@link Outcome.Txn} without outcomes, or {@link Outcome.Rejected}
+     */
+    Outcome branch(Txn txn);
 
     /**
      * Returns why this view's users and roles deny access, or null if it is allowed or authentication is off. No other
@@ -82,6 +99,9 @@ public interface View extends AutoCloseable {
      */
     Events events(long from, long to, Events.Limits limits);
 
+    /** Visits the events of a revision that {@link Events.Large} has named, in order. */
+    void events(long revision, Consumer<Event> visitor);
+
     /**
      * The key as it was before the revision of an event of this view; null when there was none or it is compacted
      * away. Costs two lookups.
@@ -114,11 +134,23 @@ public interface View extends AutoCloseable {
     @Nullable
     Lease lease(long id);
 
-    /** The live keys attached to a lease, ascending; empty if there is no such lease. */
-    List<Bytes> leaseKeys(long id);
+    /** Visits the live keys attached to a lease, ascending; none if there is no such lease. */
+    void leaseKeys(long id, Consumer<Bytes> visitor);
 
-    /** All leases, by unsigned id. */
-    List<Lease> leases();
+    default List<Bytes> leaseKeys(long id) {
+        List<Bytes> keys = new ArrayList<>();
+        leaseKeys(id, keys::add);
+        return keys;
+    }
+
+    /** Visits all leases, by unsigned id. */
+    void leases(Consumer<Lease> visitor);
+
+    default List<Lease> leases() {
+        List<Lease> leases = new ArrayList<>();
+        leases(leases::add);
+        return leases;
+    }
 
     @Override
     void close();
@@ -164,6 +196,9 @@ public interface View extends AutoCloseable {
          * @param next the revision to resume from; all earlier events were in this or a previous page
          */
         record Page(List<Event> events, long next) implements Events {}
+
+        /** The first revision has too many events to hold on the heap: a delete of a range, or the end of a lease. */
+        record Large(long revision) implements Events {}
 
         /** @param revision the oldest revision still available */
         record Compacted(long revision) implements Events {}

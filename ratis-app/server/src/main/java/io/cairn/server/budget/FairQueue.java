@@ -117,6 +117,11 @@ public final class FairQueue<T> {
         return removed;
     }
 
+    /** Whether the client has an item in the queue. */
+    public boolean has(ClientId client) {
+        return backlogs.containsKey(client);
+    }
+
     public int size() {
         return size;
     }

@@ -58,6 +58,7 @@ final class ConfigAssembly {
                 CorruptionChecks.read(layers),
                 maxRequestBytes(),
                 maxTxnOps(),
+                maxConcurrentStreams(),
                 watchProgressInterval(),
                 Quantities.duration(given(Setting.WARNING_UNARY_REQUEST_DURATION)),
                 Tracing.read(layers),
@@ -217,6 +218,12 @@ final class ConfigAssembly {
     private int maxRequestBytes() throws ConfigException {
         SettingValue given = given(Setting.MAX_REQUEST_BYTES);
         return (int) Limits.between(given, Quantities.size(given), Limits.REQUEST_BYTES_MIN, Limits.REQUEST_BYTES_MAX);
+    }
+
+    /** etcd's default is 2^32 - 1, and gRPC takes 0 to mean the same. */
+    private int maxConcurrentStreams() throws ConfigException {
+        long streams = Quantities.count(given(Setting.MAX_CONCURRENT_STREAMS));
+        return streams == 0 ? Integer.MAX_VALUE : (int) Math.min(streams, Integer.MAX_VALUE);
     }
 
     private int maxTxnOps() throws ConfigException {

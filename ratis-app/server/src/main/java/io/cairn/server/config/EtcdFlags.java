@@ -73,7 +73,7 @@ final class EtcdFlags {
                 "experimental-txn-mode-write-with-shared-buffer experimental-stop-grpc-service-on-defrag");
         ignore(
                 "etcd's defaults hold",
-                "max-concurrent-streams grpc-keepalive-min-time grpc-keepalive-interval"
+                "grpc-keepalive-min-time grpc-keepalive-interval"
                         + " grpc-keepalive-timeout socket-reuse-port socket-reuse-address raft-read-timeout raft-write-timeout"
                         + " downgrade-check-time experimental-downgrade-check-time");
         ignore(

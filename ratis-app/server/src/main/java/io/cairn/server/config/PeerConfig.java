@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param corruptionChecks when this peer compares its data with the other members
  * @param maxRequestBytes maximum size of a write request
  * @param maxTxnOps maximum operations per transaction
+ * @param maxConcurrentStreams maximum calls at once on one connection
  * @param watchProgressInterval interval between progress notifications, for watches that request them
  * @param slowRequest latency above which a request is logged as slow
  * @param tracing null if tracing is disabled
@@ -79,6 +80,7 @@ public record PeerConfig(
         CorruptionChecks corruptionChecks,
         int maxRequestBytes,
         int maxTxnOps,
+        int maxConcurrentStreams,
         Duration watchProgressInterval,
         Duration slowRequest,
         @Nullable Tracing tracing,

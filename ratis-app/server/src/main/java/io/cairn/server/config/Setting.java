@@ -187,6 +187,11 @@ enum Setting {
                     + " plain number means milliseconds"),
     MAX_REQUEST_BYTES("max-request-bytes", "SIZE", "1536KiB", "maximum size of a write request; at most 10MiB"),
     MAX_TXN_OPS("max-txn-ops", "COUNT", "128", "maximum number of operations in a transaction"),
+    MAX_CONCURRENT_STREAMS(
+            "max-concurrent-streams",
+            "COUNT",
+            "0",
+            "maximum number of calls at once on one connection; 0: as many as the memory limit allows"),
     WATCH_PROGRESS_NOTIFY_INTERVAL(
             "watch-progress-notify-interval",
             "DURATION",

@@ -1,5 +1,6 @@
 package io.cairn.server.etcd;
 
+import io.cairn.server.budget.SpoolException;
 import io.cairn.server.contract.MemberControl.MemberRefusal;
 import io.cairn.server.contract.Reads.TooStale;
 import io.cairn.server.contract.Unavailable;
@@ -22,7 +23,8 @@ public final class Failures {
     private final LogThrottle unforeseen = new LogThrottle();
 
     /**
-     * @param failStop receives failures that leave the peer's state in doubt: a {@link FaultException}, or a JVM error
+     * @param failStop receives failures that leave the peer's state in doubt: a {@link FaultException}. Any other
+     *     failure, even of the JVM, ends its call only: serving a call changes no state
      */
     public Failures(Consumer<Throwable> failStop) {
         this.failStop = failStop;
@@ -46,10 +48,13 @@ public final class Failures {
         if (cause instanceof RejectedExecutionException) {
             return EtcdError.TOO_MANY_REQUESTS.exception();
         }
+        if (cause instanceof SpoolException full) {
+            return Status.RESOURCE_EXHAUSTED.withDescription(full.getMessage()).asRuntimeException();
+        }
         if (cause instanceof TimeoutException) {
             return EtcdError.TIMED_OUT.exception();
         }
-        if (cause instanceof FaultException || cause instanceof VirtualMachineError) {
+        if (cause instanceof FaultException) {
             failStop.accept(cause);
         } else {
             // This is a bug, so the stack trace is needed; but a client may trigger it with every request.

@@ -1,16 +1,21 @@
 package io.cairn.server.etcd;
 
 import com.google.protobuf.MessageLite;
+import io.cairn.server.budget.ClientId;
+import io.cairn.server.budget.Requester;
+import io.cairn.server.budget.Spool;
+import io.cairn.server.budget.Spools;
 import io.cairn.server.contract.Reads;
 import io.cairn.server.contract.SlowRequests;
+import io.cairn.server.etcd.Workers.Lane;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.View;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,9 +26,11 @@ public final class Replies {
     private final Workers workers;
     private final Failures failures;
     private final SlowRequests slow;
+    private final Spools spools;
 
-    public Replies(Workers workers, Failures failures, SlowRequests slow) {
+    public Replies(Workers workers, Failures failures, SlowRequests slow, Spools spools) {
         this.slow = slow;
+        this.spools = spools;
         this.workers = workers;
         this.failures = failures;
     }
@@ -72,9 +79,6 @@ public final class Replies {
 
     /** Ends the call with UNKNOWN and the text of the error. */
     public void failUntyped(StreamObserver<?> call, Throwable error) {
-        if (isCancelled(call)) {
-            return;
-        }
         String text = failures.answerTo(error).getStatus().getDescription();
         tryFail(call, Status.UNKNOWN.withDescription(text).asRuntimeException());
     }
@@ -82,13 +86,14 @@ public final class Replies {
     /** Queries a view that includes every write acknowledged so far; completes on a read thread. */
     public <T> CompletableFuture<T> found(Reads reads, Function<View, T> question) {
         CompletableFuture<T> found = new CompletableFuture<>();
+        Executor reader = reader();
         reads.linearizable().whenComplete((view, error) -> {
             if (error != null) {
                 found.completeExceptionally(error);
                 return;
             }
             try {
-                workers.read(() -> complete(found, view, question));
+                reader.execute(() -> complete(found, view, question));
             } catch (RuntimeException e) {
                 view.close();
                 found.completeExceptionally(e);
@@ -105,7 +110,7 @@ public final class Replies {
                         return question.apply(view);
                     }
                 },
-                workers::read);
+                reader());
     }
 
     private static <T> void complete(CompletableFuture<T> found, View view, Function<View, T> question) {
@@ -126,7 +131,7 @@ public final class Replies {
 
     /** Responds from the view that the future yields. */
     public <R> void view(CompletableFuture<View> future, StreamObserver<R> call, Function<View, R> response) {
-        view(future, workers::read, call, response);
+        view(future, reader(), call, response);
     }
 
     private <R> void view(
@@ -156,7 +161,7 @@ public final class Replies {
     /** Runs work that sends its own response. The view is linearizable unless {@code local} is set. */
     public void withView(Reads reads, boolean local, StreamObserver<?> call, Consumer<View> work) {
         if (local) {
-            execute(call, workers::read, () -> use(reads.local(), work));
+            execute(call, reader(), () -> use(reads.local(), work));
             return;
         }
         reads.linearizable().whenComplete((view, error) -> {
@@ -176,19 +181,77 @@ public final class Replies {
 
     /** Responds from this peer's local state. */
     public <R> void local(Reads reads, StreamObserver<R> call, Function<View, R> response) {
-        execute(call, workers::read, () -> respond(reads.local(), call, response));
+        execute(call, reader(), () -> respond(reads.local(), call, response));
     }
 
-    /** Responds from this peer's local state once the future completes. */
-    public <T, R> void localAfter(
-            CompletableFuture<T> future, Reads reads, StreamObserver<R> call, BiFunction<T, View, R> response) {
-        future.whenComplete((value, error) -> {
+    /** Writes a response of unknown size. */
+    public interface Encoder {
+        /** May be run again after it has been interrupted by an exception of the attempt. */
+        void encode(View view, ReadAttempt attempt, ResponseWriter out);
+    }
+
+    /** Responds from the view that the future yields, with a message that may be larger than the heap. */
+    public void encode(CompletableFuture<View> future, StreamObserver<?> call, Encoder encoder) {
+        Requester requester = Caller.ofCall().requester();
+        future.whenComplete((view, error) -> {
             if (error != null) {
                 workers.reply(() -> fail(call, error));
             } else {
-                local(reads, call, view -> response.apply(value, view));
+                new EncodedRead(view, requester, call, encoder).queue(Lane.SMALL);
             }
         });
+    }
+
+    /** Owns its view, so that every attempt reads the same state. */
+    private final class EncodedRead {
+        private final View view;
+        private final Requester requester;
+        private final StreamObserver<?> call;
+        private final Encoder encoder;
+        private boolean viewClosed;
+
+        EncodedRead(View view, Requester requester, StreamObserver<?> call, Encoder encoder) {
+            this.view = view;
+            this.requester = requester;
+            this.call = call;
+            this.encoder = encoder;
+        }
+
+        void queue(Lane lane) {
+            try {
+                workers.lane(lane, requester.client()).execute(() -> attempt(lane));
+            } catch (RuntimeException e) {
+                view.close();
+                fail(call, e);
+            }
+        }
+
+        private void attempt(Lane lane) {
+            ReadAttempt attempt = new ReadAttempt(lane, spools, requester.cancellation());
+            long since = System.nanoTime();
+            try (ResponseWriter out = new ResponseWriter(attempt.spool())) {
+                attempt.checkCancelled();
+                encoder.encode(view, attempt, out);
+                try (Spool.Reader message = out.finish().open()) {
+                    closeView();
+                    tookToRead(since, () -> "a response of " + message.remaining() + " bytes");
+                    SpooledStream.send(message.spool(), call);
+                    call.onCompleted();
+                }
+            } catch (ReadAttempt.LaneExceededException tooLarge) {
+                queue(Objects.requireNonNull(lane.next()));
+            } catch (RuntimeException | Error e) {
+                closeView();
+                fail(call, e);
+            }
+        }
+
+        private void closeView() {
+            if (!viewClosed) {
+                viewClosed = true;
+                view.close();
+            }
+        }
     }
 
     /** Runs a task that writes to streams on the single reply thread. It must be quick and must not throw. */
@@ -198,17 +261,21 @@ public final class Replies {
 
     /** Like {@link #local}, for long-running work. */
     public <R> void scan(Reads reads, StreamObserver<R> call, Function<View, R> response) {
-        execute(call, workers::scan, () -> respond(reads.local(), call, response));
+        execute(call, workers.lane(Lane.SCAN, Caller.ofCall().client()), () -> respond(reads.local(), call, response));
     }
 
-    /** Runs work that sends its own response; fails the call if it throws. */
-    public void work(StreamObserver<?> call, Runnable work) {
-        execute(call, workers::read, work);
+    /** Runs work that sends its own response, in a turn of the client; fails the call if it throws. */
+    public void work(ClientId client, StreamObserver<?> call, Runnable work) {
+        execute(call, workers.lane(Lane.LARGE, client), work);
+    }
+
+    private Executor reader() {
+        return workers.lane(Lane.SMALL, Caller.ofCall().client());
     }
 
     /** Sends a response that may need disk access but no view. */
     public <R> void soon(StreamObserver<R> call, Supplier<R> response) {
-        execute(call, workers::read, () -> answer(call, response));
+        execute(call, reader(), () -> answer(call, response));
     }
 
     /** Returns the outcome, or throws the matching error if it is a rejection. */
@@ -233,16 +300,20 @@ public final class Replies {
         long since = System.nanoTime();
         try (view) {
             if (isCancelled(call)) {
-                return;
+                throw Status.CANCELLED.asRuntimeException();
             }
             message = response.apply(view);
         } catch (RuntimeException | Error e) {
             fail(call, e);
             return;
         }
-        long took = System.nanoTime() - since;
-        slow.took(took, () -> "reading the store took " + SlowRequests.millis(took) + " for " + size(message));
+        tookToRead(since, () -> size(message));
         answer(call, () -> message);
+    }
+
+    private void tookToRead(long since, Supplier<String> what) {
+        long took = System.nanoTime() - since;
+        slow.took(took, () -> "reading the store took " + SlowRequests.millis(took) + " for " + what.get());
     }
 
     private static String size(@Nullable Object message) {
@@ -274,12 +345,9 @@ public final class Replies {
         }
     }
 
-    /** Fails the call with the client-facing status for the error. */
+    /** Fails the call with the client-facing status for the error. A cancelled call is closed too, to return its budget. */
     public void fail(StreamObserver<?> call, Throwable error) {
-        RuntimeException answer = failures.answerTo(error);
-        if (!isCancelled(call)) {
-            tryFail(call, answer);
-        }
+        tryFail(call, failures.answerTo(error));
     }
 
     /** The call may already be closed, by the client or by a partly sent reply; the error is then dropped. */

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bytes etcd's max-request-bytes: the largest log entry that one request may produce
  * @param txnOps etcd's max-txn-ops: maximum operations per transaction
+ * @param streams etcd's max-concurrent-streams: maximum calls at once on one connection
  */
-public record RequestLimits(int bytes, int txnOps) {
+public record RequestLimits(int bytes, int txnOps, int streams) {
     /**
      * The overhead etcd adds to a request in its log: two field tags, two lengths and a request id. It counts towards
      * the limit, so that etcd and Cairn reject exactly the same sizes.
@@ -22,6 +23,11 @@ public record RequestLimits(int bytes, int txnOps) {
     /** For requests that go through the log, after their own validation. Returns null if the request fits. */
     public @Nullable EtcdError checkSize(MessageLite request) {
         return request.getSerializedSize() > bytes - FRAME_BYTES ? EtcdError.REQUEST_TOO_LARGE : null;
+    }
+
+    /** The longest body of a JSON request: the longest message in base64, and some text around it. */
+    public int jsonBytes() {
+        return messageBytes() / 2 * 3;
     }
 
     /** The longest message that a client may send. */

@@ -1,59 +1,87 @@
 package io.cairn.server.etcd;
 
+import io.cairn.server.budget.ClientId;
+import io.cairn.server.budget.FairPool;
 import io.cairn.server.thread.DaemonThreads;
 import io.cairn.server.transport.EventLoops;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client port's worker threads. Requests are parsed, validated and proposed on the event loop that read them, since
- * none of that blocks. Work that may touch the disk or comes from the apply thread runs here. Reads, write replies and
- * long scans have separate pools, so that they cannot delay each other.
+ * none of that blocks. Work that may touch the disk or comes from the apply thread runs here. Write replies and each
+ * {@link Lane} of reads have their own threads, so that they cannot delay each other.
  */
 public final class Workers implements AutoCloseable {
-    /** Reads sleep in page faults and disk reads some of the time, hence more threads than cores. */
-    private static final int READERS_PER_CORE = 2;
+    /** Reads by how much they read. Within a lane, clients take turns. */
+    enum Lane {
+        /** A few milliseconds each. They sleep in disk reads some of the time, hence more threads than cores. */
+        SMALL("cairn-read", 512 << 10, Math.min(2 * CORES, READERS_MAX)),
+        /** At most half the cores, which leaves the others to small reads and to writes. */
+        LARGE("cairn-large-read", 32 << 20, Math.min(Math.max(1, CORES / 2), READERS_MAX / 4)),
+        /** Up to the whole store, one at a time. */
+        SCAN("cairn-scan", Long.MAX_VALUE, 1);
 
-    /** Maximum queued reads: a few hundred milliseconds of work, beyond which queueing is pointless. */
+        private final String threadName;
+        private final long bytesMax;
+        private final int threads;
+
+        Lane(String threadName, long bytesMax, int threads) {
+            this.threadName = threadName;
+            this.bytesMax = bytesMax;
+            this.threads = threads;
+        }
+
+        long bytesMax() {
+            return bytesMax;
+        }
+
+        /** Null for the last lane. */
+        @Nullable
+        Lane next() {
+            return this == SCAN ? null : values()[ordinal() + 1];
+        }
+    }
+
+    private static final int CORES = Runtime.getRuntime().availableProcessors();
+
+    /** Each thread holds a row or two outside of any budget. */
+    private static final int READERS_MAX = 16;
+
+    /** Reads that may wait in a lane: about as many calls as the connection budget of a default peer allows. */
     private static final int WAITING_READS = 16_384;
 
-    /** Scans take seconds and read the whole store: one at a time, with a short queue. */
-    private static final int WAITING_SCANS = 16;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
-    private final ExecutorService readers;
-    private final ExecutorService scanner;
-    private final ExecutorService replier;
-    private final ReplyQueue replies;
+    private final Map<Lane, FairPool> lanes = new EnumMap<>(Lane.class);
+
+    /** The reply queue is scheduled on this executor at most once at a time. */
+    private final ExecutorService replier = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(2), DaemonThreads.named("cairn-reply"));
+
+    private final ReplyQueue replies = new ReplyQueue(replier);
 
     public Workers() {
-        int threads = READERS_PER_CORE * Runtime.getRuntime().availableProcessors();
-        readers = pool("cairn-read", threads, new LinkedBlockingQueue<>(WAITING_READS));
-        scanner = pool("cairn-scan", 1, new ArrayBlockingQueue<>(WAITING_SCANS));
-        // The reply queue is scheduled on this executor at most once at a time.
-        replier = pool("cairn-reply", 1, new ArrayBlockingQueue<>(2));
-        replies = new ReplyQueue(replier);
+        for (Lane lane : Lane.values()) {
+            lanes.put(lane, new FairPool(lane.threadName, lane.threads, WAITING_READS));
+        }
     }
 
-    /** For work that reads a view. Throws {@link RejectedExecutionException} if the queue is full. */
-    void read(Runnable task) {
-        readers.execute(task);
-    }
-
-    /** For work over the whole store. Throws {@link RejectedExecutionException} if the queue is full. */
-    void scan(Runnable task) {
-        scanner.execute(task);
+    /** Runs tasks in the client's turns. Throws {@link RejectedExecutionException} if the lane's queue is full. */
+    Executor lane(Lane lane, ClientId client) {
+        FairPool pool = lanes.get(lane);
+        return task -> pool.execute(client, task);
     }
 
     /** For replies to applied commands; cheap for the caller. The task must not throw. */
@@ -70,26 +98,16 @@ public final class Workers implements AutoCloseable {
     /** Stops the threads and drops queued tasks. Call after the server has stopped. */
     @Override
     public void close() {
-        close(Duration.ofSeconds(1));
-    }
-
-    private void close(Duration each) {
-        for (ExecutorService executor : new ExecutorService[] {readers, scanner, replier}) {
-            executor.shutdownNow();
-        }
+        lanes.values().forEach(FairPool::stop);
+        replier.shutdownNow();
         try {
-            for (ExecutorService executor : new ExecutorService[] {readers, scanner, replier}) {
-                executor.awaitTermination(each.toMillis(), TimeUnit.MILLISECONDS);
+            for (FairPool pool : lanes.values()) {
+                pool.awaitStop(STOP_TIMEOUT);
             }
+            replier.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private static ExecutorService pool(String name, int threads, BlockingQueue<Runnable> queue) {
-        AtomicInteger number = new AtomicInteger();
-        ThreadFactory factory = task -> DaemonThreads.of(name + "-" + number.incrementAndGet(), task);
-        return new ThreadPoolExecutor(threads, threads, 0, TimeUnit.SECONDS, queue, factory);
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.cairn.server.gateway;
 
+import io.cairn.server.budget.ClientId;
+import io.cairn.server.budget.FairPool;
 import io.cairn.server.http.Exchange;
 import io.cairn.server.http.HttpHandler;
 import io.cairn.server.thread.DaemonThreads;
@@ -23,6 +25,7 @@ public final class Gateway implements HttpHandler, AutoCloseable {
     /** A call has at most one task for its request and one for its responses. */
     private static final int TASKS_MAX = 2 * (OpenCalls.WORKING_MAX + OpenCalls.WAITING_MAX);
 
+    private static final int LARGE_REQUEST_BYTES = 4 << 10;
     private static final String STOPPING = "the server is stopping";
 
     private final Routes routes = new Routes();
@@ -34,6 +37,10 @@ public final class Gateway implements HttpHandler, AutoCloseable {
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(TASKS_MAX),
             DaemonThreads.named("cairn-gateway"));
+    /** One at a time, since the parser's objects can take a hundred times the size of a body for a moment. */
+    private final FairPool largeRequests = new FairPool("cairn-gateway-parse", 1, TASKS_MAX);
+
+    private final FairPool largeResponses = new FairPool("cairn-gateway-print", 1, TASKS_MAX);
     private final ManagedChannel services;
 
     /** @param services makes the channel to this peer's own services, whose callbacks run on the given threads */
@@ -52,14 +59,20 @@ public final class Gateway implements HttpHandler, AutoCloseable {
             refuse(exchange, 501, Status.UNIMPLEMENTED.withDescription("Method Not Allowed"));
             return;
         }
-        GatewayCall call = new GatewayCall(exchange, route, calls::remove);
+        ClientId client = new ClientId.Connection(exchange.client());
+        GatewayCall call =
+                new GatewayCall(exchange, route, task -> largeResponses.execute(client, task), calls::remove);
         if (!calls.add(call)) {
             refuse(exchange, 429, Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
             return;
         }
         exchange.whenGone(() -> call.cancel("the client has gone"));
         try {
-            threads.execute(() -> call.start(services));
+            if (exchange.request().body().length > LARGE_REQUEST_BYTES) {
+                largeRequests.execute(client, () -> call.start(services));
+            } else {
+                threads.execute(() -> call.start(services));
+            }
         } catch (RejectedExecutionException stopping) {
             calls.remove(call);
             refuse(exchange, 503, Status.UNAVAILABLE.withDescription(STOPPING));
@@ -86,6 +99,8 @@ public final class Gateway implements HttpHandler, AutoCloseable {
         calls.cancelAll(STOPPING);
         services.shutdown();
         threads.shutdown();
+        largeRequests.stop();
+        largeResponses.stop();
     }
 
     /** A bounded set of in-flight calls. */

@@ -1,9 +1,10 @@
 package io.cairn.server.gateway;
 
 import com.google.protobuf.Message;
+import io.cairn.server.budget.Spool;
+import io.cairn.server.budget.SpoolException;
 import io.cairn.server.etcd.Origin;
 import io.cairn.server.http.Exchange;
-import io.cairn.server.http.Exchange.Request;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -12,12 +13,17 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.BufferedWriter;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,26 +34,43 @@ import org.slf4j.LoggerFactory;
  * One HTTP request and the gRPC call behind it. A stream requests its next message when the client has consumed the
  * previous one. gRPC calls the listener's methods one at a time.
  */
-final class GatewayCall extends ClientCall.Listener<Message> {
+final class GatewayCall extends ClientCall.Listener<Response> {
     static final String JSON = "application/json";
 
     private static final int UNARY_MESSAGES = 2;
 
+    /** Printing more than this takes long enough to delay other calls. */
+    private static final long LARGE_BYTES = 1 << 20;
+
+    private static final int TEXT_CHARS = 1 << 10;
     private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
+
+    private interface Printer {
+        void print(Appendable out) throws IOException;
+    }
 
     private final Exchange exchange;
     private final Route route;
+    private final Executor large;
     private final Consumer<GatewayCall> ended;
 
     /** Cancels the call from any thread, even before it has started, which {@link ClientCall#cancel} cannot. */
     private final Context.CancellableContext context = Context.ROOT.withCancellation();
 
-    private @Nullable ClientCall<Message, Message> call;
-    private @Nullable Message answer;
-    private @Nullable Writer lines;
+    private @Nullable ClientCall<Message, Response> call;
+    private @Nullable Response answer;
 
-    /** @param ended called exactly once, when the call has finished */
-    GatewayCall(Exchange exchange, Route route, Consumer<GatewayCall> ended) {
+    /** The steps that write the response, in order. */
+    private CompletableFuture<?> output = CompletableFuture.completedFuture(null);
+
+    private boolean begun;
+
+    /**
+     * @param large prints large responses
+     * @param ended called exactly once, when the call has finished
+     */
+    GatewayCall(Exchange exchange, Route route, Executor large, Consumer<GatewayCall> ended) {
+        this.large = large;
         this.exchange = exchange;
         this.route = route;
         this.ended = ended;
@@ -73,7 +96,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     }
 
     private void call(Channel channel, List<Message> requests) {
-        ClientCall<Message, Message> started = channel.newCall(route.method(), options());
+        ClientCall<Message, Response> started = channel.newCall(route.spoolingMethod(), options());
         call = started;
         started.start(this, headers());
         requests.forEach(started::sendMessage);
@@ -99,7 +122,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     private String body() {
         if (exchange.request().tooLarge()) {
             throw Status.RESOURCE_EXHAUSTED
-                    .withDescription("cairn: received a body larger than max (" + Request.BODY_MAX_BYTES + ")")
+                    .withDescription("cairn: received a body larger than max")
                     .asRuntimeException();
         }
         return new String(exchange.request().body(), StandardCharsets.UTF_8);
@@ -114,20 +137,11 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     }
 
     @Override
-    public void onMessage(Message message) {
-        if (!route.answersMany()) {
+    public void onMessage(Response message) {
+        if (route.answersMany()) {
+            then(message, () -> writeLine(message));
+        } else {
             answer = message;
-            return;
-        }
-        try {
-            writeLine(message);
-        } catch (IOException gone) {
-            cancel("the client has gone");
-            return;
-        }
-        ClientCall<Message, Message> running = call;
-        if (running != null) {
-            exchange.whenTaken(() -> running.request(1));
         }
     }
 
@@ -136,42 +150,95 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         end(status);
     }
 
-    private void writeLine(Message message) throws IOException {
-        Writer out = lines(Status.OK);
-        out.write("{\"result\":");
-        ProtoJson.print(message, out);
-        out.write("}\n");
-        out.flush();
+    private void then(@Nullable Response message, Runnable step) {
+        output = message != null && message.bytes() > LARGE_BYTES
+                ? output.whenCompleteAsync((done, failure) -> step.run(), large)
+                : output.whenComplete((done, failure) -> step.run());
+    }
+
+    private void writeLine(Response message) {
+        try (message) {
+            write(Status.OK, out -> {
+                out.append("{\"result\":");
+                message.print(out);
+                out.append("}\n");
+            });
+        } catch (IOException | RuntimeException e) {
+            context.cancel(failure(e).asRuntimeException());
+            return;
+        }
+        ClientCall<Message, Response> running = call;
+        if (running != null) {
+            exchange.whenTaken(() -> running.request(1));
+        }
     }
 
     private void end(Status status) {
+        Response last = answer;
+        then(last, () -> {
+            try (last) {
+                writeEnd(status, last);
+            } finally {
+                exchange.end();
+                ended.accept(this);
+            }
+        });
+    }
+
+    private void writeEnd(Status status, @Nullable Response last) {
         try {
-            writeEnd(status);
-        } catch (IOException gone) {
-            LOG.debug("the client did not take its answer", gone);
-        } finally {
-            ended.accept(this);
+            if (status.isOk()) {
+                write(status, last == null ? out -> {} : last::print);
+            } else {
+                writeError(status);
+            }
+        } catch (IOException | RuntimeException e) {
+            writeError(failure(e));
         }
     }
 
-    private void writeEnd(Status status) throws IOException {
-        Writer out = lines(status);
-        if (!status.isOk()) {
-            String error = ProtoJson.error(status);
-            out.write(route.answersMany() ? "{\"error\":" + error + "}\n" : error);
-        } else if (answer != null) {
-            ProtoJson.print(answer, out);
+    private void writeError(Status status) {
+        String error = ProtoJson.error(status);
+        try {
+            write(status, out -> out.append(route.answersMany() ? "{\"error\":" + error + "}\n" : error));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
         }
-        out.close();
     }
 
-    private Writer lines(Status status) {
-        Writer out = lines;
-        if (out == null) {
-            int httpStatus = ProtoJson.httpStatus(status.getCode());
-            out = new BufferedWriter(new OutputStreamWriter(exchange.stream(httpStatus, JSON), StandardCharsets.UTF_8));
-            lines = out;
+    private static Status failure(Exception cause) {
+        LOG.debug("printing a response failed", cause);
+        return cause instanceof SpoolException
+                ? Status.RESOURCE_EXHAUSTED.withDescription(cause.getMessage())
+                : Status.fromThrowable(cause);
+    }
+
+    /** Nothing is sent unless all of it could be printed. */
+    private void write(Status status, Printer printer) throws IOException {
+        try (Spool spool = exchange.spool()) {
+            Writer out =
+                    new BufferedWriter(new OutputStreamWriter(untilGone(spool), StandardCharsets.UTF_8), TEXT_CHARS);
+            printer.print(out);
+            out.flush();
+            Spool.Reader text = spool.open();
+            if (!begun) {
+                begun = true;
+                exchange.stream(ProtoJson.httpStatus(status.getCode()), JSON);
+            }
+            exchange.write(text);
         }
-        return out;
+    }
+
+    /** Gives up a long response whose client has left. */
+    private OutputStream untilGone(Spool spool) {
+        return new FilterOutputStream(spool) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                if (spool.size() > LARGE_BYTES && context.isCancelled()) {
+                    throw Status.CANCELLED.asRuntimeException();
+                }
+                spool.write(bytes, offset, length);
+            }
+        };
     }
 }

@@ -39,6 +39,13 @@ record Route(MethodDescriptor<Message, Message> method, boolean endsWithBody, bo
         return !method.getType().serverSendsOneMessage();
     }
 
+    /** The method with responses that stay in their spools. */
+    MethodDescriptor<Message, Response> spoolingMethod() {
+        Response.Marshaller responses =
+                new Response.Marshaller((PrototypeMarshaller<Message>) method.getResponseMarshaller());
+        return method.toBuilder(method.getRequestMarshaller(), responses).build();
+    }
+
     /** An empty request. */
     Message request() {
         return ((PrototypeMarshaller<Message>) method.getRequestMarshaller()).getMessagePrototype();

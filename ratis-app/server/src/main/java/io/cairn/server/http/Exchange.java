@@ -1,11 +1,13 @@
 package io.cairn.server.http;
 
-import io.cairn.server.contract.ClientAddress;
+import io.cairn.server.budget.ClientAddress;
+import io.cairn.server.budget.Spool;
+import io.cairn.server.budget.SpoolException;
+import io.cairn.server.budget.Spools;
 import io.cairn.server.tls.CommonName;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -15,27 +17,26 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
-import java.io.BufferedOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 
 /**
- * One request and its response. Thread-safe may respond, but only one at a time. No method blocks on the client: unsent
- * data is buffered, and {@link WriteTimeout} closes the connection if the client stops reading.
+ * One request and its response. Any thread may respond, but only one at a time. No method blocks on the client: unsent
+ * data is spooled, and {@link WriteTimeout} closes the connection if the client stops reading.
  */
 public final class Exchange {
     private final ChannelHandlerContext connection;
     private final Request request;
     private final HttpHeaders headers = new DefaultHttpHeaders();
+    private final Spools spools;
     private final Runnable ended;
     private ChannelFuture written;
     private Runnable gone = () -> {};
 
     /** @param ended called on the event loop when the client has consumed the whole response, or never will */
-    Exchange(ChannelHandlerContext connection, Request request, Runnable ended) {
+    Exchange(ChannelHandlerContext connection, Request request, Spools spools, Runnable ended) {
+        this.spools = spools;
         this.connection = connection;
         this.request = request;
         this.ended = ended;
@@ -67,26 +68,44 @@ public final class Exchange {
         return headers;
     }
 
-    /** Responds with a complete body. */
+    /** Responds with a complete body, or closes the connection if there is no space for it. */
     public void send(int status, String contentType, byte[] body) {
-        headers.setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
-        begin(status, contentType);
-        write(body, 0, body.length);
-        end();
+        try (Spool spool = spool()) {
+            spool.write(body);
+            Spool.Reader bytes = spool.open();
+            headers.setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
+            begin(status, contentType);
+            write(bytes);
+            end();
+        } catch (SpoolException full) {
+            connection.close();
+        }
     }
 
-    /**
-     * Starts a response of unknown length.
-     *
-     * @return the body stream; closing it ends the response, and writes throw IOException once the client has gone
-     */
-    public OutputStream stream(int status, String contentType) {
+    /** An empty spool for a part of the response. The caller must close it. */
+    public Spool spool() {
+        return spools.create();
+    }
+
+    /** Starts a response of unknown length, which {@link #end} ends. */
+    public void stream(int status, String contentType) {
         // Older clients do not support chunked encoding: closing the connection ends their response.
         if (request.version().equals(HttpVersion.HTTP_1_1)) {
             headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         }
         begin(status, contentType);
-        return new BufferedOutputStream(new Body(), WriteTimeout.PIECE_BYTES);
+    }
+
+    /** Sends the next part of the body, and closes the reader. */
+    public void write(Spool.Reader part) {
+        written = connection
+                .writeAndFlush(new SpooledBody(part))
+                .addListener(done -> part.close())
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    }
+
+    public void end() {
+        connection.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(taken -> ended.run());
     }
 
     /** Calls back on the event loop if and when the client has consumed everything written so far. */
@@ -114,48 +133,12 @@ public final class Exchange {
         connection.write(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), headers));
     }
 
-    private void write(byte[] bytes, int from, int length) {
-        int end = from + length;
-        for (int at = from; at < end; at += WriteTimeout.PIECE_BYTES) {
-            int piece = Math.min(WriteTimeout.PIECE_BYTES, end - at);
-            written = connection.write(new DefaultHttpContent(Unpooled.copiedBuffer(bytes, at, piece)));
-        }
-    }
-
-    private void end() {
-        connection.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(taken -> ended.run());
-    }
-
-    private final class Body extends OutputStream {
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int from, int length) throws IOException {
-            if (!connection.channel().isActive()) {
-                throw new IOException("the client has gone");
-            }
-            Exchange.this.write(bytes, from, length);
-        }
-
-        @Override
-        public void flush() {
-            connection.flush();
-        }
-
-        @Override
-        public void close() {
-            end();
-        }
-    }
-
     /**
      * A complete request.
      *
      * @param parameters the query parameters; a missing value is the empty string
-     * @param body the request body, truncated one byte past {@link #BODY_MAX_BYTES}
+     * @param body empty if it was too large
+     * @param tooLarge whether the body exceeded the limit of its port
      */
     public record Request(
             HttpVersion version,
@@ -163,10 +146,8 @@ public final class Exchange {
             String path,
             Map<String, List<String>> parameters,
             HttpHeaders headers,
-            byte[] body) {
-        /** Fits the largest configurable request in base64, plus the surrounding JSON. */
-        public static final int BODY_MAX_BYTES = 16 << 20;
-
+            byte[] body,
+            boolean tooLarge) {
         /** All values of a repeatable parameter. */
         List<String> values(String parameter) {
             return parameters.getOrDefault(parameter, List.of());
@@ -175,11 +156,6 @@ public final class Exchange {
         /** Whether the path belongs to the JSON API. */
         boolean isApiCall() {
             return path.startsWith("/v3/") || path.startsWith("/v3beta/");
-        }
-
-        /** Whether the body exceeded the limit. */
-        public boolean tooLarge() {
-            return body.length > BODY_MAX_BYTES;
         }
     }
 }

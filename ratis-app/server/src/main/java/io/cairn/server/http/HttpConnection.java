@@ -1,11 +1,14 @@
 package io.cairn.server.http;
 
+import io.cairn.server.budget.ConnectionMemory;
 import io.cairn.server.http.Exchange.Request;
 import io.cairn.server.log.LogThrottle;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -14,13 +17,13 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.concurrent.Future;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayDeque;
@@ -41,6 +44,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
      */
     static final long REQUEST_SECONDS = 120;
 
+    /** A request's objects, and those of the call that the JSON API makes for it. */
+    private static final long CALL_BYTES = 8 << 10;
+
+    /** The decoder's line buffer, which doubles as it grows, and the strings. */
+    private static final int HEAD_COPIES = 3;
+
+    private static final int SLICE_BYTES = 2 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final LogThrottle THROTTLE = new LogThrottle();
 
@@ -49,19 +60,56 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         STOP
     }
 
+    /** A complete request and its charges. */
+    private record Received(Request request, RequestBody body, long callBytes) {}
+
     private final HttpHandler handler;
-    private final BodyBudget bodies;
-    private final Deque<Request> ahead = new ArrayDeque<>();
+    private final ConnectionMemory memory;
+    private final int bodyBytesMax;
+    private final Deque<Received> ahead = new ArrayDeque<>();
     private @Nullable HttpRequest head;
-    private ByteArrayOutputStream body = new ByteArrayOutputStream();
+    private @Nullable RequestBody body;
+    private @Nullable Received answering;
     private @Nullable Exchange current;
     private boolean stopping;
     private boolean used;
     private @Nullable Future<?> idleCheck;
 
-    HttpConnection(HttpHandler handler, BodyBudget bodies) {
+    /** Bytes read since the last request ended, except for a body that has had its turn. */
+    private long headBytes;
+
+    /** The decoder keeps buffers for the longest head that it has seen. */
+    private long headBytesCharged;
+
+    HttpConnection(HttpHandler handler, ConnectionMemory memory, int bodyBytesMax) {
         this.handler = handler;
-        this.bodies = bodies;
+        this.memory = memory;
+        this.bodyBytesMax = bodyBytesMax;
+    }
+
+    /** The handler that goes before the decoder, to charge requests that have not arrived whole. */
+    ChannelHandler meter() {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object read) {
+                ByteBuf bytes = (ByteBuf) read;
+                // In copied slices, so that the decoder keeps little, and where a request ends is known closely enough.
+                while (bytes.isReadable() && !stopping) {
+                    int length = Math.min(bytes.readableBytes(), SLICE_BYTES);
+                    headBytes += length;
+                    ctx.fireChannelRead(Unpooled.buffer(length).writeBytes(bytes, length));
+                    chargeHead();
+                }
+                bytes.release();
+            }
+        };
+    }
+
+    private void chargeHead() {
+        if (headBytes > headBytesCharged) {
+            memory.grow(HEAD_COPIES * (headBytes - headBytesCharged));
+            headBytesCharged = headBytes;
+        }
     }
 
     @Override
@@ -74,49 +122,50 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         if (part instanceof HttpRequest begun) {
+            chargeHead();
             head = begun;
             used = true;
-            body = new ByteArrayOutputStream();
+            body = new RequestBody(ctx.channel(), memory, bodyBytesMax, HttpUtil.getContentLength(begun, -1L));
         }
-        if (part instanceof HttpContent content && !append(content.content())) {
-            refuse(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE);
-            return;
-        }
-        if (part instanceof LastHttpContent && head != null) {
-            received(ctx, head);
-            head = null;
+        if (part instanceof HttpContent content && head != null && body != null) {
+            body.append(content.content());
+            headBytes = body.uncoveredBytes();
+            if (part instanceof LastHttpContent) {
+                received(ctx, head, body);
+            }
         }
     }
 
-    /** Reads and discards excess bytes, so that the client can receive the error. False if the budget is exhausted. */
-    private boolean append(ByteBuf content) {
-        int length = Math.min(content.readableBytes(), Request.BODY_MAX_BYTES + 1 - body.size());
-        if (!bodies.grow(body.size(), body.size() + length)) {
-            return false;
-        }
+    private void received(ChannelHandlerContext ctx, HttpRequest request, RequestBody whole) {
+        QueryStringDecoder uri;
         try {
-            content.readBytes(body, length);
-        } catch (IOException impossible) {
-            throw new IllegalStateException(impossible);
-        }
-        return true;
-    }
-
-    private void received(ChannelHandlerContext ctx, HttpRequest request) {
-        try {
-            QueryStringDecoder uri = new QueryStringDecoder(URI.create(request.uri()));
-            ahead.add(new Request(
-                    request.protocolVersion(),
-                    request.method().name(),
-                    uri.path(),
-                    uri.parameters(),
-                    request.headers(),
-                    body.toByteArray()));
-            body = new ByteArrayOutputStream();
+            uri = new QueryStringDecoder(URI.create(request.uri()));
+            uri.parameters();
         } catch (IllegalArgumentException malformed) {
             refuseMalformed(ctx, malformed);
             return;
         }
+        long callBytes = CALL_BYTES
+                + (long) RequestBody.COPIES * whole.uncoveredBytes()
+                + (current == null ? 0 : HEAD_COPIES * headBytesCharged);
+        if (!memory.beginCall(callBytes)) {
+            refuse(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE);
+            return;
+        }
+        ahead.add(new Received(
+                new Request(
+                        request.protocolVersion(),
+                        request.method().name(),
+                        uri.path(),
+                        uri.parameters(),
+                        request.headers(),
+                        whole.take(),
+                        whole.isTooLarge()),
+                whole,
+                callBytes));
+        head = null;
+        body = null;
+        headBytes = 0;
         if (ahead.size() > AHEAD_MAX) {
             ctx.close();
         } else if (current == null) {
@@ -125,17 +174,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void next(ChannelHandlerContext ctx) {
-        Request request = ahead.poll();
-        if (request != null) {
-            current = new Exchange(ctx, request, () -> answered(ctx));
+        answering = ahead.poll();
+        if (answering != null) {
+            current = new Exchange(ctx, answering.request(), memory.spools(), () -> answered(ctx));
             handler.handle(current);
         }
     }
 
     private void answered(ChannelHandlerContext ctx) {
-        if (current != null) {
-            bodies.release(current.request().body().length);
+        if (answering != null) {
+            release(answering);
         }
+        answering = null;
         current = null;
         used = true;
         if (stopping) {
@@ -143,6 +193,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         } else if (ctx.channel().isActive()) {
             next(ctx);
         }
+    }
+
+    private void release(Received request) {
+        request.body().release();
+        memory.endCall(request.callBytes());
     }
 
     private void refuseMalformed(ChannelHandlerContext ctx, Throwable cause) {
@@ -163,10 +218,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     /** Discards queued and partial requests without responding. */
     private void forgetWaiting() {
-        ahead.forEach(request -> bodies.release(request.body().length));
+        ahead.forEach(this::release);
         ahead.clear();
-        bodies.release(body.size());
-        body = new ByteArrayOutputStream();
+        if (body != null) {
+            body.release();
+            body = null;
+        }
     }
 
     private static HttpResponseStatus status(Throwable cause) {
@@ -213,7 +270,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         Exchange left = current;
         if (left != null) {
             current = null;
-            bodies.release(left.request().body().length);
             left.gone();
         }
         ctx.fireChannelInactive();

@@ -2,6 +2,7 @@ package io.cairn.server.http;
 
 import com.google.gson.JsonObject;
 import io.cairn.api.admin.Role;
+import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.contract.PeerInfo;
 import io.cairn.server.contract.Reads;
 import io.cairn.server.metrics.MetricsPage;
@@ -46,10 +47,11 @@ public final class HttpEndpoints {
     private final HttpServer server;
     private volatile HttpHandler clientPort = HttpEndpoints::notFound;
 
-    private HttpEndpoints(InetSocketAddress address, Map<String, Page> pages, HttpHandler cluster) throws IOException {
+    private HttpEndpoints(InetSocketAddress address, PortBudgets budgets, Map<String, Page> pages, HttpHandler cluster)
+            throws IOException {
         this.pages = pages;
         prompt.put("/cluster", cluster);
-        server = new HttpServer(address, this::handle);
+        server = new HttpServer(address, this::handle, budgets, 0);
     }
 
     /** @param etcd the etcd server version, followed by the cluster, storage and Cairn versions */
@@ -58,6 +60,7 @@ public final class HttpEndpoints {
     /**
      * Listens and serves.
      *
+     * @param budgets of the metrics port
      * @param status this peer's status, as JSON
      * @param cluster the status of all peers, as JSON; called once a second while it is being requested, and never
      *     blocks
@@ -65,6 +68,7 @@ public final class HttpEndpoints {
      */
     public static HttpEndpoints start(
             InetSocketAddress address,
+            PortBudgets budgets,
             PeerInfo peer,
             Reads reads,
             MetricsPage metrics,
@@ -77,7 +81,7 @@ public final class HttpEndpoints {
         pages.put("/version", new Page(request -> new Page.Answer(OK, Page.JSON, json(versions))));
         pages.put("/status", new Page(request -> new Page.Answer(OK, Page.JSON, status.get())));
         pages.put("/metrics", new Page(request -> new Page.Answer(OK, PrometheusText.CONTENT_TYPE, metrics.text())));
-        return new HttpEndpoints(address, pages, new SharedPage(cluster));
+        return new HttpEndpoints(address, budgets, pages, new SharedPage(cluster));
     }
 
     private static Map<String, Page.Source> probes(PeerInfo peer, Health health) {
@@ -111,8 +115,8 @@ public final class HttpEndpoints {
     }
 
     /** Serves a connection of the client port. Call it on its event loop, before the first request is read. */
-    public void serve(ChannelPipeline connection) {
-        server.serve(connection, exchange -> clientPort.handle(exchange));
+    public void serve(ChannelPipeline connection, int bodyBytesMax) {
+        server.serve(connection, exchange -> clientPort.handle(exchange), bodyBytesMax);
     }
 
     /** The bound address, with the actual port if 0 was requested. */

@@ -1,5 +1,7 @@
 package io.cairn.server.http;
 
+import io.cairn.server.budget.ConnectionMemory;
+import io.cairn.server.budget.PortBudgets;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -15,6 +17,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
@@ -40,7 +43,6 @@ final class HttpServer {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("cairn-http-io", true), NioIoHandler.newFactory());
 
-    private final BodyBudget bodies = new BodyBudget();
     private final List<Channel> ports = new CopyOnWriteArrayList<>();
     private final ServerBootstrap bootstrap;
 
@@ -48,16 +50,20 @@ final class HttpServer {
      * Starts listening.
      *
      * @param handler handles requests on this port
+     * @param budgets of this port
+     * @param bodyBytesMax the longest request body on this port
      * @throws IOException when the address cannot be bound
      */
-    HttpServer(InetSocketAddress address, HttpHandler handler) throws IOException {
+    HttpServer(InetSocketAddress address, HttpHandler handler, PortBudgets budgets, int bodyBytesMax)
+            throws IOException {
         bootstrap = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel connection) {
-                        serve(connection.pipeline(), handler);
+                        budgets.admit(connection, false);
+                        serve(connection.pipeline(), handler, bodyBytesMax);
                     }
                 });
         try {
@@ -78,15 +84,24 @@ final class HttpServer {
         ports.add(bound.channel());
     }
 
-    /** Serves a connection. Call it on its event loop, before it has read anything. */
-    void serve(ChannelPipeline connection, HttpHandler handler) {
-        connections.add(connection.channel());
+    /** Serves a connection that its port has admitted. Call it on its event loop, before it has read anything. */
+    void serve(ChannelPipeline connection, HttpHandler handler, int bodyBytesMax) {
+        Channel channel = connection.channel();
+        connections.add(channel);
+        ConnectionMemory memory = ConnectionMemory.of(channel);
+        HttpConnection requests = new HttpConnection(handler, memory, bodyBytesMax);
+        HttpDecoderConfig limits = new HttpDecoderConfig()
+                .setMaxHeaderSize(HEADERS_MAX_BYTES)
+                .setHeadersFactory(new BoundedHeaders())
+                .setTrailersFactory(new BoundedHeaders());
         connection
-                .addLast(new WriteTimeout())
-                .addLast(new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(HEADERS_MAX_BYTES)))
+                .addLast(new WriteTimeout(memory))
+                .addLast(requests.meter())
+                .addLast(new HttpServerCodec(limits))
                 .addLast(new HttpServerKeepAliveHandler())
                 .addLast(new HttpServerExpectContinueHandler())
-                .addLast(new HttpConnection(handler, bodies));
+                .addLast(new ChunkedWriteHandler())
+                .addLast(requests);
     }
 
     /** The bound address, with the actual port if 0 was requested. */

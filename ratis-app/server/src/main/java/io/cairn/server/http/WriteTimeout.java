@@ -1,28 +1,38 @@
 package io.cairn.server.http;
 
+import io.cairn.server.budget.ConnectionMemory;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes the connection of a client that stops reading its response. Netty's handler times each write from when it is
+ * Charges what waits for the socket, and closes the connection of a client that stops reading its response. Netty's handler times each write from when it is
  * queued, which would fail a long response to a slow client; this one only requires progress.
  */
 final class WriteTimeout extends ChannelOutboundHandlerAdapter {
     /** Responses are written in pieces of at most this size, and a client must read one every {@link #SECONDS}. */
-    static final int PIECE_BYTES = 64 << 10;
+    static final int PIECE_BYTES = 32 << 10;
 
     static final long SECONDS = 5;
 
+    private final ConnectionMemory memory;
     private int pending;
     private boolean taken;
     private boolean watching;
 
+    WriteTimeout(ConnectionMemory memory) {
+        this.memory = memory;
+    }
+
     @Override
     public void write(ChannelHandlerContext ctx, Object piece, ChannelPromise promise) {
         pending++;
+        int bytes = piece instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
+        memory.charge(memory.responses(), bytes);
         ctx.write(piece, promise.unvoid()).addListener(done -> {
+            memory.responses().release(bytes);
             pending--;
             taken = true;
         });

@@ -2,12 +2,21 @@ package io.cairn.server.watch;
 
 import io.cairn.server.watch.Cursor.State;
 import io.cairn.statemachine.store.View;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Delivers events and responses to receivers. A receiver that throws loses its stream; others are unaffected. */
 final class Delivery {
     private final Cursors cursors;
+    private final PreviousValues previousValues = new PreviousValues();
     private final LongAdder events = new LongAdder();
 
     Delivery(Cursors cursors) {
@@ -39,24 +48,114 @@ final class Delivery {
         }
     }
 
-    /** Delivers a cursor's batch and clears it. */
-    void batch(Cursor cursor, long revision) {
-        int count = cursor.batch().size();
-        tell(cursor.stream(), to -> to.events(cursor.id(), revision, cursor.batch(), cursor.spec()));
-        cursor.clearBatch();
-        cursor.told();
-        events.add(count);
+    /**
+     * Delivers a cursor's batch and clears it. Ends early, between two revisions, if the previous values are large.
+     *
+     * @param revision for the response's header
+     * @param previousAfter events up to this revision have no previous value
+     * @return the first revision that was not delivered, if it ended early
+     */
+    OptionalLong batch(Cursor cursor, View view, long revision, long previousAfter) {
+        List<SharedEvent> batch = cursor.batch();
+        int sent = 0;
+        try (OpenResponse response = new OpenResponse(cursor, view, revision, previousAfter)) {
+            while (sent < batch.size() && !response.isFullBefore(batch.get(sent))) {
+                response.add(batch.get(sent++));
+            }
+            OptionalLong rest = sent == batch.size()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(batch.get(sent).event().revision());
+            cursor.clearBatch();
+            response.send();
+            return rest;
+        }
     }
 
-    /** Loads the previous key-value of each event in the batch, if the watch requested it. */
-    static void loadPrevious(Cursor cursor, View view, long fromRevision) {
-        if (!cursor.spec().previous()) {
-            return;
+    /**
+     * Delivers a {@linkplain View.Events.Large large} revision straight from the history, in one pass for all cursors.
+     *
+     * @param wants asked once for each cursor that an event matches; must not change the cursor's state
+     */
+    void large(View view, long large, long revision, long previousAfter, Predicate<Cursor> wants) {
+        Map<Cursor, Optional<OpenResponse>> responses = new LinkedHashMap<>();
+        Function<Cursor, Optional<OpenResponse>> open = cursor ->
+                Optional.of(cursor).filter(wants).map(taker -> new OpenResponse(taker, view, revision, previousAfter));
+        try {
+            view.events(large, event -> {
+                SharedEvent shared = new SharedEvent(event);
+                cursors.around(event.key(), cursor -> {
+                    if (cursor.spec().matches(event)) {
+                        responses.computeIfAbsent(cursor, open).ifPresent(response -> response.add(shared));
+                    }
+                });
+            });
+            responses.values().forEach(response -> response.ifPresent(OpenResponse::send));
+        } finally {
+            responses.values().forEach(response -> response.ifPresent(OpenResponse::close));
         }
-        for (SharedEvent shared : cursor.batch()) {
-            if (shared.lacksPrevious()) {
-                boolean there = shared.event().revision() > fromRevision;
-                shared.previous(there ? view.previous(shared.event()) : null);
+    }
+
+    /** A failure of the receiver is kept until {@link #send}, since cursors must not end while they are iterated. */
+    private final class OpenResponse implements AutoCloseable {
+        private final Cursor cursor;
+        private final View view;
+        private final long previousAfter;
+        private Receiver.@Nullable Response response;
+        private @Nullable RuntimeException failure;
+        private long count;
+        private long previousBytes;
+        private long lastRevision;
+
+        OpenResponse(Cursor cursor, View view, long revision, long previousAfter) {
+            this.cursor = cursor;
+            this.view = view;
+            this.previousAfter = previousAfter;
+            try {
+                response = cursor.stream().receiver().events(cursor.id(), revision, cursor.spec());
+            } catch (RuntimeException e) {
+                failure = e;
+            }
+        }
+
+        boolean isFullBefore(SharedEvent next) {
+            return previousBytes >= WatchLimits.COLLECTED_BYTES_GOAL
+                    && next.event().revision() != lastRevision;
+        }
+
+        void add(SharedEvent event) {
+            if (response == null) {
+                return;
+            }
+            if (cursor.spec().previous()) {
+                previousValues.load(event, view, previousAfter);
+                previousBytes += event.previousBytes();
+            }
+            lastRevision = event.event().revision();
+            count++;
+            try {
+                response.add(event);
+            } catch (RuntimeException e) {
+                failure = e;
+                close();
+            }
+        }
+
+        void send() {
+            Receiver.Response complete = response;
+            if (complete != null) {
+                tell(cursor.stream(), to -> complete.send());
+                cursor.told();
+                events.add(count);
+            } else if (failure != null) {
+                lose(cursor.stream(), failure);
+            }
+        }
+
+        @Override
+        public void close() {
+            if (response != null) {
+                response.close();
+                response = null;
             }
         }
     }

@@ -6,6 +6,7 @@ import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.Events;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Delivers new events to caught-up cursors. Reads them page by page from the history of a published view, like any
@@ -51,18 +52,42 @@ final class Feed {
             skipTo(compacted.revision());
             return true;
         }
+        if (events instanceof Events.Large large) {
+            deliverLarge(view, large.revision());
+            return true;
+        }
         Events.Page page = (Events.Page) events;
         List<RevisionEvents> revisions = RevisionEvents.of(page.events());
         for (RevisionEvents revision : revisions) {
-            match(view, revision);
+            match(revision);
             if (collectedBytes >= WatchLimits.COLLECTED_BYTES_GOAL) {
-                flush();
+                flush(view);
             }
         }
-        flush();
+        flush(view);
         window.add(revisions, page.next());
         head = page.next() - 1;
         return head < view.revision();
+    }
+
+    /** The window cannot hold it, so it starts anew after it. */
+    private void deliverLarge(View view, long revision) {
+        List<Cursor> notReady = new ArrayList<>();
+        delivery.large(view, revision, revision, 0, cursor -> {
+            boolean wants = cursor.state() == State.FOLLOWING && cursor.next() <= revision;
+            if (wants && !cursor.stream().receiver().ready()) {
+                notReady.add(cursor);
+                return false;
+            }
+            return wants;
+        });
+        for (Cursor cursor : notReady) {
+            if (cursor.state() == State.FOLLOWING) {
+                cursor.next(revision);
+                cursors.stall(cursor);
+            }
+        }
+        start(revision);
     }
 
     /** An installed snapshot starts past the feed's head: watches that needed the gap are ended as compacted. */
@@ -76,14 +101,19 @@ final class Feed {
     }
 
     /** Sends each watch one response, however many revisions it covers: the cost is per response, not per event. */
-    private void flush() {
+    private void flush(View view) {
         for (Cursor cursor : touched) {
             if (cursor.state() != State.FOLLOWING) {
                 continue;
             }
             List<SharedEvent> batch = cursor.batch();
             if (cursor.stream().receiver().ready()) {
-                delivery.batch(cursor, batch.get(batch.size() - 1).event().revision());
+                OptionalLong rest = delivery.batch(
+                        cursor, view, batch.get(batch.size() - 1).event().revision(), 0);
+                if (rest.isPresent() && cursor.state() == State.FOLLOWING) {
+                    cursor.next(rest.getAsLong());
+                    cursors.fallBehind(cursor);
+                }
             } else {
                 cursor.next(batch.get(0).event().revision());
                 cursor.clearBatch();
@@ -94,13 +124,13 @@ final class Feed {
         collectedBytes = 0;
     }
 
-    private void match(View view, RevisionEvents revision) {
+    private void match(RevisionEvents revision) {
         for (SharedEvent event : revision.events()) {
-            cursors.around(event.event().key(), cursor -> collect(cursor, revision.revision(), event, view));
+            cursors.around(event.event().key(), cursor -> collect(cursor, revision.revision(), event));
         }
     }
 
-    private void collect(Cursor cursor, long revision, SharedEvent event, View view) {
+    private void collect(Cursor cursor, long revision, SharedEvent event) {
         boolean wants = cursor.state() == State.FOLLOWING
                 && cursor.next() <= revision
                 && cursor.spec().matches(event.event());
@@ -108,11 +138,8 @@ final class Feed {
             if (cursor.batch().isEmpty()) {
                 touched.add(cursor);
             }
-            if (cursor.spec().previous() && event.lacksPrevious()) {
-                event.previous(view.previous(event.event()));
-            }
             cursor.batch().add(event);
-            collectedBytes += event.bytes() + event.previousBytes();
+            collectedBytes += event.bytes();
         }
     }
 }

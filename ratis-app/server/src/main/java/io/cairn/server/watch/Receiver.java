@@ -1,7 +1,5 @@
 package io.cairn.server.watch;
 
-import java.util.List;
-
 /**
  * One client's stream, as the pump writes to it. All methods are called by the pump's thread and must not block; the
  * receiver must buffer or send what it is given immediately.
@@ -17,12 +15,22 @@ public interface Receiver {
     void refused(Refusal why, long revision);
 
     /**
-     * A watch's matching events from one or more whole revisions.
+     * Begins a response with a watch's matching events from one or more whole revisions. Several may be open at once.
      *
      * @param revision the store's revision when they were collected
-     * @param events at least one; must not be retained after the call
      */
-    void events(long id, long revision, List<SharedEvent> events, WatchSpec spec);
+    Response events(long id, long revision, WatchSpec spec);
+
+    /** Takes at least one event, and is closed whether or not it was sent. */
+    interface Response extends AutoCloseable {
+        /** The event must not be retained after the call. */
+        void add(SharedEvent event);
+
+        default void send() {}
+
+        @Override
+        default void close() {}
+    }
 
     /** The watch has received everything up to this revision. */
     void progress(long id, long revision);

@@ -35,6 +35,12 @@ public final class SharedEvent {
         previousLoaded = true;
     }
 
+    void forgetPrevious() {
+        previous = null;
+        previousLoaded = false;
+        complete = null;
+    }
+
     /** Returns a shared array, which must not be modified. */
     public byte[] encoded(boolean withPrevious, Encoder encoder) {
         byte[] known = withPrevious ? complete : plain;

@@ -35,13 +35,22 @@ final class WatchCatchUp {
             last = new EventPage(0, List.of(), 0);
             return false;
         }
-        EventPage page = page(view, first.next());
-        if (page == null) {
+        EventPage page = cached(first.next());
+        Events events = page != null ? null : read(view, first.next());
+        if (events instanceof Events.Large large) {
+            page = new EventPage(first.next(), List.of(), large.revision() + 1);
+        } else if (events instanceof Events.Page read) {
+            last = new EventPage(first.next(), RevisionEvents.of(read.events()), read.next());
+            page = last;
+        } else if (page == null) {
             delivery.compacted(first, view.compactedRevision());
             return true;
         }
         gather(page);
         page.revisions().forEach(this::fill);
+        if (events instanceof Events.Large large) {
+            delivery.large(view, large.revision(), view.revision(), view.compactedRevision(), Cursor::inTurn);
+        }
         for (Cursor cursor : turn) {
             cursor.inTurn(false);
             finish(cursor, page, view);
@@ -60,23 +69,17 @@ final class WatchCatchUp {
         return null;
     }
 
-    /** Returns null if the revision has been compacted. */
-    private @Nullable EventPage page(View view, long from) {
+    private @Nullable EventPage cached(long from) {
         if (feed.window().covers(from)) {
             return feed.window().page(from, WatchLimits.PAGE_REVISIONS, WatchLimits.PAGE_BYTES);
         }
-        if (last.covers(from)) {
-            return last;
-        }
-        if (from < view.compactedRevision()) {
-            return null;
-        }
-        Events events = view.events(from, feed.head(), WatchLimits.PAGE);
-        if (events instanceof Events.Page page) {
-            last = new EventPage(from, RevisionEvents.of(page.events()), page.next());
-            return last;
-        }
-        return null;
+        return last.covers(from) ? last : null;
+    }
+
+    private Events read(View view, long from) {
+        return from < view.compactedRevision()
+                ? new Events.Compacted(view.compactedRevision())
+                : view.events(from, feed.head(), WatchLimits.PAGE);
     }
 
     /** Moves the furthest-behind cursors that the page covers from the catch-up queue into this turn. */
@@ -109,6 +112,7 @@ final class WatchCatchUp {
         if (cursor.state() == State.ENDED) {
             return;
         }
+        long next = page.next();
         if (!cursor.batch().isEmpty()) {
             if (!cursor.stream().receiver().ready()) {
                 // Other cursors filled the stream first; this one retries the page when the stream has room.
@@ -116,13 +120,13 @@ final class WatchCatchUp {
                 cursors.stall(cursor);
                 return;
             }
-            Delivery.loadPrevious(cursor, view, view.compactedRevision());
-            delivery.batch(cursor, view.revision());
+            next = delivery.batch(cursor, view, view.revision(), view.compactedRevision())
+                    .orElse(next);
         }
         if (cursor.state() == State.ENDED) {
             return;
         }
-        cursor.next(page.next());
+        cursor.next(next);
         if (cursor.next() > feed.head()) {
             cursors.follow(cursor);
         } else {

@@ -43,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -329,7 +330,19 @@ public final class FakePeer
         }
 
         @Override
-        public Outcome readOnlyTxn(Txn txn) {
+        public Outcome scan(Range range, Consumer<KeyValue> candidates) {
+            Outcome outcome = range(range);
+            if (outcome instanceof Outcome.Range found) {
+                found.kvs().forEach(candidates);
+            }
+            return outcome;
+        }
+
+        @Override
+        public void events(long revision, Consumer<Event> visitor) {}
+
+        @Override
+        public Outcome branch(Txn txn) {
             read.add(txn);
             return (Outcome) onRead.apply(txn);
         }
@@ -411,13 +424,13 @@ public final class FakePeer
         }
 
         @Override
-        public List<Bytes> leaseKeys(long id) {
-            return leaseKeys;
+        public void leaseKeys(long id, Consumer<Bytes> visitor) {
+            leaseKeys.forEach(visitor);
         }
 
         @Override
-        public List<Lease> leases() {
-            return leases;
+        public void leases(Consumer<Lease> visitor) {
+            leases.forEach(visitor);
         }
 
         @Override

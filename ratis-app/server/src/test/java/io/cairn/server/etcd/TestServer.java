@@ -11,6 +11,8 @@ import io.cairn.api.etcd.LeaseGrpc;
 import io.cairn.api.etcd.MaintenanceGrpc;
 import io.cairn.server.admin.AdminService;
 import io.cairn.server.budget.MemoryPlan;
+import io.cairn.server.budget.PortBudgets;
+import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.config.TlsProtocols;
 import io.cairn.server.contract.FakePeer;
 import io.cairn.server.contract.SlowRequests;
@@ -85,34 +87,41 @@ public final class TestServer implements AutoCloseable {
     }
 
     public TestServer(Duration progressEvery, Duration electionTimeout) {
-        this(progressEvery, electionTimeout, null, null);
+        this(progressEvery, electionTimeout, null, null, TestBudgets.ample(), Integer.MAX_VALUE);
+    }
+
+    /** @param streams maximum calls at once on one connection */
+    public TestServer(PortBudgets budgets, int streams) {
+        this(Duration.ofMinutes(10), Duration.ofSeconds(1), null, null, budgets, streams);
     }
 
     /** Uses TLS for both the port and the client. */
     public TestServer(LiveCredentials tls, SslContext client) {
-        this(Duration.ofMinutes(10), Duration.ofSeconds(1), tls, client);
+        this(Duration.ofMinutes(10), Duration.ofSeconds(1), tls, client, TestBudgets.ample(), Integer.MAX_VALUE);
     }
 
     private TestServer(
             Duration progressEvery,
             Duration electionTimeout,
             @Nullable LiveCredentials tls,
-            @Nullable SslContext client) {
+            @Nullable SslContext client,
+            PortBudgets budgets,
+            int streams) {
         pump = new WatchPump(peer::view, progressEvery, MemoryPlan.DEFAULT, (what, fault) -> stops.add(fault));
         pump.start();
         Tokens tokens = new SimpleTokens(Duration.ofMinutes(5));
         BooleanSupplier learner = () -> peer.role == Role.LISTENER;
         Failures failures = new Failures(stops::add);
-        Replies replies = new Replies(workers, failures, new SlowRequests(Duration.ofHours(1)));
+        Replies replies = new Replies(workers, failures, new SlowRequests(Duration.ofHours(1)), budgets.spools());
         maintenanceService = new MaintenanceService(
                 new MaintenanceService.Parts(peer, peer, peer, peer, QUOTA, peer, peer, peer), replies);
-        RequestLimits limits = new RequestLimits(1_572_864, 128);
+        RequestLimits limits = new RequestLimits(1_572_864, 128, streams);
         List<BindableService> services = List.of(
                 new KvService(peer, peer, peer, peer, learner, limits, new KvCounts(registry), replies),
                 new LeaseService(peer, peer, peer, peer, replies),
                 new LockService(peer, peer, peer, peer, pump, limits, replies),
                 new ElectionService(peer, peer, peer, peer, pump, limits, replies),
-                new WatchService(peer, pump, limits, failures),
+                new WatchService(peer, pump, limits, budgets.spools(), failures),
                 maintenanceService,
                 new ClusterService(peer, peer, new AuthorizedMembers(peer, peer, replies), limits, replies),
                 new AuthService(peer, peer, peer, passwords, tokens, limits, replies),
@@ -131,6 +140,7 @@ public final class TestServer implements AutoCloseable {
         try {
             http = HttpEndpoints.start(
                     anyPort,
+                    PortBudgets.ofMetricsPort(TestBudgets.DISK),
                     peer,
                     peer,
                     new MetricsPage(registry, List.of()),
@@ -141,6 +151,7 @@ public final class TestServer implements AutoCloseable {
                     LOOPS,
                     List.of(anyPort),
                     limits,
+                    budgets,
                     services,
                     peer,
                     peer,
@@ -151,7 +162,7 @@ public final class TestServer implements AutoCloseable {
                     new TrafficMonitor(),
                     null,
                     electionTimeout,
-                    http::serve,
+                    connection -> http.serve(connection, limits.jsonBytes()),
                     tls == null ? null : new TlsEndpoint(tls, TlsProtocols.ALL),
                     Set.of());
             server.open();

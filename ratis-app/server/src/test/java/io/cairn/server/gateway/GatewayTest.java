@@ -22,6 +22,7 @@ import io.cairn.api.etcd.WatchResponse;
 import io.cairn.api.etcd.lock.LockGrpc;
 import io.cairn.api.etcd.lock.LockRequest;
 import io.cairn.api.etcd.lock.LockResponse;
+import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.contract.FakePeer;
 import io.cairn.server.gateway.Gateway.OpenCalls;
 import io.cairn.server.http.ClientPort;
@@ -95,6 +96,7 @@ class GatewayTest {
         FakePeer peer = new FakePeer();
         endpoints = HttpEndpoints.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                TestBudgets.ample(),
                 peer,
                 peer,
                 new MetricsPage(new MetricRegistry(), List.of()),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.budget.TestBudgets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,7 +41,9 @@ class BrowserFileTest {
     void start() throws IOException {
         server = new HttpServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                exchange -> files.get(exchange.request().path()).handle(exchange));
+                exchange -> files.get(exchange.request().path()).handle(exchange),
+                TestBudgets.ample(),
+                0);
     }
 
     @AfterEach

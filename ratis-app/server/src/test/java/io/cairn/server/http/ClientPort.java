@@ -1,5 +1,7 @@
 package io.cairn.server.http;
 
+import io.cairn.server.budget.PortBudgets;
+import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.PeerConfigReader;
 import io.netty.bootstrap.ServerBootstrap;
@@ -17,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 /** The client port without gRPC: hands every connection to the endpoints. */
 public final class ClientPort implements AutoCloseable {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final PortBudgets budgets = TestBudgets.ample();
     private final Channel listener;
 
     public ClientPort(HttpEndpoints endpoints) {
@@ -26,7 +29,8 @@ public final class ClientPort implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel connection) {
-                        endpoints.serve(connection.pipeline());
+                        budgets.admit(connection, false);
+                        endpoints.serve(connection.pipeline(), 16 << 20);
                     }
                 })
                 .bind(InetAddress.getLoopbackAddress(), 0)

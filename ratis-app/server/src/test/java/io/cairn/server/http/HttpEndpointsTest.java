@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.Role;
+import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.contract.FakePeer;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.server.metrics.MetricsPage;
@@ -43,6 +44,7 @@ class HttpEndpointsTest {
         HttpEndpoints.Versions versions = new HttpEndpoints.Versions("3.7.4", "3.7.0", "3.7.0", "0.1.0");
         endpoints = HttpEndpoints.start(
                 address,
+                TestBudgets.ample(),
                 peer,
                 peer,
                 new MetricsPage(registry, List.of()),

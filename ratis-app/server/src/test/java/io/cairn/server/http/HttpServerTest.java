@@ -4,16 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.budget.Budget;
+import io.cairn.server.budget.ConnectionMemory;
+import io.cairn.server.budget.PortBudgets;
+import io.cairn.server.budget.Spool;
+import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.http.Exchange.Request;
-import io.netty.channel.ChannelHandler;
+import io.cairn.testkit.Await;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,14 +29,17 @@ import org.junit.jupiter.api.Test;
 
 /** Plain sockets against the real server, which echoes each request. */
 class HttpServerTest {
+    private static final int BODY_MAX_BYTES = 1 << 20;
     private static final String TEXT = "text/plain";
 
     private final CountDownLatch gone = new CountDownLatch(1);
+    private final PortBudgets budgets = TestBudgets.of(2 << 20, 16 << 20, 16 << 20);
     private HttpServer server;
 
     @BeforeEach
     void start() throws IOException {
-        server = new HttpServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), this::answer);
+        server = new HttpServer(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), this::answer, budgets, BODY_MAX_BYTES);
     }
 
     @AfterEach
@@ -48,10 +54,11 @@ class HttpServerTest {
         byte[] body = echo.getBytes(StandardCharsets.UTF_8);
         switch (request.path()) {
             case "/stream" -> {
-                try (OutputStream out = exchange.stream(200, TEXT)) {
-                    out.write(body);
-                } catch (IOException e) {
-                    throw new IllegalStateException(e);
+                try (Spool spool = exchange.spool()) {
+                    spool.write(body);
+                    exchange.stream(200, TEXT);
+                    exchange.write(spool.open());
+                    exchange.end();
                 }
             }
             case "/never" -> exchange.whenGone(gone::countDown);
@@ -125,73 +132,68 @@ class HttpServerTest {
 
     @Test
     void shouldReadButNotKeepABodyThatIsTooLarge() throws Exception {
-        int length = Request.BODY_MAX_BYTES + 1;
+        int length = BODY_MAX_BYTES + 1;
         String head = "POST /x HTTP/1.1\r\nConnection: close\r\nContent-Length: ";
         assertTrue(talk(head + length + "\r\n\r\n" + "x".repeat(length)).endsWith("POST /x {} too large\n"));
     }
 
     /** Request bodies could fill the heap, and sending one requires no authentication. */
     @Test
-    void shouldBoundTheBodiesThatAllClientsHaveItHold() throws Exception {
-        int length = Request.BODY_MAX_BYTES / 4;
-        String begun = "POST /x HTTP/1.1\r\nContent-Length: " + length + "\r\n\r\n" + "x".repeat(length - 1);
-        List<Socket> begunOnes = new ArrayList<>();
+    void shouldLetBodiesWaitWhileTheBudgetIsUsedUp() throws Exception {
+        int length = 100 << 10;
+        String request =
+                "POST /x HTTP/1.1\r\nConnection: close\r\nContent-Length: " + length + "\r\n\r\n" + "x".repeat(length);
+        Budget requests = budgets.requests();
+        requests.charge(requests.limit());
+        try (Socket waiting = connect(request)) {
+            Await.until("the body waits", () -> requests.shortages() > 0);
+            assertStatus(200, talk("POST /short HTTP/1.1\r\nConnection: close\r\nContent-Length: 2\r\n\r\nhi"));
+            assertEquals(0, waiting.getInputStream().available());
+
+            requests.release(requests.limit());
+            assertStatus(200, rest(waiting));
+        }
+        Await.until("all is returned", () -> budgets.all().stream().allMatch(budget -> budget.used() == 0));
+    }
+
+    @Test
+    void shouldRefuseMoreThanAHundredHeaders() throws Exception {
+        String head = "GET / HTTP/1.1\r\nConnection: close\r\n";
+
+        assertStatus(200, talk(head + "a: b\r\n".repeat(99) + "\r\n"));
+        assertStatus(431, talk(head + "a: b\r\n".repeat(100) + "\r\n"));
+    }
+
+    @Test
+    void shouldCloseTheOldestUnfinishedRequestsForNewConnections() throws Exception {
+        List<Socket> unfinished = new ArrayList<>();
         try {
-            while (begunOnes.size() < 100 && !isRefused(begun, begunOnes)) {
-                assertStatus(200, talk("POST /short HTTP/1.1\r\nConnection: close\r\nContent-Length: 2\r\n\r\nhi"));
+            for (int i = 0; i < 40; i++) {
+                unfinished.add(connect("GET / HTTP/1.1\r\nToken: " + "x".repeat(30 << 10)));
             }
-            assertTrue(begunOnes.size() >= 8 && begunOnes.size() < 20, "refused after " + begunOnes.size());
+
+            assertEquals(-1, unfinished.get(0).getInputStream().read());
+            assertStatus(200, talk("GET / HTTP/1.1\r\nConnection: close\r\n\r\n"));
+            assertTrue(budgets.connections().used() <= budgets.connections().limit() + (16 << 10));
         } finally {
-            for (Socket socket : begunOnes) {
+            for (Socket socket : unfinished) {
                 socket.close();
             }
-        }
-        String whole = begun.replace("\r\n\r\n", "\r\nConnection: close\r\n\r\n") + "x";
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!isAnswered(whole)) {
-            assertTrue(System.nanoTime() - deadline < 0, "what is gone still counts");
-        }
-    }
-
-    private boolean isAnswered(String request) {
-        try {
-            return talk(request).startsWith("HTTP/1.1 200");
-        } catch (IOException refused) {
-            return false;
-        }
-    }
-
-    /** Sends an incomplete request; the connection stays open unless the server rejects it. */
-    private boolean isRefused(String begun, List<Socket> open) throws IOException {
-        Socket socket = connect("");
-        open.add(socket);
-        socket.setSoTimeout(200);
-        try {
-            socket.getOutputStream().write(begun.getBytes(StandardCharsets.US_ASCII));
-            return socket.getInputStream().read() >= 0;
-        } catch (SocketTimeoutException takesIt) {
-            return false;
-        } catch (IOException endedWhileItWasSent) {
-            return true;
         }
     }
 
     @Test
     void shouldCloseConnectionsThatBringNoRequest() {
-        EmbeddedChannel idle = embedded(new HttpConnection(exchange -> {}, new BodyBudget()));
+        EmbeddedChannel idle = new EmbeddedChannel();
+        idle.freezeTime();
+        budgets.admit(idle, false);
+        idle.pipeline().addLast(new HttpConnection(exchange -> {}, ConnectionMemory.of(idle), 0));
         idle.advanceTimeBy(HttpConnection.REQUEST_SECONDS - 1, TimeUnit.SECONDS);
         idle.runScheduledPendingTasks();
         assertTrue(idle.isActive());
         idle.advanceTimeBy(2, TimeUnit.SECONDS);
         idle.runScheduledPendingTasks();
         assertFalse(idle.isActive());
-    }
-
-    private static EmbeddedChannel embedded(ChannelHandler handler) {
-        EmbeddedChannel channel = new EmbeddedChannel();
-        channel.freezeTime();
-        channel.pipeline().addLast(handler);
-        return channel;
     }
 
     private Socket connect(String text) throws IOException {

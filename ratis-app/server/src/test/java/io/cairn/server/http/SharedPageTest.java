@@ -2,6 +2,7 @@ package io.cairn.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.server.budget.TestBudgets;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -42,7 +43,8 @@ class SharedPageTest {
             looks.incrementAndGet();
             return nanos.get();
         });
-        server = new HttpServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), page);
+        server = new HttpServer(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), page, TestBudgets.ample(), 0);
     }
 
     @AfterEach

@@ -74,20 +74,27 @@ final class RecordingReceiver implements Receiver {
     }
 
     @Override
-    public void events(long id, long revision, List<SharedEvent> events, WatchSpec spec) {
+    public Response events(long id, long revision, WatchSpec spec) {
         if (broken) {
             throw new IllegalStateException("broken");
         }
-        room--;
         WatchResponse.Builder response = response(id, revision);
-        for (SharedEvent event : events) {
-            try {
-                response.addEvents(Event.parseFrom(event.encoded(spec.previous(), RecordingReceiver::encode)));
-            } catch (InvalidProtocolBufferException e) {
-                throw new AssertionError(e);
+        return new Response() {
+            @Override
+            public void add(SharedEvent event) {
+                try {
+                    response.addEvents(Event.parseFrom(event.encoded(spec.previous(), RecordingReceiver::encode)));
+                } catch (InvalidProtocolBufferException e) {
+                    throw new AssertionError(e);
+                }
             }
-        }
-        add(response);
+
+            @Override
+            public void send() {
+                room--;
+                responses.add(response.build());
+            }
+        };
     }
 
     static byte[] encode(io.cairn.statemachine.Event event, io.cairn.statemachine.@Nullable KeyValue previous) {

@@ -6,13 +6,11 @@ import io.cairn.server.etcd.EtcdError;
 import io.cairn.server.etcd.watch.WatchMessages;
 import io.cairn.server.watch.Receiver;
 import io.cairn.server.watch.Receiver.Refusal;
-import io.cairn.server.watch.SharedEvent;
 import io.cairn.server.watch.WatchPump;
 import io.cairn.server.watch.WatchSpec;
 import io.cairn.server.watch.WatchStream;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.KeyRange;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -60,12 +58,12 @@ final class KeyWatch implements Receiver {
     }
 
     @Override
-    public void events(long id, long revision, List<SharedEvent> events, WatchSpec spec) {
-        for (SharedEvent event : events) {
+    public Response events(long id, long revision, WatchSpec spec) {
+        return event -> {
             if (!over.isDone() && last.test(event.event())) {
                 over.complete(null);
             }
-        }
+        };
     }
 
     @Override

@@ -93,7 +93,10 @@ public final class KvService extends KVGrpc.KVImplBase {
         Function<View, RangeResponse> response = view -> range(caller, range, view);
         boolean lookup = range.range().isSingle() && range.revision() <= 0;
         if (!lookup || MaxStaleness.ofCall() != null) {
-            read(request.getSerializable(), call, response);
+            replies.encode(view(request.getSerializable()), call, (view, attempt, out) -> {
+                caller.check(view, new Right.Execute(range));
+                counts.add(new RangeEncoder(view, attempt, headers).range(range, out));
+            });
         } else if (request.getSerializable()) {
             replies.localLookup(reads, call, response);
         } else {
@@ -117,8 +120,8 @@ public final class KvService extends KVGrpc.KVImplBase {
         Range range = KvRequests.range(request);
         Caller caller = Caller.ofCall();
         if (request.getCountOnly()) {
-            read(
-                    request.getSerializable(),
+            replies.view(
+                    view(request.getSerializable()),
                     call,
                     view -> RangeStreamResponse.newBuilder()
                             .setRangeResponse(range(caller, range, view))
@@ -172,9 +175,9 @@ public final class KvService extends KVGrpc.KVImplBase {
         if (readOnly) {
             boolean serializable = TxnValidation.isSerializable(request);
             Caller caller = Caller.ofCall();
-            read(serializable, call, view -> {
+            replies.encode(view(serializable), call, (view, attempt, out) -> {
                 caller.check(view, new Right.Execute(txn));
-                return responses.txn(counted(view.readOnlyTxn(txn)));
+                counts.add(new RangeEncoder(view, attempt, headers).txn(txn, out));
             });
         } else {
             write(txn, call, responses::txn);
@@ -229,14 +232,11 @@ public final class KvService extends KVGrpc.KVImplBase {
         return failure instanceof RuntimeException known ? known : new CompletionException(failure);
     }
 
-    private <R> void read(boolean serializable, StreamObserver<R> call, Function<View, R> response) {
+    private CompletableFuture<View> view(boolean serializable) {
         Duration atMost = MaxStaleness.ofCall();
-        if (serializable && atMost != null) {
-            replies.view(reads.fresh(atMost), call, response);
-        } else if (serializable) {
-            replies.local(reads, call, response);
-        } else {
-            replies.linearizable(reads, call, response);
+        if (!serializable) {
+            return reads.linearizable();
         }
+        return atMost != null ? reads.fresh(atMost) : CompletableFuture.completedFuture(reads.local());
     }
 }

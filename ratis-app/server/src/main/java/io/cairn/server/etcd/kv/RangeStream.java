@@ -89,7 +89,7 @@ final class RangeStream {
     /** Signals that the client can accept more. Thread-safe; never blocks. */
     void ready() {
         if (open && running.compareAndSet(false, true)) {
-            replies.work(call, this::step);
+            replies.work(caller.client(), call, this::step);
         }
     }
 

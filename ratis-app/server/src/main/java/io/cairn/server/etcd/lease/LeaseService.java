@@ -104,41 +104,47 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> call) {
         Caller caller = Caller.ofCall();
-        replies.localAfter(leases.secondsLeft(request.getID(), caller.client()), reads, call, (left, view) -> {
+        CompletableFuture<OptionalLong> left = leases.secondsLeft(request.getID(), caller.client());
+        replies.encode(left.thenApply(known -> reads.local()), call, (view, attempt, out) -> {
             if (request.getKeys()) {
                 caller.check(view, new Right.ReadLease(request.getID()));
             }
-            return timeToLive(request, left, view);
+            LeaseTimeToLiveResponse response = timeToLive(request.getID(), left.join(), view);
+            out.merge(response);
+            if (request.getKeys() && response.getTTL() != NO_SUCH_LEASE) {
+                view.leaseKeys(request.getID(), key -> {
+                    attempt.count(key.length());
+                    out.add(LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER, WireBytes.toWire(key));
+                });
+            }
         });
     }
 
-    private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request, OptionalLong left, View view) {
+    private LeaseTimeToLiveResponse timeToLive(long id, OptionalLong left, View view) {
         LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
                 .setHeader(headers.at(view.revision()))
-                .setID(request.getID());
-        Lease lease = left.isEmpty() ? null : view.lease(request.getID());
-        if (lease == null) {
-            return response.setTTL(NO_SUCH_LEASE).build();
-        }
-        response.setTTL(left.getAsLong()).setGrantedTTL(lease.ttlSeconds());
-        if (request.getKeys()) {
-            view.leaseKeys(lease.id()).forEach(key -> response.addKeys(WireBytes.toWire(key)));
-        }
-        return response.build();
+                .setID(id);
+        Lease lease = left.isEmpty() ? null : view.lease(id);
+        return lease == null
+                ? response.setTTL(NO_SUCH_LEASE).build()
+                : response.setTTL(left.getAsLong())
+                        .setGrantedTTL(lease.ttlSeconds())
+                        .build();
     }
 
     /** As in etcd, the call is rejected unless the caller may read the keys of every lease. */
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> call) {
         Caller caller = Caller.ofCall();
-        replies.local(reads, call, view -> {
-            view.leases().forEach(lease -> caller.check(view, new Right.ReadLease(lease.id())));
-            LeaseLeasesResponse.Builder response =
-                    LeaseLeasesResponse.newBuilder().setHeader(headers.at(view.revision()));
-            view.leases()
-                    .forEach(
-                            lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
-            return response.build();
+        replies.encode(CompletableFuture.completedFuture(reads.local()), call, (view, attempt, out) -> {
+            out.add(LeaseLeasesResponse.HEADER_FIELD_NUMBER, headers.at(view.revision()));
+            view.leases(lease -> {
+                attempt.count(Long.BYTES);
+                caller.check(view, new Right.ReadLease(lease.id()));
+                out.add(
+                        LeaseLeasesResponse.LEASES_FIELD_NUMBER,
+                        LeaseStatus.newBuilder().setID(lease.id()).build());
+            });
         });
     }
 }

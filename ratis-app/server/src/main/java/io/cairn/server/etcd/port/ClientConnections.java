@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.port;
 
+import io.cairn.server.budget.PortBudgets;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -13,6 +14,8 @@ public final class ClientConnections {
     /** Event loops never block; this timeout covers a stalled machine. */
     private static final long DONE_WITHIN_SECONDS = 60;
 
+    private final PortBudgets budgets;
+    private final int messageBytesMax;
     private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
     private volatile State state = State.SERVED;
 
@@ -24,7 +27,20 @@ public final class ClientConnections {
         CLOSED
     }
 
-    ClientConnections() {}
+    /** @param messageBytesMax the longest message that gRPC reads */
+    ClientConnections(PortBudgets budgets, int messageBytesMax) {
+        this.budgets = budgets;
+        this.messageBytesMax = messageBytesMax;
+    }
+
+    /** Charges a connection that was just accepted. Call on its event loop. */
+    void admit(Channel channel, boolean tls) {
+        budgets.admit(channel, tls);
+    }
+
+    int messageBytesMax() {
+        return messageBytesMax;
+    }
 
     /** Call on the channel's event loop. */
     void add(Channel channel) {

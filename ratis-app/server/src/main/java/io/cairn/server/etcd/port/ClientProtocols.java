@@ -1,6 +1,6 @@
 package io.cairn.server.etcd.port;
 
-import io.cairn.server.contract.ClientAddress;
+import io.cairn.server.budget.ClientAddress;
 import io.cairn.server.tls.Handshakes;
 import io.cairn.server.tls.TlsEndpoint;
 import io.grpc.Attributes;
@@ -85,7 +85,7 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
-        return plain.isEmpty() ? newHandler(connection, tls) : new ByAddress(connection);
+        return new ByAddress(connection);
     }
 
     private ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection, @Nullable TlsEndpoint with) {
@@ -94,7 +94,7 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
                 : new Handshake(with, handshakes, names -> new FirstBytes(connection, names));
     }
 
-    /** Replaces itself with the handler for the connection's local address, since TLS may differ per address. */
+    /** Charges the connection, and replaces itself with the handler for its local address, since TLS may differ per address. */
     private final class ByAddress extends ChannelInboundHandlerAdapter {
         private final GrpcHttp2ConnectionHandler connection;
 
@@ -106,6 +106,7 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
         public void handlerAdded(ChannelHandlerContext ctx) {
             boolean isPlain = ctx.channel().localAddress() instanceof InetSocketAddress local
                     && plain.stream().anyMatch(address -> covers(address, local));
+            connections.admit(ctx.channel(), tls != null && !isPlain);
             ctx.pipeline().replace(this, null, newHandler(connection, isPlain ? null : tls));
         }
 
@@ -159,8 +160,9 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
             if (startsWith(in, HTTP_2)) {
                 ctx.pipeline()
                         .addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(connection));
+                GrpcConnection metered = GrpcConnection.install(ctx, connection, connections.messageBytesMax());
                 ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(
-                        InternalProtocolNegotiationEvent.getDefault(), attributes(ctx.channel())));
+                        InternalProtocolNegotiationEvent.getDefault(), attributes(ctx.channel(), metered)));
             } else {
                 connection.notifyUnused();
                 // The last handler would buffer writes until gRPC has negotiated.
@@ -171,8 +173,9 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
         }
 
         /** The attributes that grpc-netty's own negotiation would set. */
-        private Attributes attributes(Channel channel) {
+        private Attributes attributes(Channel channel, GrpcConnection metered) {
             return client.toBuilder()
+                    .set(GrpcConnection.KEY, metered)
                     .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.localAddress())
                     .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ClientAddress.of(channel))
                     .build();

@@ -1,6 +1,7 @@
 package io.cairn.server.etcd.port;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.contract.PeerInfo;
 import io.cairn.server.contract.Reads;
 import io.cairn.server.etcd.Failures;
@@ -104,6 +105,7 @@ public final class ClientServer {
             EventLoops loops,
             List<SocketAddress> addresses,
             RequestLimits limits,
+            PortBudgets budgets,
             List<BindableService> services,
             PeerInfo peer,
             Reads reads,
@@ -130,18 +132,18 @@ public final class ClientServer {
                     authorization,
                     new TrafficInterceptor(traffic));
             MethodRules.requireAll(admitted);
-            ServerServiceDefinition guarded = Guard.around(admitted, limits, failures);
+            ServerServiceDefinition guarded = Guard.around(admitted, limits, budgets, failures);
             definitions.add(
                     traces == null ? guarded : ServerInterceptors.intercept(guarded, new TraceInterceptor(traces)));
         }
         CallCounts counts = new CallCounts(registry, definitions);
-        ClientConnections connections = new ClientConnections();
+        ClientConnections connections = new ClientConnections(budgets, limits.messageBytes() + TOO_LONG_MAX_BYTES);
         ClientListeners listeners = new ClientListeners(
                 loops,
                 addresses,
                 ClientProtocols.with(http, tls, plain, connections),
                 ClientProtocols.with(http, null, Set.of(), connections),
-                builder -> server(builder, limits, definitions, counts));
+                builder -> server(builder, limits, budgets, definitions, counts));
         Server inside = inside(definitions, counts);
         // Last, so that a failure above leaves nothing scheduled.
         Future<?> leaderChecks = Scheduler.every(electionTimeout, leaderLoss::check);
@@ -151,9 +153,14 @@ public final class ClientServer {
     private static Server server(
             NettyServerBuilder builder,
             RequestLimits limits,
+            PortBudgets budgets,
             List<ServerServiceDefinition> definitions,
             CallCounts counts) {
-        return builder.addServices(definitions)
+        // One connection may have half of all calls. Its client queues any more, which beats refusing them.
+        long share = budgets.connections().limit() / 2 / InboundFrames.CALL_BYTES;
+        return builder.maxConcurrentCallsPerConnection((int) Math.min(limits.streams(), share))
+                .flowControlWindow(RequestAdmission.WINDOW_BYTES)
+                .addServices(definitions)
                 .addStreamTracerFactory(counts)
                 .directExecutor()
                 .maxInboundMessageSize(limits.messageBytes() + TOO_LONG_MAX_BYTES)

@@ -1,16 +1,18 @@
 package io.cairn.server.etcd.port;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.cairn.server.budget.PortBudgets;
+import io.cairn.server.budget.Spool;
 import io.cairn.server.etcd.Failures;
 import io.cairn.server.etcd.RequestLimits;
+import io.cairn.server.etcd.SpooledStream;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.KnownLength;
+import io.grpc.InternalServerInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import java.io.IOException;
@@ -21,7 +23,7 @@ import java.io.InputStream;
  * one is too long or malformed, where grpc-java would say "Application error processing RPC". It also catches anything
  * a handler throws: the client gets a status and the event loop survives.
  */
-final class Guard implements ServerInterceptor {
+final class Guard {
     private final int messageBytes;
     private final Failures failures;
 
@@ -30,15 +32,32 @@ final class Guard implements ServerInterceptor {
         this.failures = failures;
     }
 
-    static ServerServiceDefinition around(ServerServiceDefinition service, RequestLimits limits, Failures failures) {
-        return ServerInterceptors.intercept(
-                ServerInterceptors.useMarshalledMessages(service, new Unparsed()),
-                new Guard(limits.messageBytes(), failures));
+    /** Also puts each method within the budgets, and lets it respond with a {@link Spool}. */
+    static ServerServiceDefinition around(
+            ServerServiceDefinition service, RequestLimits limits, PortBudgets budgets, Failures failures) {
+        Guard guard = new Guard(limits.messageBytes(), failures);
+        ServerServiceDefinition.Builder guarded =
+                ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
+        service.getMethods().forEach(method -> guarded.addMethod(guard.around(method, budgets)));
+        return guarded.build();
     }
 
-    @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    private <Q, R> ServerMethodDefinition<InputStream, InputStream> around(
+            ServerMethodDefinition<Q, R> method, PortBudgets budgets) {
+        MethodDescriptor<Q, R> parsed = method.getMethodDescriptor();
+        MethodDescriptor<Q, R> spoolable = parsed.toBuilder()
+                .setResponseMarshaller(new Spoolable<>(parsed.getResponseMarshaller()))
+                .build();
+        MethodDescriptor<InputStream, InputStream> encoded =
+                parsed.toBuilder(new Unparsed(), new Unparsed()).build();
+        ServerCallHandler<InputStream, InputStream> handler = InternalServerInterceptors.wrapMethod(
+                        ServerMethodDefinition.create(spoolable, method.getServerCallHandler()), encoded)
+                .getServerCallHandler();
+        return ServerMethodDefinition.create(
+                encoded, new CallBudget(parsed, (call, headers) -> start(call, headers, handler), budgets));
+    }
+
+    private <Q, R> ServerCall.Listener<Q> start(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         try {
             return new Guarded<>(next.startCall(call, headers), call);
         } catch (RuntimeException | Error e) {
@@ -102,10 +121,23 @@ final class Guard implements ServerInterceptor {
 
         private static int length(Object message) {
             try {
-                return message instanceof InputStream stream && message instanceof KnownLength ? stream.available() : 0;
+                return message instanceof InputStream stream ? stream.available() : 0;
             } catch (IOException e) {
                 return 0;
             }
+        }
+    }
+
+    /** Takes a spool with the encoded message in place of the message. */
+    private record Spoolable<R>(MethodDescriptor.Marshaller<R> messages) implements MethodDescriptor.Marshaller<R> {
+        @Override
+        public InputStream stream(R message) {
+            return message instanceof Spool spool ? SpooledStream.of(spool) : messages.stream(message);
+        }
+
+        @Override
+        public R parse(InputStream message) {
+            return messages.parse(message);
         }
     }
 

@@ -2,7 +2,7 @@ package io.cairn.server.etcd.port;
 
 import com.google.protobuf.MessageLite;
 import io.cairn.api.etcd.AuthGrpc;
-import io.cairn.server.etcd.watch.WatchMessage;
+import io.cairn.server.budget.Spool;
 import io.cairn.server.traffic.RequestedKeys;
 import io.cairn.server.traffic.Sample;
 import io.cairn.server.traffic.Sample.Sender;
@@ -100,8 +100,8 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             // The size would reveal the length of a password.
             return 0;
         }
-        if (message instanceof WatchMessage events) {
-            return events.bytes();
+        if (message instanceof Spool encoded) {
+            return (int) Math.min(encoded.size(), Integer.MAX_VALUE);
         }
         return message instanceof MessageLite parsed ? parsed.getSerializedSize() : 0;
     }

@@ -3,13 +3,14 @@ package io.cairn.server.etcd.watch;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchCreateRequest.FilterType;
 import io.cairn.api.etcd.WatchRequest;
+import io.cairn.api.etcd.WatchResponse;
 import io.cairn.server.etcd.Caller;
 import io.cairn.server.etcd.EtcdError;
 import io.cairn.server.etcd.Failures;
+import io.cairn.server.etcd.SpooledStream;
 import io.cairn.server.etcd.WireBytes;
 import io.cairn.server.watch.Receiver;
 import io.cairn.server.watch.Receiver.Refusal;
-import io.cairn.server.watch.SharedEvent;
 import io.cairn.server.watch.WatchPump;
 import io.cairn.server.watch.WatchSpec;
 import io.cairn.server.watch.WatchStream;
@@ -17,7 +18,6 @@ import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
     /** What an empty key stands for. */
     private static final Bytes FIRST_KEY = Bytes.wrap(new byte[1]);
 
-    private final ServerCallStreamObserver<WatchMessage> call;
+    private final ServerCallStreamObserver<WatchResponse> call;
     private final WatchMessages messages;
     private final Failures failures;
     private final Caller caller = Caller.ofCall();
@@ -37,7 +37,7 @@ final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
     /** Whether to read the next request as soon as the call is writable again. Pump thread only. */
     private boolean owesRequest;
 
-    WatchCall(ServerCallStreamObserver<WatchMessage> call, WatchMessages messages, Failures failures) {
+    WatchCall(ServerCallStreamObserver<WatchResponse> call, WatchMessages messages, Failures failures) {
         this.call = call;
         this.messages = messages;
         this.failures = failures;
@@ -128,8 +128,8 @@ final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
     }
 
     @Override
-    public void events(long id, long revision, List<SharedEvent> events, WatchSpec spec) {
-        messages.events(id, revision, events, spec.previous(), spec.fragment(), call::onNext);
+    public Response events(long id, long revision, WatchSpec spec) {
+        return messages.events(id, revision, spec, encoded -> SpooledStream.send(encoded, call));
     }
 
     @Override

@@ -3,15 +3,16 @@ package io.cairn.server.etcd.watch;
 import com.google.protobuf.CodedOutputStream;
 import io.cairn.api.etcd.Event;
 import io.cairn.api.etcd.WatchResponse;
+import io.cairn.server.budget.Spool;
+import io.cairn.server.budget.Spools;
 import io.cairn.server.etcd.EtcdError;
 import io.cairn.server.etcd.Headers;
 import io.cairn.server.etcd.kv.KvResponses;
+import io.cairn.server.watch.Receiver;
 import io.cairn.server.watch.Receiver.Refusal;
-import io.cairn.server.watch.SharedEvent;
+import io.cairn.server.watch.WatchSpec;
 import io.cairn.statemachine.KeyValue;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,30 +23,32 @@ public final class WatchMessages {
 
     private final Headers headers;
     private final int pieceBytes;
+    private final Spools spools;
 
     /** @param pieceBytes the size at which a message is fragmented, for clients that request it */
-    WatchMessages(Headers headers, int pieceBytes) {
+    WatchMessages(Headers headers, int pieceBytes, Spools spools) {
+        this.spools = spools;
         this.headers = headers;
         this.pieceBytes = pieceBytes;
     }
 
-    WatchMessage created(long id, long revision) {
-        return WatchMessage.of(response(id, revision).setCreated(true).build());
+    WatchResponse created(long id, long revision) {
+        return response(id, revision).setCreated(true).build();
     }
 
-    WatchMessage refused(Refusal why, long revision) {
-        return WatchMessage.of(response(NO_ID, revision)
+    WatchResponse refused(Refusal why, long revision) {
+        return response(NO_ID, revision)
                 .setCreated(true)
                 .setCanceled(true)
                 .setCancelReason(text(why))
-                .build());
+                .build();
     }
 
-    WatchMessage ended(long id, Refusal why, long revision) {
-        return WatchMessage.of(response(id, revision)
+    WatchResponse ended(long id, Refusal why, long revision) {
+        return response(id, revision)
                 .setCanceled(true)
                 .setCancelReason(text(why))
-                .build());
+                .build();
     }
 
     /** The client-facing error if the refusal is an auth failure, otherwise null. */
@@ -71,61 +74,30 @@ public final class WatchMessages {
         };
     }
 
-    WatchMessage progress(long id, long revision) {
-        return WatchMessage.of(response(id, revision).build());
+    WatchResponse progress(long id, long revision) {
+        return response(id, revision).build();
     }
 
-    WatchMessage progressOfAll(long revision) {
+    WatchResponse progressOfAll(long revision) {
         return progress(NO_ID, revision);
     }
 
-    WatchMessage canceled(long id, long revision) {
-        return WatchMessage.of(response(id, revision).setCanceled(true).build());
+    WatchResponse canceled(long id, long revision) {
+        return response(id, revision).setCanceled(true).build();
     }
 
     /** As in etcd, has no header revision and no cancel reason. */
-    WatchMessage compacted(long id, long compactedRevision) {
-        return WatchMessage.of(response(id, 0)
+    WatchResponse compacted(long id, long compactedRevision) {
+        return response(id, 0)
                 .setCanceled(true)
                 .setCompactRevision(compactedRevision)
-                .build());
+                .build();
     }
 
-    /**
-     * Emits one message, or several if it is too large and the client accepts fragments.
-     *
-     * @param sink receives the messages in order
-     */
-    void events(
-            long id,
-            long revision,
-            List<SharedEvent> events,
-            boolean previous,
-            boolean fragment,
-            Consumer<WatchMessage> sink) {
-        byte[] last = response(id, revision).build().toByteArray();
-        byte[] partial =
-                fragment ? response(id, revision).setFragment(true).build().toByteArray() : last;
-        List<byte[]> pieces = begin(partial, fragment ? 1 : events.size());
-        int bytes = partial.length;
-        for (SharedEvent event : events) {
-            byte[] encoded = event.encoded(previous, WatchMessages::encode);
-            if (fragment && pieces.size() > 1 && bytes + encoded.length >= pieceBytes) {
-                sink.accept(new WatchMessage(pieces, bytes));
-                pieces = begin(partial, 1);
-                bytes = partial.length;
-            }
-            pieces.add(encoded);
-            bytes += encoded.length;
-        }
-        pieces.set(0, last);
-        sink.accept(new WatchMessage(pieces, bytes + last.length - partial.length));
-    }
-
-    private static List<byte[]> begin(byte[] head, int events) {
-        List<byte[]> pieces = new ArrayList<>(1 + events);
-        pieces.add(head);
-        return pieces;
+    /** @param sink receives the encoded messages in order */
+    Receiver.Response events(long id, long revision, WatchSpec spec, Consumer<Spool> sink) {
+        long fragmentBytes = spec.fragment() ? pieceBytes : Long.MAX_VALUE;
+        return new EventsResponse(spools, response(id, revision).build(), spec.previous(), fragmentBytes, sink);
     }
 
     private WatchResponse.Builder response(long id, long revision) {
@@ -133,7 +105,7 @@ public final class WatchMessages {
     }
 
     /** The event as a field of a response. */
-    private static byte[] encode(io.cairn.statemachine.Event event, @Nullable KeyValue previous) {
+    static byte[] encode(io.cairn.statemachine.Event event, @Nullable KeyValue previous) {
         Event.Builder message = Event.newBuilder()
                 .setType(event.deleted() ? Event.EventType.DELETE : Event.EventType.PUT)
                 .setKv(KvResponses.keyValue(event.kv()));

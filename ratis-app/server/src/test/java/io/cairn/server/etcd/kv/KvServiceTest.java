@@ -146,7 +146,9 @@ class KvServiceTest {
 
     @Test
     void shouldAnswerReadOnlyTransactionsFromAView() {
-        peer.onRead = what -> new Outcome.Txn(FakePeer.REVISION, true, List.of());
+        peer.onRead = what -> what instanceof Txn
+                ? new Outcome.Txn(FakePeer.REVISION, true, List.of())
+                : new Outcome.Range(FakePeer.REVISION, List.of(), false, 0);
         RequestOp stale = rangeOp(true);
         RequestOp fresh = rangeOp(false);
         assertEquals(

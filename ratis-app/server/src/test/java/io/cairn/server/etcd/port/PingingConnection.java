@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /** An HTTP/2 connection on which the test sends pings itself: gRPC's client pings at most every 10 s. */
-final class PingingConnection implements AutoCloseable {
+public final class PingingConnection implements AutoCloseable {
+    private static final int DATA = 0;
     private static final int HEADERS = 1;
     private static final int SETTINGS = 4;
     private static final int PING = 6;
@@ -26,12 +27,12 @@ final class PingingConnection implements AutoCloseable {
     final Semaphore answers = new Semaphore(0);
 
     /** The server's reason for closing the connection. */
-    final CompletableFuture<String> goAway = new CompletableFuture<>();
+    public final CompletableFuture<String> goAway = new CompletableFuture<>();
 
     private final Socket socket = new Socket();
     private final DataOutputStream out;
 
-    PingingConnection(SocketAddress server) throws IOException {
+    public PingingConnection(SocketAddress server) throws IOException {
         socket.connect(server);
         out = new DataOutputStream(socket.getOutputStream());
         out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -42,7 +43,7 @@ final class PingingConnection implements AutoCloseable {
     }
 
     /** Starts a call without sending a message. */
-    void call(String method) throws IOException {
+    public void call(String method) throws IOException {
         ByteArrayOutputStream headers = new ByteArrayOutputStream();
         header(headers, ":method", "POST");
         header(headers, ":scheme", "http");
@@ -51,6 +52,11 @@ final class PingingConnection implements AutoCloseable {
         header(headers, "content-type", "application/grpc");
         header(headers, "te", "trailers");
         send(HEADERS, END_HEADERS, 1, headers.toByteArray());
+    }
+
+    /** Sends bytes on the call that was started. */
+    public void data(byte[] bytes) throws IOException {
+        send(DATA, 0, 1, bytes);
     }
 
     void ping() throws IOException {

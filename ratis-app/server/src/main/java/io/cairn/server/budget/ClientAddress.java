@@ -1,4 +1,4 @@
-package io.cairn.server.contract;
+package io.cairn.server.budget;
 
 import io.netty.channel.Channel;
 import java.net.InetAddress;

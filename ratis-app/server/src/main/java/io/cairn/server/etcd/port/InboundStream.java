@@ -1,0 +1,251 @@
+package io.cairn.server.etcd.port;
+
+import io.cairn.server.budget.ConnectionMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
+import io.netty.handler.codec.http2.Http2Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the messages of one HTTP/2 stream, and passes each to gRPC whole. A message is collected only once its length
+ * has been admitted. It is copied to the heap, since a slice of a network buffer would keep all of that buffer.
+ * Event loop only.
+ */
+final class InboundStream {
+    /** Each gRPC message begins with a flag and its length. */
+    static final int PREFIX_BYTES = 5;
+
+    /** The objects that hold a message while gRPC has not read it. */
+    private static final int MESSAGE_OVERHEAD_BYTES = 160;
+
+    /** gRPC's side of the stream. */
+    interface Sink {
+        void accept(ByteBuf data, boolean endOfStream);
+    }
+
+    private final Http2Stream stream;
+    private final ConnectionMemory memory;
+    private final RequestAdmission admission;
+    private final int messageBytesMax;
+    private final Sink sink;
+
+    private boolean oneMessage = true;
+    private Runnable refuse = () -> {};
+
+    private @Nullable ByteBuf prefix;
+    private int messageBytes;
+    private @Nullable ByteBuf message;
+    private int widened;
+
+    /** What has arrived while the next message waits; null unless one does. */
+    private @Nullable ByteBuf early;
+
+    private long earlyCharged;
+    private long admittedBytes;
+    private ConnectionMemory.@Nullable Transfer transfer;
+    private boolean begun;
+    private boolean ended;
+    private boolean closed;
+
+    InboundStream(
+            Http2Stream stream, ConnectionMemory memory, RequestAdmission admission, int messageBytesMax, Sink sink) {
+        this.stream = stream;
+        this.memory = memory;
+        this.admission = admission;
+        this.messageBytesMax = messageBytesMax;
+        this.sink = sink;
+    }
+
+    int id() {
+        return stream.id();
+    }
+
+    /**
+     * @param oneMessage whether the call has a single request, which stays charged until the stream closes. Others are
+     *     charged until gRPC has read them
+     * @param refuse ends the call if there is no space for it to wait
+     */
+    void bind(boolean oneMessage, Runnable refuse) {
+        this.oneMessage = oneMessage;
+        this.refuse = refuse;
+    }
+
+    /** The size of the message that is being collected or waits, with its prefix. */
+    int messageBytes() {
+        return messageBytes;
+    }
+
+    void receive(ByteBuf data, boolean endOfStream) {
+        ended = endOfStream;
+        if (early != null) {
+            keep(early, data);
+        } else if (oneMessage && !begun && !closed && isOneSmallMessage(data)) {
+            // The usual case: gRPC parses it right away.
+            begun = true;
+            sink.accept(data, endOfStream);
+        } else {
+            collect(data);
+        }
+    }
+
+    private static boolean isOneSmallMessage(ByteBuf data) {
+        int bytes = data.readableBytes();
+        return bytes >= PREFIX_BYTES
+                && bytes <= RequestAdmission.SMALL_BYTES
+                && data.getInt(data.readerIndex() + 1) == bytes - PREFIX_BYTES;
+    }
+
+    /** The message that waited has its bytes now. */
+    void admitted() {
+        ByteBuf arrived = early == null ? Unpooled.EMPTY_BUFFER : early;
+        dropEarly();
+        begin(arrived);
+        collect(arrived);
+    }
+
+    private void collect(ByteBuf data) {
+        while (!closed && (message != null || readPrefix(data) && admit(data))) {
+            ByteBuf filling = message;
+            filling.writeBytes(data, Math.min(data.readableBytes(), filling.writableBytes()));
+            if (filling.isWritable()) {
+                break;
+            }
+            deliver(filling);
+        }
+        if (ended && !closed && early == null) {
+            // gRPC reports an unfinished message.
+            sink.accept(prefix == null ? Unpooled.EMPTY_BUFFER : prefix, true);
+        }
+    }
+
+    private boolean readPrefix(ByteBuf data) {
+        if (!data.isReadable()) {
+            return false;
+        }
+        begun = true;
+        if (prefix == null) {
+            prefix = Unpooled.buffer(PREFIX_BYTES, PREFIX_BYTES);
+        }
+        prefix.writeBytes(data, Math.min(data.readableBytes(), prefix.writableBytes()));
+        if (prefix.isWritable()) {
+            return false;
+        }
+        if (prefix.getUnsignedInt(1) > messageBytesMax) {
+            ByteBuf tooLong = prefix;
+            close();
+            sink.accept(tooLong, false);
+            return false;
+        }
+        messageBytes = PREFIX_BYTES + prefix.getInt(1);
+        return true;
+    }
+
+    private boolean admit(ByteBuf data) {
+        if (isSmall() || admission.tryAdmit(this)) {
+            begin(data);
+            return true;
+        }
+        early = Unpooled.buffer(data.readableBytes());
+        keep(early, data);
+        return false;
+    }
+
+    private boolean isSmall() {
+        return messageBytes <= RequestAdmission.SMALL_BYTES;
+    }
+
+    private void keep(ByteBuf kept, ByteBuf data) {
+        kept.writeBytes(data);
+        long more = kept.capacity() - earlyCharged;
+        if (more == 0 || memory.buffers().tryAcquire(more)) {
+            earlyCharged += more;
+        } else {
+            close();
+            refuse.run();
+        }
+    }
+
+    /** @param arrived what has arrived after the prefix */
+    private void begin(ByteBuf arrived) {
+        if (isSmall()) {
+            memory.charge(memory.buffers(), messageBytes + MESSAGE_OVERHEAD_BYTES);
+        } else {
+            admittedBytes += messageBytes;
+            if (transfer == null) {
+                transfer = memory.begin(memory.requests().budget());
+            }
+        }
+        message = new Message(messageBytes, isSmall()).writeBytes(prefix, 0, PREFIX_BYTES);
+        if (arrived.readableBytes() < message.writableBytes()) {
+            // Netty sends an update only for at least as much again as the window has.
+            widened = messageBytes + RequestAdmission.WINDOW_BYTES;
+            admission.widen(stream, widened);
+        }
+    }
+
+    private void deliver(ByteBuf whole) {
+        message = null;
+        prefix = null;
+        if (widened > 0) {
+            admission.widen(stream, -widened);
+            widened = 0;
+        }
+        sink.accept(whole, false);
+        whole.release();
+    }
+
+    private void release(long bytes) {
+        admittedBytes -= bytes;
+        admission.release(bytes);
+        if (transfer != null && admittedBytes == 0) {
+            transfer.end();
+            transfer = null;
+        } else if (transfer != null) {
+            transfer.progress();
+        }
+    }
+
+    private void dropEarly() {
+        early = null;
+        memory.buffers().release(earlyCharged);
+        earlyCharged = 0;
+    }
+
+    /** Returns all that the stream holds, and discards whatever else arrives. Idempotent. */
+    void close() {
+        closed = true;
+        if (early != null) {
+            admission.forget(this);
+            dropEarly();
+        }
+        if (message != null) {
+            message.release();
+            message = null;
+        }
+        if (admittedBytes > 0) {
+            release(admittedBytes);
+        }
+    }
+
+    /** Notices when gRPC has parsed or discarded it. */
+    private final class Message extends UnpooledHeapByteBuf {
+        private final boolean small;
+
+        Message(int bytes, boolean small) {
+            super(UnpooledByteBufAllocator.DEFAULT, bytes, bytes);
+            this.small = small;
+        }
+
+        @Override
+        protected void deallocate() {
+            if (small) {
+                memory.buffers().release(maxCapacity() + MESSAGE_OVERHEAD_BYTES);
+            } else if (!oneMessage && !closed) {
+                InboundStream.this.release(maxCapacity());
+            }
+            super.deallocate();
+        }
+    }
+}
