@@ -242,7 +242,8 @@ final class Services implements AutoCloseable {
                 List.of(
                         keys.apply(proposals),
                         new SessionService(proposals, parts.sessions(), keys, replies),
-                        new LeaseService(parts.info(), proposals, parts.reads(), parts.leases(), replies),
+                        new LeaseService(
+                                parts.info(), proposals, parts.reads(), parts.leases(), budgets.renewals(), replies),
                         new LockService(
                                 parts.info(),
                                 proposals,

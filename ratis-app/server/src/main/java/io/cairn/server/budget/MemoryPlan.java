@@ -61,12 +61,12 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
         return 2 * heapBytes + JVM_BYTES;
     }
 
-    /** Requests that were received, wholly or in part, and are not answered yet. In direct memory, then on the heap. */
+    /** Requests that were received, wholly or in part, and are not answered yet. */
     public long requestBytes() {
         return heapBytes / 8;
     }
 
-    /** Responses that are being built, on the heap, or that their clients have not read yet, in direct memory. */
+    /** Responses that are being built, or that their clients have not read yet. Others are spooled to disk. */
     public long responseBytes() {
         return heapBytes / 8;
     }

@@ -25,6 +25,7 @@ public final class PortBudgets {
     private final Budget connections;
     private final Budget requests;
     private final Budget buffers;
+    private final Budget renewals;
     private final Budget responses;
     private final Spools spools;
     private final Set<ConnectionMemory> open = ConcurrentHashMap.newKeySet();
@@ -44,6 +45,7 @@ public final class PortBudgets {
         // The halves leave space for overdrawing.
         requests = new Budget("requests", sizes.requests() / 2);
         buffers = new Budget("buffers", sizes.requests() / 4);
+        renewals = new Budget("renewals", sizes.requests() / 8);
         responses = new Budget("responses", sizes.responses() / 2);
         spools = new Spools(responses, disk);
     }
@@ -77,6 +79,11 @@ public final class PortBudgets {
         return buffers;
     }
 
+    /** Lease renewals that streams have under way. */
+    public Budget renewals() {
+        return renewals;
+    }
+
     /** Responses in memory. */
     public Budget responses() {
         return responses;
@@ -87,7 +94,7 @@ public final class PortBudgets {
     }
 
     public List<Budget> all() {
-        return List.of(connections, requests, buffers, responses, spools.disk());
+        return List.of(connections, requests, buffers, renewals, responses, spools.disk());
     }
 
     /**

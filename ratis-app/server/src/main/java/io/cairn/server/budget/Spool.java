@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The bytes of one response until its client has read them: on the heap while the budget allows, otherwise in a
@@ -21,8 +19,6 @@ import org.slf4j.LoggerFactory;
  * the writer and all readers have closed it. Reads and writes throw {@link SpoolException}.
  */
 public final class Spool extends OutputStream {
-    private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
-
     /** The unit of heap and of writes to the file; far below the size at which G1 treats an array as humongous. */
     private static final int CHUNK_BYTES = 32 << 10;
 
@@ -129,7 +125,7 @@ public final class Spool extends OutputStream {
     }
 
     private void acquireDisk() {
-        if (diskCharged >= size) {
+        if (diskCharged > size) {
             return;
         }
         long more = size - diskCharged + DISK_STEP_BYTES;
@@ -181,16 +177,7 @@ public final class Spool extends OutputStream {
         }
         chunks.clear();
         keepMemory(0);
-        try {
-            if (file != null) {
-                file.close();
-            }
-        } catch (IOException e) {
-            LOG.debug("closing a spool file failed", e);
-        }
-        if (diskCharged > 0) {
-            spools.disk().release(diskCharged);
-        }
+        spools.discard(file, diskCharged);
     }
 
     /** Reads a spool once. Not thread-safe. */

@@ -3,17 +3,17 @@ package io.cairn.server.etcd;
 import com.google.protobuf.MessageLite;
 import io.cairn.server.budget.ClientId;
 import io.cairn.server.budget.Requester;
-import io.cairn.server.budget.Spool;
 import io.cairn.server.budget.Spools;
 import io.cairn.server.contract.Reads;
 import io.cairn.server.contract.SlowRequests;
 import io.cairn.server.etcd.Workers.Lane;
+import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.View;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers unary calls exactly once, on the right thread, whatever happens. Thread-safe; never blocks. */
 public final class Replies {
+    /** What an outcome may hold while it waits for the replier, where only its call is charged. */
+    private static final int QUEUED_OUTCOME_BYTES_MAX = 4 << 10;
+
     private final Workers workers;
     private final Failures failures;
     private final SlowRequests slow;
@@ -40,9 +43,42 @@ public final class Replies {
         call.onError(error.exception());
     }
 
-    /** Responds with a command's outcome once it is known; a rejection becomes the matching error. */
+    /**
+     * Responds with a command's outcome once it is known; a rejection becomes the matching error. An outcome with many
+     * bytes is encoded by the apply thread, which so cannot produce them faster than they are charged.
+     */
     public <R> void write(CompletableFuture<Outcome> outcome, StreamObserver<R> call, Function<Outcome, R> response) {
-        later(outcome, call, done -> response.apply(accepted(done)));
+        Executor replier = replier();
+        outcome.whenComplete((done, error) -> {
+            if (error != null) {
+                replier.execute(() -> fail(call, error));
+            } else if (returnedBytes(done) > QUEUED_OUTCOME_BYTES_MAX) {
+                answer(call, () -> response.apply(done));
+            } else {
+                replier.execute(() -> answer(call, () -> response.apply(accepted(done))));
+            }
+        });
+    }
+
+    private static long returnedBytes(Outcome outcome) {
+        if (outcome instanceof Outcome.Put put) {
+            return put.previous() == null ? 0 : bytes(List.of(put.previous()));
+        }
+        if (outcome instanceof Outcome.Deleted deleted) {
+            return bytes(deleted.previous());
+        }
+        if (outcome instanceof Outcome.Range range) {
+            return bytes(range.kvs());
+        }
+        return outcome instanceof Outcome.Txn txn
+                ? txn.outcomes().stream().mapToLong(Replies::returnedBytes).sum()
+                : 0;
+    }
+
+    private static long bytes(List<KeyValue> kvs) {
+        return kvs.stream()
+                .mapToLong(kv -> kv.key().length() + kv.value().length())
+                .sum();
     }
 
     /** Responds on the {@link #replier} once the future completes. The response must be cheap to build. */
@@ -197,61 +233,9 @@ public final class Replies {
             if (error != null) {
                 workers.reply(() -> fail(call, error));
             } else {
-                new EncodedRead(view, requester, call, encoder).queue(Lane.SMALL);
+                new EncodedRead(this, view, requester, call, encoder).queue(Lane.SMALL);
             }
         });
-    }
-
-    /** Owns its view, so that every attempt reads the same state. */
-    private final class EncodedRead {
-        private final View view;
-        private final Requester requester;
-        private final StreamObserver<?> call;
-        private final Encoder encoder;
-        private boolean viewClosed;
-
-        EncodedRead(View view, Requester requester, StreamObserver<?> call, Encoder encoder) {
-            this.view = view;
-            this.requester = requester;
-            this.call = call;
-            this.encoder = encoder;
-        }
-
-        void queue(Lane lane) {
-            try {
-                workers.lane(lane, requester.client()).execute(() -> attempt(lane));
-            } catch (RuntimeException e) {
-                view.close();
-                fail(call, e);
-            }
-        }
-
-        private void attempt(Lane lane) {
-            ReadAttempt attempt = new ReadAttempt(lane, spools, requester.cancellation());
-            long since = System.nanoTime();
-            try (ResponseWriter out = new ResponseWriter(attempt.spool())) {
-                attempt.checkCancelled();
-                encoder.encode(view, attempt, out);
-                try (Spool.Reader message = out.finish().open()) {
-                    closeView();
-                    tookToRead(since, () -> "a response of " + message.remaining() + " bytes");
-                    SpooledStream.send(message.spool(), call);
-                    call.onCompleted();
-                }
-            } catch (ReadAttempt.LaneExceededException tooLarge) {
-                queue(Objects.requireNonNull(lane.next()));
-            } catch (RuntimeException | Error e) {
-                closeView();
-                fail(call, e);
-            }
-        }
-
-        private void closeView() {
-            if (!viewClosed) {
-                viewClosed = true;
-                view.close();
-            }
-        }
     }
 
     /** Runs a task that writes to streams on the single reply thread. It must be quick and must not throw. */
@@ -267,6 +251,14 @@ public final class Replies {
     /** Runs work that sends its own response, in a turn of the client; fails the call if it throws. */
     public void work(ClientId client, StreamObserver<?> call, Runnable work) {
         execute(call, workers.lane(Lane.LARGE, client), work);
+    }
+
+    Executor lane(Lane lane, ClientId client) {
+        return workers.lane(lane, client);
+    }
+
+    Spools spools() {
+        return spools;
     }
 
     private Executor reader() {
@@ -311,7 +303,7 @@ public final class Replies {
         answer(call, () -> message);
     }
 
-    private void tookToRead(long since, Supplier<String> what) {
+    void tookToRead(long since, Supplier<String> what) {
         long took = System.nanoTime() - since;
         slow.took(took, () -> "reading the store took " + SlowRequests.millis(took) + " for " + what.get());
     }

@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -227,6 +228,35 @@ class LargeResponsesTest {
         call.start(new ClientCall.Listener<>() {}, new Metadata());
         call.sendMessage(request);
         call.halfClose();
+    }
+
+    @Test
+    void shouldAnswerASmallRangeWhileLargeOnesOccupyTheirThreads() throws IOException {
+        start(TestBudgets.withDisk(RESPONSE_BYTES, KEYS * VALUE_BYTES * 3L / 2));
+        for (int i = 0; i < 20; i++) {
+            unread(ALL);
+        }
+        Await.until("one waits for disk space", () -> budgets.spools().disk().shortages() > 10);
+
+        RangeResponse small = run.server
+                .kv()
+                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .range(ALL.toBuilder().setKeysOnly(true).setLimit(3).build());
+
+        assertEquals(3, small.getKvsCount());
+    }
+
+    @Test
+    void shouldReturnTheValuesThatADeleteAskedFor() throws IOException {
+        start();
+
+        DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
+                .setKey(FROM)
+                .setRangeEnd(TO)
+                .setPrevKv(true)
+                .build();
+
+        assertTrue(written.equals(run.server.kv().deleteRange(delete).getPrevKvsList()));
     }
 
     @Test

@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.KVGrpc;
+import io.cairn.api.etcd.LeaseGrpc;
+import io.cairn.api.etcd.LeaseKeepAliveRequest;
+import io.cairn.api.etcd.LeaseKeepAliveResponse;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.RangeRequest;
@@ -21,7 +24,10 @@ import io.cairn.server.etcd.port.PingingConnection;
 import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.testkit.Await;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -30,6 +36,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -184,6 +192,66 @@ class RequestBudgetTest {
         }
 
         assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> server.kv().txn(txn.build())));
+    }
+
+    @Test
+    void shouldBoundTheRenewalsThatStreamsHaveUnderWay() {
+        start();
+        AtomicInteger underWay = new AtomicInteger();
+        server.peer.onRenew = lease -> {
+            underWay.incrementAndGet();
+            return new CompletableFuture<>();
+        };
+        ManagedChannel channel = connect();
+        int streams = 20;
+        for (int i = 0; i < streams; i++) {
+            ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call =
+                    channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
+            call.start(new ClientCall.Listener<>() {}, new Metadata());
+            for (int lease = 1; lease <= 512; lease++) {
+                call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+            }
+        }
+
+        Await.until("a window cannot grow", () -> budgets.renewals().shortages() > 0);
+        KVGrpc.newBlockingStub(channel)
+                .range(RangeRequest.newBuilder().setKey(KEY).build());
+
+        assertTrue(underWay.get() > 512 && underWay.get() < 7000, underWay + " renewals");
+    }
+
+    @Test
+    void shouldNotChargeTheClientPortForTheMetricsPortsConnections() throws IOException {
+        start();
+        Socket first = new Socket();
+        clients.add(first);
+        first.connect(server.httpAddress());
+        for (int i = 0; i < 400; i++) {
+            Socket idle = new Socket();
+            clients.add(idle);
+            idle.connect(server.httpAddress());
+        }
+
+        first.setSoTimeout(60_000);
+        assertEquals(-1, first.getInputStream().read());
+
+        assertEquals(0, budgets.connections().used());
+    }
+
+    @Test
+    void shouldFailOnlyTheCallDuringWhichTheJvmFailed() {
+        start();
+        RangeRequest get = RangeRequest.newBuilder().setKey(KEY).build();
+        Function<Object, Object> sound = server.peer.onRead;
+        server.peer.onRead = read -> {
+            throw new StackOverflowError("as the test wants it");
+        };
+
+        assertTrue(error(() -> server.kv().range(get)).startsWith("UNKNOWN cairn: unexpected StackOverflowError"));
+
+        server.peer.onRead = sound;
+        assertEquals(0, server.kv().range(get).getCount());
+        assertTrue(server.stops.isEmpty());
     }
 
     @Test

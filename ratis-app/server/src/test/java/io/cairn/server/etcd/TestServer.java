@@ -118,7 +118,7 @@ public final class TestServer implements AutoCloseable {
         RequestLimits limits = new RequestLimits(1_572_864, 128, streams);
         List<BindableService> services = List.of(
                 new KvService(peer, peer, peer, peer, learner, limits, new KvCounts(registry), replies),
-                new LeaseService(peer, peer, peer, peer, replies),
+                new LeaseService(peer, peer, peer, peer, budgets.renewals(), replies),
                 new LockService(peer, peer, peer, peer, pump, limits, replies),
                 new ElectionService(peer, peer, peer, peer, pump, limits, replies),
                 new WatchService(peer, pump, limits, budgets.spools(), failures),

@@ -22,9 +22,6 @@ import java.util.concurrent.Executor;
  * thousands of leases. Requests are read only as fast as responses are sent, so a stalled client costs little.
  */
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
-    /** Maximum in-flight requests per stream. */
-    private static final int UNDER_WAY_MAX = 512;
-
     private record Renewal(long id, ResponseHeader header, CompletableFuture<Long> seconds) {}
 
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> call;
@@ -33,6 +30,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final Reads reads;
     private final Headers headers;
     private final Replies replies;
+    private final RenewalWindow window;
     private final Executor replier;
     private final Queue<Renewal> underWay = new ConcurrentLinkedQueue<>();
     private volatile boolean halfClosed;
@@ -44,12 +42,14 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             LeaseTimes leases,
             Reads reads,
             Headers headers,
-            Replies replies) {
+            Replies replies,
+            RenewalWindow window) {
         this.call = call;
         this.leases = leases;
         this.reads = reads;
         this.headers = headers;
         this.replies = replies;
+        this.window = window;
         this.replier = replies.replier();
     }
 
@@ -58,12 +58,14 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             LeaseTimes leases,
             Reads reads,
             Headers headers,
-            Replies replies) {
-        KeepAliveStream stream = new KeepAliveStream(call, leases, reads, headers, replies);
+            Replies replies,
+            RenewalWindow window) {
+        KeepAliveStream stream = new KeepAliveStream(call, leases, reads, headers, replies, window);
         call.disableAutoRequest();
         call.setOnReadyHandler(stream::answerSoon);
-        call.setOnCancelHandler(stream.underWay::clear);
-        call.request(UNDER_WAY_MAX);
+        call.setOnCancelHandler(stream::close);
+        call.setOnCloseHandler(stream::close);
+        call.request(RenewalWindow.INITIAL);
         return stream;
     }
 
@@ -76,7 +78,16 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         }
         CompletableFuture<Long> seconds = renew(request.getID());
         underWay.add(new Renewal(request.getID(), header, seconds));
+        int more = window.received();
         seconds.whenComplete((done, failure) -> answerSoon());
+        if (more > 0) {
+            call.request(more);
+        }
+    }
+
+    private void close() {
+        underWay.clear();
+        window.close();
     }
 
     private CompletableFuture<Long> renew(long lease) {
@@ -132,6 +143,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
                 .setID(renewal.id())
                 .setTTL(renewal.seconds().join())
                 .build());
+        window.answered();
         call.request(1);
     }
 

@@ -12,6 +12,7 @@ import io.cairn.api.etcd.LeaseRevokeResponse;
 import io.cairn.api.etcd.LeaseStatus;
 import io.cairn.api.etcd.LeaseTimeToLiveRequest;
 import io.cairn.api.etcd.LeaseTimeToLiveResponse;
+import io.cairn.server.budget.Budget;
 import io.cairn.server.contract.LeaseTimes;
 import io.cairn.server.contract.PeerInfo;
 import io.cairn.server.contract.Proposals;
@@ -43,10 +44,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final Reads reads;
     private final LeaseTimes leases;
     private final LeaseIds ids = new LeaseIds();
+    private final Budget renewals;
     private final Headers headers;
     private final Replies replies;
 
-    public LeaseService(PeerInfo peer, Proposals proposals, Reads reads, LeaseTimes leases, Replies replies) {
+    /** @param renewals for the renewals that streams have under way */
+    public LeaseService(
+            PeerInfo peer, Proposals proposals, Reads reads, LeaseTimes leases, Budget renewals, Replies replies) {
+        this.renewals = renewals;
         this.proposals = proposals;
         this.reads = reads;
         this.leases = leases;
@@ -98,7 +103,12 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> call) {
         return KeepAliveStream.begin(
-                (ServerCallStreamObserver<LeaseKeepAliveResponse>) call, leases, reads, headers, replies);
+                (ServerCallStreamObserver<LeaseKeepAliveResponse>) call,
+                leases,
+                reads,
+                headers,
+                replies,
+                new RenewalWindow(renewals));
     }
 
     @Override
