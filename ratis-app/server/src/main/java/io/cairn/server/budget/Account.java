@@ -11,6 +11,7 @@ public final class Account {
     private final Budget budget;
     private final ClientId client;
     private long held;
+    private volatile boolean hasClaimed;
     private boolean closed;
 
     Account(Budget budget, ClientId client) {
@@ -36,9 +37,10 @@ public final class Account {
         return acquired;
     }
 
-    /** See {@link Budget#acquire}. A connection may have one claim at a time; after it has closed, nothing is called. */
+    /** See {@link Budget#acquire}. Call it on the event loop. After the connection has closed, nothing is granted. */
     public void acquire(long bytes, Runnable granted) {
-        budget.acquire(client, bytes, () -> {
+        hasClaimed = true;
+        budget.acquire(this, client, bytes, () -> {
             if (adopt(bytes)) {
                 granted.run();
             } else {
@@ -70,6 +72,9 @@ public final class Account {
         synchronized (this) {
             rest = take(held);
             closed = true;
+        }
+        if (hasClaimed) {
+            budget.withdrawClaimsOf(this);
         }
         budget.release(rest);
     }

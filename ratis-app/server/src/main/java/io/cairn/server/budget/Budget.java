@@ -14,12 +14,12 @@ public final class Budget {
     /** A shortage is remembered for longer than connections take between two checks for stalled transfers. */
     private static final long SHORTAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Claim(long bytes, Runnable granted) {}
+    private record Claim(Account owner, long bytes, Runnable granted) {}
 
     private final String name;
     private final LongUnaryOperator limit;
 
-    /** A connection has at most one claim, so the number of connections bounds it. */
+    /** Bounded by the open connections, which have one claim each, or one for each pipelined request. */
     private final FairQueue<Claim> claims = new FairQueue<>();
 
     private long used;
@@ -78,11 +78,15 @@ public final class Budget {
      *
      * @param granted runs on any thread, possibly before this method returns; must not block
      */
-    void acquire(ClientId client, long bytes, Runnable granted) {
+    void acquire(Account owner, ClientId client, long bytes, Runnable granted) {
         synchronized (this) {
-            claims.add(client, new Claim(bytes, granted), bytes);
+            claims.add(client, new Claim(owner, bytes, granted), bytes);
         }
         release(0);
+    }
+
+    synchronized void withdrawClaimsOf(Account owner) {
+        claims.removeIf(claim -> claim.owner() == owner);
     }
 
     /** Takes the bytes whether or not they are available. Returns false if the budget is overdrawn. */

@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.AttributeKey;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -20,6 +20,12 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionMemory {
     /** A healthy client sends a request, or reads some of a response, much sooner. */
     public static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
+
+    /** For a request that has arrived whole. Longer than any read or write may take, so that an election closes nothing. */
+    private static final Duration HANDLING_TIMEOUT = Duration.ofSeconds(15);
+
+    /** Less than this is no progress: a client could otherwise hold a budget with a byte now and then. */
+    private static final int PROGRESS_BYTES = 16 << 10;
 
     private static final long POLL_SECONDS = 1;
 
@@ -40,8 +46,7 @@ public final class ConnectionMemory {
     private final Account buffers;
     private final Account responses;
 
-    /** Oldest first. */
-    private final Set<Transfer> transfers = new LinkedHashSet<>();
+    private final Set<Transfer> transfers = new HashSet<>();
 
     private boolean polling;
     private volatile boolean aborted;
@@ -140,17 +145,16 @@ public final class ConnectionMemory {
     public Transfer begin(Budget budget) {
         Transfer transfer = new Transfer(budget);
         transfer.progress();
+        transfers.add(transfer);
+        pollLater();
         return transfer;
     }
 
     private void poll() {
         long now = channel.eventLoop().ticker().nanoTime();
         for (Transfer transfer : transfers) {
-            if (now - transfer.since < STALL_TIMEOUT.toNanos()) {
-                break;
-            }
-            if (transfer.budget.isContended()) {
-                abort("made no progress for " + STALL_TIMEOUT.toSeconds() + " s", transfer.budget);
+            if (now - transfer.deadline >= 0 && transfer.budget.isContended()) {
+                abort("made no progress", transfer.budget);
                 return;
             }
         }
@@ -191,18 +195,34 @@ public final class ConnectionMemory {
     /** See {@link #begin}. */
     public final class Transfer {
         private final Budget budget;
-        private long since;
+        private long deadline;
+        private long movedBytes;
 
         private Transfer(Budget budget) {
             this.budget = budget;
         }
 
-        /** Starts the time anew, also after {@link #end}. */
+        /** Starts the time anew. */
         public void progress() {
-            since = channel.eventLoop().ticker().nanoTime();
-            transfers.remove(this);
-            transfers.add(this);
-            pollLater();
+            allow(STALL_TIMEOUT);
+        }
+
+        /** Starts the time anew once enough bytes have moved. */
+        public void moved(long bytes) {
+            movedBytes += bytes;
+            if (movedBytes >= PROGRESS_BYTES) {
+                progress();
+            }
+        }
+
+        /** The request is complete, and it is the peer's turn. */
+        public void received() {
+            allow(HANDLING_TIMEOUT);
+        }
+
+        private void allow(Duration timeout) {
+            movedBytes = 0;
+            deadline = channel.eventLoop().ticker().nanoTime() + timeout.toNanos();
         }
 
         public void end() {

@@ -8,6 +8,7 @@ import io.cairn.server.thread.DaemonThreads;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +16,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Serves POST on etcd's paths below /v3/ and, for old clients, /v3beta/. Thread-safe. */
 public final class Gateway implements HttpHandler, AutoCloseable {
@@ -66,12 +69,20 @@ public final class Gateway implements HttpHandler, AutoCloseable {
             refuse(exchange, 429, Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
             return;
         }
-        exchange.whenGone(() -> call.cancel("the client has gone"));
+        // The charge for the body ends with the connection, so the queue must not keep it any longer.
+        AtomicReference<@Nullable GatewayCall> queued = new AtomicReference<>(call);
+        exchange.whenGone(() -> {
+            call.cancel("the client has gone");
+            if (queued.getAndSet(null) != null) {
+                calls.remove(call);
+            }
+        });
+        Runnable start = () -> Optional.ofNullable(queued.getAndSet(null)).ifPresent(next -> next.start(services));
         try {
             if (exchange.request().body().length > LARGE_REQUEST_BYTES) {
-                largeRequests.execute(client, () -> call.start(services));
+                largeRequests.execute(client, start);
             } else {
-                threads.execute(() -> call.start(services));
+                threads.execute(start);
             }
         } catch (RejectedExecutionException stopping) {
             calls.remove(call);

@@ -25,6 +25,7 @@ final class RequestBody {
     private ByteBuf bytes = Unpooled.buffer(0);
     private boolean tooLarge;
     private boolean claimed;
+    private boolean complete;
     private boolean released;
     private ConnectionMemory.@Nullable Transfer granted;
 
@@ -43,6 +44,9 @@ final class RequestBody {
         if (tooLarge) {
             bytes = Unpooled.EMPTY_BUFFER;
             return;
+        }
+        if (granted != null) {
+            granted.moved(content.readableBytes());
         }
         bytes.writeBytes(content);
         if (bytes.readableBytes() > SMALL_BYTES && !claimed) {
@@ -65,6 +69,8 @@ final class RequestBody {
         granted = memory.begin(memory.requests().budget());
         if (released) {
             release();
+        } else if (complete) {
+            granted.received();
         }
     }
 
@@ -79,6 +85,10 @@ final class RequestBody {
 
     /** Call it once, when the body is complete. */
     byte[] take() {
+        complete = true;
+        if (granted != null) {
+            granted.received();
+        }
         byte[] whole = ByteBufUtil.getBytes(bytes);
         bytes = Unpooled.EMPTY_BUFFER;
         return whole;

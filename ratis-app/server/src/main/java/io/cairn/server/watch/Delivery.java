@@ -1,12 +1,15 @@
 package io.cairn.server.watch;
 
 import io.cairn.server.watch.Cursor.State;
+import io.cairn.statemachine.Event;
 import io.cairn.statemachine.store.View;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -72,26 +75,63 @@ final class Delivery {
     }
 
     /**
-     * Delivers a {@linkplain View.Events.Large large} revision straight from the history, in one pass for all cursors.
+     * Delivers a {@linkplain View.Events.Large large} revision straight from the history, in one pass for many cursors.
      *
      * @param wants asked once for each cursor that an event matches; must not change the cursor's state
+     * @return the cursors that wanted it and were left for another pass, for lack of memory
      */
-    void large(View view, long large, long revision, long previousAfter, Predicate<Cursor> wants) {
-        Map<Cursor, Optional<OpenResponse>> responses = new LinkedHashMap<>();
-        Function<Cursor, Optional<OpenResponse>> open = cursor ->
-                Optional.of(cursor).filter(wants).map(taker -> new OpenResponse(taker, view, revision, previousAfter));
-        try {
-            view.events(large, event -> {
-                SharedEvent shared = new SharedEvent(event);
-                cursors.around(event.key(), cursor -> {
-                    if (cursor.spec().matches(event)) {
-                        responses.computeIfAbsent(cursor, open).ifPresent(response -> response.add(shared));
-                    }
-                });
+    Set<Cursor> large(View view, long large, long revision, long previousAfter, Predicate<Cursor> wants) {
+        try (Pass pass = new Pass(cursor -> new OpenResponse(cursor, view, revision, previousAfter), wants)) {
+            view.events(large, pass::add);
+            pass.open.values().forEach(OpenResponse::send);
+            return pass.deferred;
+        }
+    }
+
+    /** The responses that one pass over a large revision has open. */
+    private final class Pass implements AutoCloseable {
+        private final Function<Cursor, OpenResponse> begin;
+        private final Predicate<Cursor> wants;
+        private final Set<Cursor> asked = new HashSet<>();
+        private final Map<Cursor, OpenResponse> open = new LinkedHashMap<>();
+        private final Set<Cursor> deferred = new LinkedHashSet<>();
+        private long heapBytes;
+
+        Pass(Function<Cursor, OpenResponse> begin, Predicate<Cursor> wants) {
+            this.begin = begin;
+            this.wants = wants;
+        }
+
+        void add(Event event) {
+            SharedEvent shared = new SharedEvent(event);
+            cursors.around(event.key(), cursor -> {
+                if (cursor.spec().matches(event)) {
+                    add(cursor, shared);
+                }
             });
-            responses.values().forEach(response -> response.ifPresent(OpenResponse::send));
-        } finally {
-            responses.values().forEach(response -> response.ifPresent(OpenResponse::close));
+        }
+
+        private void add(Cursor cursor, SharedEvent event) {
+            if (asked.add(cursor) && wants.test(cursor)) {
+                open.put(cursor, begin.apply(cursor));
+            }
+            OpenResponse response = open.get(cursor);
+            if (response == null) {
+                return;
+            }
+            heapBytes -= response.heapBytes();
+            response.add(event);
+            if (heapBytes + response.heapBytes() <= WatchLimits.PASS_BYTES) {
+                heapBytes += response.heapBytes();
+            } else {
+                open.remove(cursor).close();
+                deferred.add(cursor);
+            }
+        }
+
+        @Override
+        public void close() {
+            open.values().forEach(OpenResponse::close);
         }
     }
 
@@ -103,6 +143,7 @@ final class Delivery {
         private Receiver.@Nullable Response response;
         private @Nullable RuntimeException failure;
         private long count;
+        private long eventBytes;
         private long previousBytes;
         private long lastRevision;
 
@@ -115,6 +156,12 @@ final class Delivery {
             } catch (RuntimeException e) {
                 failure = e;
             }
+        }
+
+        /** What the receiver cannot move to disk, roughly. */
+        long heapBytes() {
+            return Math.min(
+                    WatchLimits.RESPONSE_BUFFER_BYTES, count * WatchLimits.EVENT_BYTES + eventBytes + previousBytes);
         }
 
         boolean isFullBefore(SharedEvent next) {
@@ -132,6 +179,7 @@ final class Delivery {
             }
             lastRevision = event.event().revision();
             count++;
+            eventBytes += event.bytes();
             try {
                 response.add(event);
             } catch (RuntimeException e) {

@@ -7,6 +7,7 @@ import io.cairn.statemachine.store.View.Events;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Delivers new events to caught-up cursors. Reads them page by page from the history of a published view, like any
@@ -73,7 +74,7 @@ final class Feed {
     /** The window cannot hold it, so it starts anew after it. */
     private void deliverLarge(View view, long revision) {
         List<Cursor> notReady = new ArrayList<>();
-        delivery.large(view, revision, revision, 0, cursor -> {
+        Set<Cursor> deferred = delivery.large(view, revision, revision, 0, cursor -> {
             boolean wants = cursor.state() == State.FOLLOWING && cursor.next() <= revision;
             if (wants && !cursor.stream().receiver().ready()) {
                 notReady.add(cursor);
@@ -85,6 +86,12 @@ final class Feed {
             if (cursor.state() == State.FOLLOWING) {
                 cursor.next(revision);
                 cursors.stall(cursor);
+            }
+        }
+        for (Cursor cursor : deferred) {
+            if (cursor.state() == State.FOLLOWING) {
+                cursor.next(revision);
+                cursors.fallBehind(cursor);
             }
         }
         start(revision);

@@ -12,8 +12,6 @@ final class PreviousValues {
     /** Enough for the watches that are sent the same page to share its values. */
     private static final long BYTES_MAX = 2 * WatchLimits.PAGE_BYTES;
 
-    private static final int EVENT_BYTES = 256;
-
     private final List<SharedEvent> loaded = new ArrayList<>();
     private long bytes;
 
@@ -29,6 +27,6 @@ final class PreviousValues {
         }
         shared.previous(shared.event().revision() > after ? view.previous(shared.event()) : null);
         loaded.add(shared);
-        bytes += EVENT_BYTES + shared.bytes() + shared.previousBytes();
+        bytes += WatchLimits.EVENT_BYTES + shared.bytes() + shared.previousBytes();
     }
 }

@@ -7,6 +7,7 @@ import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.Events;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,12 +49,16 @@ final class WatchCatchUp {
         }
         gather(page);
         page.revisions().forEach(this::fill);
-        if (events instanceof Events.Large large) {
-            delivery.large(view, large.revision(), view.revision(), view.compactedRevision(), Cursor::inTurn);
-        }
+        Set<Cursor> deferred = events instanceof Events.Large large
+                ? delivery.large(view, large.revision(), view.revision(), view.compactedRevision(), Cursor::inTurn)
+                : Set.of();
         for (Cursor cursor : turn) {
             cursor.inTurn(false);
-            finish(cursor, page, view);
+            if (deferred.contains(cursor) && cursor.state() != State.ENDED) {
+                cursors.fallBehind(cursor);
+            } else {
+                finish(cursor, page, view);
+            }
         }
         turn.clear();
         return true;

@@ -15,6 +15,15 @@ public final class WatchLimits {
     /** New events are sent once this much is collected for all watches together; far below what clients accept. */
     static final long COLLECTED_BYTES_GOAL = 256 << 10;
 
+    /** The heap of the responses that one pass over a large revision may have open. */
+    static final long PASS_BYTES = 2 << 20;
+
+    /** What a response keeps on the heap even if the rest is on disk. */
+    static final long RESPONSE_BUFFER_BYTES = 32 << 10;
+
+    /** The objects around an event's key and value. */
+    static final int EVENT_BYTES = 256;
+
     /** Maximum cursors per catch-up turn, as in etcd; serving all lagging cursors at once would delay new events. */
     static final int CURSORS_PER_TURN = 512;
 

@@ -18,6 +18,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.server.budget.Budget;
+import io.cairn.server.budget.ConnectionMemory;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.etcd.port.PingingConnection;
@@ -39,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests, calls and connections beyond the budgets of the real client port. */
@@ -166,6 +168,66 @@ class RequestBudgetTest {
         assertTrue(stalled.stream().noneMatch(connection -> connection.goAway.isDone()));
         assertAnswered(flood(connect(), 1, 1 << 20));
         Await.until("one is gone", () -> stalled.stream().anyMatch(connection -> connection.goAway.isDone()));
+    }
+
+    /** As during an election: the writes are whole, and it is the peer that makes no progress. */
+    @Test
+    @Tag("slow")
+    void shouldNotDisconnectClientsWhoseWritesWaitForTheLog() throws Exception {
+        start();
+        List<Future<PutResponse>> writes = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            writes.addAll(flood(connect(), 1, 1 << 20));
+        }
+        Await.until("one waits", () -> budgets.requests().shortages() > 0);
+
+        Await.pause(ConnectionMemory.STALL_TIMEOUT.plusSeconds(2));
+        applyAll();
+
+        assertAnswered(writes);
+    }
+
+    @Test
+    void shouldKeepABurstOfRenewalsCompactly() {
+        start();
+        CompletableFuture<Long> renewed = new CompletableFuture<>();
+        server.peer.onRenew = lease -> renewed;
+        AtomicInteger answers = new AtomicInteger();
+        ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call =
+                connect().newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(LeaseKeepAliveResponse response) {
+                        answers.incrementAndGet();
+                    }
+                },
+                new Metadata());
+        call.request(Integer.MAX_VALUE);
+        int renewals = 40_000;
+        for (int lease = 1; lease <= renewals; lease++) {
+            call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+        }
+        Await.until("they pile up", () -> budgets.buffers().used() >= 256 << 10);
+
+        assertTrue(budgets.buffers().used() < 1 << 20);
+        renewed.complete(60L);
+        Await.until("all are answered", () -> answers.get() == renewals);
+    }
+
+    @Test
+    void shouldWithdrawTheClaimOfAConnectionThatHasClosed() throws IOException {
+        start();
+        Budget requests = budgets.requests();
+        requests.charge(requests.limit() - (100 << 10));
+        try (PingingConnection leaving = new PingingConnection(server.address())) {
+            leaving.call(PUT);
+            leaving.data(ByteBuffer.allocate(5).putInt(1, 1 << 20).array());
+            Await.until("it waits", () -> !requests.hasAvailable(1));
+        }
+
+        Await.until("nobody waits", () -> requests.hasAvailable(1));
+        requests.release(requests.limit() - (100 << 10));
     }
 
     @Test

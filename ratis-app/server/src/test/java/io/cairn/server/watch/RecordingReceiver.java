@@ -1,7 +1,9 @@
 package io.cairn.server.watch;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.cairn.api.etcd.Event;
 import io.cairn.api.etcd.Event.EventType;
 import io.cairn.api.etcd.KeyValue;
@@ -22,6 +24,11 @@ final class RecordingReceiver implements Receiver {
     boolean broken;
 
     boolean stopped;
+
+    /** The most responses that were open at once, and those that are now. */
+    int openMax;
+
+    int open;
 
     /** One watch's responses, excluding the created response, plus stream-wide progress notifications. */
     List<WatchResponse> of(long id) {
@@ -79,11 +86,22 @@ final class RecordingReceiver implements Receiver {
             throw new IllegalStateException("broken");
         }
         WatchResponse.Builder response = response(id, revision);
+        openMax = Math.max(openMax, ++open);
         return new Response() {
+            @Override
+            public void close() {
+                open--;
+            }
+
             @Override
             public void add(SharedEvent event) {
                 try {
-                    response.addEvents(Event.parseFrom(event.encoded(spec.previous(), RecordingReceiver::encode)));
+                    // Shares the array, which many watches may hold.
+                    CodedInputStream in = UnsafeByteOperations.unsafeWrap(
+                                    event.encoded(spec.previous(), RecordingReceiver::encode))
+                            .newCodedInput();
+                    in.enableAliasing(true);
+                    response.addEvents(Event.parser().parseFrom(in));
                 } catch (InvalidProtocolBufferException e) {
                     throw new AssertionError(e);
                 }

@@ -12,6 +12,7 @@ import io.cairn.server.budget.MemoryPlan;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Command.Compact;
+import io.cairn.statemachine.command.Operation.Txn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -366,5 +367,24 @@ class WatchDispatcherTest {
         live.apply(delete("a"), delete("b"));
         turns();
         assertEquals(2, receiver.of(0).size());
+    }
+
+    @Test
+    void shouldDeliverALargeRevisionToManyWatchesInSeveralPasses() {
+        int watches = 70;
+        for (int i = 0; i < watches; i++) {
+            dispatcher.create(stream, new WatchSpec(0, KeyRange.all(), 0, true, true, false, false, false));
+        }
+        String large = "v".repeat(750_000);
+        live.apply(new Txn(
+                List.of(), List.of(put("a", large), put("b", large), put("c", large), put("d", "v")), List.of()));
+        live.apply(put("e", "v"));
+        turns();
+
+        for (int id = 0; id < watches; id++) {
+            assertEquals(List.of("2 a", "2 b", "2 c", "2 d", "3 e"), receiver.events(id));
+        }
+        assertTrue(receiver.openMax <= 65, receiver.openMax + " responses at once");
+        assertEquals(0, receiver.open);
     }
 }

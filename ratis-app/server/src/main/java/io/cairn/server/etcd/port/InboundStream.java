@@ -9,16 +9,13 @@ import io.netty.handler.codec.http2.Http2Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the messages of one HTTP/2 stream, and passes each to gRPC whole. A message is collected only once its length
+ * Collects the messages of one HTTP/2 stream, and passes each to gRPC whole, once it has read the one before. A message is collected only once its length
  * has been admitted. It is copied to the heap, since a slice of a network buffer would keep all of that buffer.
  * Event loop only.
  */
 final class InboundStream {
     /** Each gRPC message begins with a flag and its length. */
     static final int PREFIX_BYTES = 5;
-
-    /** The objects that hold a message while gRPC has not read it. */
-    private static final int MESSAGE_OVERHEAD_BYTES = 160;
 
     /** gRPC's side of the stream. */
     interface Sink {
@@ -36,13 +33,16 @@ final class InboundStream {
 
     private @Nullable ByteBuf prefix;
     private int messageBytes;
-    private @Nullable ByteBuf message;
+    private @Nullable Message message;
     private int widened;
 
-    /** What has arrived while the next message waits; null unless one does. */
-    private @Nullable ByteBuf early;
+    /** What has arrived while the stream was blocked; null if there is nothing. */
+    private @Nullable ByteBuf backlog;
 
-    private long earlyCharged;
+    private long backlogCharged;
+    private ConnectionMemory.@Nullable Transfer unreadBacklog;
+    private boolean awaitsTurn;
+    private boolean awaitsReader;
     private long admittedBytes;
     private ConnectionMemory.@Nullable Transfer transfer;
     private boolean begun;
@@ -79,8 +79,8 @@ final class InboundStream {
 
     void receive(ByteBuf data, boolean endOfStream) {
         ended = endOfStream;
-        if (early != null) {
-            keep(early, data);
+        if (backlog != null) {
+            keep(data);
         } else if (oneMessage && !begun && !closed && isOneSmallMessage(data)) {
             // The usual case: gRPC parses it right away.
             begun = true;
@@ -99,24 +99,56 @@ final class InboundStream {
 
     /** The message that waited has its bytes now. */
     void admitted() {
-        ByteBuf arrived = early == null ? Unpooled.EMPTY_BUFFER : early;
-        dropEarly();
-        begin(arrived);
-        collect(arrived);
+        awaitsTurn = false;
+        begin(backlog == null ? Unpooled.EMPTY_BUFFER : backlog);
+        resume();
+    }
+
+    private void resume() {
+        if (backlog != null) {
+            collect(backlog);
+        }
     }
 
     private void collect(ByteBuf data) {
-        while (!closed && (message != null || readPrefix(data) && admit(data))) {
-            ByteBuf filling = message;
-            filling.writeBytes(data, Math.min(data.readableBytes(), filling.writableBytes()));
+        while (!closed && !isBlocked() && (message != null || readPrefix(data) && admit(data))) {
+            Message filling = message;
+            int bytes = Math.min(data.readableBytes(), filling.writableBytes());
+            filling.writeBytes(data, bytes);
+            if (transfer != null) {
+                transfer.moved(bytes);
+            }
             if (filling.isWritable()) {
                 break;
             }
             deliver(filling);
         }
-        if (ended && !closed && early == null) {
+        if (closed) {
+            return;
+        }
+        if (awaitsTurn || data.isReadable()) {
+            block(data);
+            return;
+        }
+        dropBacklog();
+        if (ended) {
             // gRPC reports an unfinished message.
             sink.accept(prefix == null ? Unpooled.EMPTY_BUFFER : prefix, true);
+        }
+    }
+
+    private boolean isBlocked() {
+        return awaitsTurn || awaitsReader;
+    }
+
+    /** Waiting for a turn is not the client's fault; a call that reads no more requests usually is. */
+    private void block(ByteBuf rest) {
+        if (unreadBacklog != null) {
+            unreadBacklog.end();
+        }
+        unreadBacklog = awaitsTurn ? null : memory.begin(memory.buffers().budget());
+        if (rest != backlog) {
+            keep(rest);
         }
     }
 
@@ -147,8 +179,7 @@ final class InboundStream {
             begin(data);
             return true;
         }
-        early = Unpooled.buffer(data.readableBytes());
-        keep(early, data);
+        awaitsTurn = true;
         return false;
     }
 
@@ -156,11 +187,12 @@ final class InboundStream {
         return messageBytes <= RequestAdmission.SMALL_BYTES;
     }
 
-    private void keep(ByteBuf kept, ByteBuf data) {
-        kept.writeBytes(data);
-        long more = kept.capacity() - earlyCharged;
+    private void keep(ByteBuf data) {
+        backlog = backlog == null ? Unpooled.buffer(data.readableBytes()) : backlog.discardSomeReadBytes();
+        backlog.writeBytes(data);
+        long more = backlog.capacity() - backlogCharged;
         if (more == 0 || memory.buffers().tryAcquire(more)) {
-            earlyCharged += more;
+            backlogCharged += more;
         } else {
             close();
             refuse.run();
@@ -169,15 +201,14 @@ final class InboundStream {
 
     /** @param arrived what has arrived after the prefix */
     private void begin(ByteBuf arrived) {
-        if (isSmall()) {
-            memory.charge(memory.buffers(), messageBytes + MESSAGE_OVERHEAD_BYTES);
-        } else {
+        if (!isSmall()) {
             admittedBytes += messageBytes;
             if (transfer == null) {
                 transfer = memory.begin(memory.requests().budget());
             }
         }
-        message = new Message(messageBytes, isSmall()).writeBytes(prefix, 0, PREFIX_BYTES);
+        message = new Message(messageBytes, isSmall());
+        message.writeBytes(prefix, 0, PREFIX_BYTES);
         if (arrived.readableBytes() < message.writableBytes()) {
             // Netty sends an update only for at least as much again as the window has.
             widened = messageBytes + RequestAdmission.WINDOW_BYTES;
@@ -185,15 +216,19 @@ final class InboundStream {
         }
     }
 
-    private void deliver(ByteBuf whole) {
+    private void deliver(Message whole) {
         message = null;
         prefix = null;
         if (widened > 0) {
             admission.widen(stream, -widened);
             widened = 0;
         }
+        if (transfer != null) {
+            transfer.received();
+        }
+        awaitsReader = true;
         sink.accept(whole, false);
-        whole.release();
+        whole.readLater = !whole.release();
     }
 
     private void release(long bytes) {
@@ -202,24 +237,28 @@ final class InboundStream {
         if (transfer != null && admittedBytes == 0) {
             transfer.end();
             transfer = null;
-        } else if (transfer != null) {
-            transfer.progress();
         }
     }
 
-    private void dropEarly() {
-        early = null;
-        memory.buffers().release(earlyCharged);
-        earlyCharged = 0;
+    private void dropBacklog() {
+        if (backlog != null) {
+            backlog = null;
+            memory.buffers().release(backlogCharged);
+            backlogCharged = 0;
+        }
+        if (unreadBacklog != null) {
+            unreadBacklog.end();
+            unreadBacklog = null;
+        }
     }
 
     /** Returns all that the stream holds, and discards whatever else arrives. Idempotent. */
     void close() {
         closed = true;
-        if (early != null) {
+        if (awaitsTurn) {
             admission.forget(this);
-            dropEarly();
         }
+        dropBacklog();
         if (message != null) {
             message.release();
             message = null;
@@ -233,6 +272,9 @@ final class InboundStream {
     private final class Message extends UnpooledHeapByteBuf {
         private final boolean small;
 
+        /** Whether gRPC still had it when {@link #deliver} returned. */
+        private boolean readLater;
+
         Message(int bytes, boolean small) {
             super(UnpooledByteBufAllocator.DEFAULT, bytes, bytes);
             this.small = small;
@@ -240,11 +282,13 @@ final class InboundStream {
 
         @Override
         protected void deallocate() {
-            if (small) {
-                memory.buffers().release(maxCapacity() + MESSAGE_OVERHEAD_BYTES);
-            } else if (!oneMessage && !closed) {
+            if (!small && !oneMessage && !closed) {
                 InboundStream.this.release(maxCapacity());
             }
+            if (readLater && backlog != null) {
+                admission.later(InboundStream.this::resume);
+            }
+            awaitsReader = false;
             super.deallocate();
         }
     }

@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.port;
 
+import io.cairn.api.etcd.LeaseGrpc;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.budget.Spools;
 import io.cairn.server.etcd.EtcdError;
@@ -63,7 +64,11 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
 
     @Override
     public boolean isReady() {
-        return super.isReady() && spooled.get() == 0 && (outbound == null || outbound.accepts(resume));
+        return super.isReady() && spooled.get() == 0 && (outbound == null || outbound.accepts(isKeepAlive(), resume));
+    }
+
+    private boolean isKeepAlive() {
+        return LeaseGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName());
     }
 
     private void resume() {

@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.port;
 
+import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.ConnectionMemory;
 import io.cairn.server.budget.Spool;
 import io.netty.buffer.ByteBuf;
@@ -12,6 +13,9 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +45,11 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     /** A zero, with which no protobuf message begins, and a number. */
     private static final int PLACEHOLDER_BYTES = 1 + Long.BYTES;
 
+    /** While memory is short, a stream sends only if its connection has fewer unwritten messages: more than a list or two. */
+    private static final int SCARCE_MESSAGES = 4;
+
+    private static final int SCARCE_SMALL_MESSAGES = 128;
+
     /** How soon a paused stream notices that other connections have freed memory. */
     private static final long RESUME_POLL_SECONDS = 1;
 
@@ -49,6 +59,7 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     private final Channel channel;
     private final ConnectionMemory memory;
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+    private final Map<Integer, List<ConnectionMemory.Transfer>> transfers = new HashMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicInteger unwritten = new AtomicInteger();
     private final Set<Runnable> paused = ConcurrentHashMap.newKeySet();
@@ -89,19 +100,21 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * Whether a stream should send more. While memory is short, a connection has one message on its way at a time.
+     * Whether a stream should send more. While memory is short, a connection has few messages on their way.
      *
+     * @param small whether the stream has only small messages, which must not wait for the large ones of other streams
      * @param resume runs on the event loop some time after this method has returned false
      */
-    boolean accepts(Runnable resume) {
-        if (unwritten.get() == 0 || memory.responses().budget().hasAvailable(DIRECT_BYTES_MAX)) {
+    boolean accepts(boolean small, Runnable resume) {
+        int limit = small ? SCARCE_SMALL_MESSAGES : SCARCE_MESSAGES;
+        if (unwritten.get() < limit || memory.responses().budget().hasAvailable(DIRECT_BYTES_MAX)) {
             return true;
         }
         paused.add(resume);
         if (resumeScheduled.compareAndSet(false, true)) {
             channel.eventLoop().schedule(this::resumeAfterPoll, RESUME_POLL_SECONDS, TimeUnit.SECONDS);
         }
-        return unwritten.get() == 0;
+        return unwritten.get() < limit;
     }
 
     @Override
@@ -141,15 +154,31 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
         if (stream == null) {
             promise.tryFailure(new ClosedChannelException());
         } else {
-            SpooledMessage data =
-                    new SpooledMessage(http2.encoder().frameWriter(), stream.id(), spooled.message(), memory, promise);
+            IntConsumer progress = time(stream.id(), spooled.message().spool().budget(), promise);
+            SpooledMessage data = new SpooledMessage(
+                    http2.encoder().frameWriter(), stream.id(), spooled.message(), memory, progress, promise);
             http2.encoder().flowController().addFlowControlled(stream, data);
         }
     }
 
+    /** A message is not stalled while its client reads an earlier one of the same stream. */
+    private IntConsumer time(int streamId, Budget budget, ChannelPromise written) {
+        List<ConnectionMemory.Transfer> ofStream = transfers.computeIfAbsent(streamId, id -> new ArrayList<>(1));
+        ConnectionMemory.Transfer transfer = memory.begin(budget);
+        ofStream.add(transfer);
+        written.addListener(done -> {
+            transfer.end();
+            ofStream.remove(transfer);
+            if (ofStream.isEmpty()) {
+                transfers.remove(streamId);
+            }
+        });
+        return bytes -> ofStream.forEach(each -> each.moved(bytes));
+    }
+
     private void written(long charged) {
         memory.responses().release(charged);
-        if (unwritten.decrementAndGet() == 0 && !paused.isEmpty()) {
+        if (unwritten.decrementAndGet() == SCARCE_MESSAGES - 1 && !paused.isEmpty()) {
             channel.eventLoop().execute(this::resume);
         }
     }

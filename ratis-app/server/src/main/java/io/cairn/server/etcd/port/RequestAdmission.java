@@ -89,11 +89,19 @@ final class RequestAdmission {
         return held == 0 || held + bytes <= requests.budget().limit() / 2;
     }
 
+    /** Runs the task outside of gRPC's callbacks, and sends the window updates that it causes. */
+    void later(Runnable task) {
+        context().executor().execute(() -> {
+            task.run();
+            context().channel().flush();
+        });
+    }
+
     /** Later, since the caller may be deep inside gRPC or Netty's flow controller. */
     private void resumeSoon() {
         if (!resumeScheduled && !waiting.isEmpty()) {
             resumeScheduled = true;
-            context().executor().execute(this::resume);
+            later(this::resume);
         }
     }
 
@@ -107,12 +115,11 @@ final class RequestAdmission {
                 first.admitted();
             } else if (isWithinShare(bytes)) {
                 claiming = true;
-                requests.acquire(bytes, () -> context().executor().execute(() -> granted(first, bytes)));
+                requests.acquire(bytes, () -> later(() -> granted(first, bytes)));
             } else {
                 break;
             }
         }
-        context().channel().flush();
     }
 
     private void granted(InboundStream stream, long bytes) {

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2FrameWriter;
 import io.netty.handler.codec.http2.Http2RemoteFlowController.FlowControlled;
 import java.nio.ByteBuffer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A gRPC message that is read from its spool only as fast as the client's window and socket take it. Event loop only. */
@@ -19,15 +20,19 @@ final class SpooledMessage implements FlowControlled {
     private final ConnectionMemory memory;
     private final ChannelPromise promise;
     private final ByteBuffer prefix;
-    private final ConnectionMemory.Transfer transfer;
+    private final IntConsumer progress;
     private @Nullable ChannelFuture lastWrite;
 
-    /** @param promise completed when all is written, or the stream has closed */
+    /**
+     * @param progress receives the size of each frame
+     * @param promise completed when all is written, or the stream has closed
+     */
     SpooledMessage(
             Http2FrameWriter frames,
             int streamId,
             Spool.Reader message,
             ConnectionMemory memory,
+            IntConsumer progress,
             ChannelPromise promise) {
         this.frames = frames;
         this.streamId = streamId;
@@ -35,8 +40,7 @@ final class SpooledMessage implements FlowControlled {
         this.memory = memory;
         this.promise = promise;
         this.prefix = ByteBuffer.allocate(InboundStream.PREFIX_BYTES).putInt(1, Math.toIntExact(message.remaining()));
-        this.transfer = memory.begin(message.spool().budget());
-        promise.addListener(done -> transfer.end());
+        this.progress = progress;
     }
 
     @Override
@@ -52,7 +56,7 @@ final class SpooledMessage implements FlowControlled {
         }
         ByteBuf frame = read(ctx, bytes);
         memory.charge(memory.responses(), bytes);
-        transfer.progress();
+        progress.accept(bytes);
         ConnectionMemory.Transfer unwritten = memory.begin(memory.responses().budget());
         lastWrite = frames.writeData(ctx, streamId, frame, 0, false, ctx.newPromise())
                 .addListener(done -> {
