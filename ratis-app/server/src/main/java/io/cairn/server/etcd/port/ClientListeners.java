@@ -1,6 +1,8 @@
 package io.cairn.server.etcd.port;
 
 import io.cairn.server.log.GrpcLogFilter;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.cairn.server.transport.EventLoops;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
@@ -22,6 +24,12 @@ import java.util.function.Function;
 final class ClientListeners {
     private static final long CLOSE_SECONDS = 1;
 
+    /**
+     * Connections take turns after each read of up to 64 KiB. With Netty's 16 reads, a pass of the event loop over 16 busy
+     * connections took a quarter of a second, and a request needs several passes.
+     */
+    private static final RecvByteBufAllocator READ_BUFFERS = new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1);
+
     private final List<Server> servers = new ArrayList<>();
 
     /** Event loops for Unix sockets; TCP ports share the peer's. */
@@ -36,13 +44,14 @@ final class ClientListeners {
             Function<NettyServerBuilder, Server> build) {
         GrpcLogFilter.install();
         for (SocketAddress address : addresses) {
-            servers.add(build.apply(
+            NettyServerBuilder builder =
                     address instanceof UnixDomainSocketAddress
                             ? socket(address, ofSockets)
                             : NettyServerBuilder.forAddress(address, ofPorts)
                                     .channelType(shared.listenerType())
                                     .bossEventLoopGroup(shared.group())
-                                    .workerEventLoopGroup(shared.group())));
+                                    .workerEventLoopGroup(shared.group());
+            servers.add(build.apply(builder.withChildOption(ChannelOption.RECVBUF_ALLOCATOR, READ_BUFFERS)));
         }
     }
 
