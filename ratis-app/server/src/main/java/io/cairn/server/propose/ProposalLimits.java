@@ -19,6 +19,18 @@ public final class ProposalLimits {
     /** Target batch size. A single command of the maximum size is still accepted. */
     static final int BATCH_BYTES_GOAL = 1 << 20;
 
+    /**
+     * Target batch size while a quiet client writes beside a backlog. Its write waits for the batch in flight and then for
+     * its own, so their size is its latency. The backlog pays for more entries.
+     */
+    static final int SHORT_BATCH_BYTES_GOAL = 256 << 10;
+
+    /** How many batches are short after a quiet client's write: some seconds' worth. */
+    static final int SHORT_BATCHES = 128;
+
+    /** Clients that send larger writes, even one at a time, gain more from full batches than from short ones. */
+    static final int QUIET_WRITE_BYTES_MAX = 16 << 10;
+
     /** The longest that a batch or an entry waits for more commands. docs/benchmarks.md has the measurements. */
     static final Duration LINGER = Duration.ofMillis(8);
 

@@ -28,6 +28,7 @@ final class WaitingQueue {
     /** Of the clients' commands. Written under the lock. */
     private volatile long bytes;
 
+    private int shortBatchesLeft;
     private @Nullable Long lastScanNanos;
 
     WaitingQueue(long bytesMax) {
@@ -75,15 +76,20 @@ final class WaitingQueue {
     }
 
     private synchronized void take(List<PendingCommand> batch, List<PendingCommand> cancelled) {
+        int goal = shortBatchesLeft > 0 ? ProposalLimits.SHORT_BATCH_BYTES_GOAL : ProposalLimits.BATCH_BYTES_GOAL;
+        shortBatchesLeft = Math.max(0, shortBatchesLeft - 1);
         int batchBytes = 0;
         PendingCommand next;
         while (batch.size() < ProposalLimits.BATCH_COMMANDS_MAX && (next = peek()) != null) {
             if (next.requester().isCancelled()) {
                 cancelled.add(next);
-            } else if (batch.isEmpty() || batchBytes + next.bytes() <= ProposalLimits.BATCH_BYTES_GOAL) {
+            } else if (batch.isEmpty() || batchBytes + next.bytes() <= goal) {
                 batch.add(next);
                 batchBytes += next.bytes();
             } else {
+                if (batch.stream().anyMatch(this::isQuiet)) {
+                    shortBatchesLeft = ProposalLimits.SHORT_BATCHES;
+                }
                 break;
             }
             if (cluster.poll() == null) {
@@ -91,6 +97,11 @@ final class WaitingQueue {
             }
         }
         publishTotals();
+    }
+
+    private boolean isQuiet(PendingCommand taken) {
+        return taken.bytes() <= ProposalLimits.QUIET_WRITE_BYTES_MAX
+                && !clients.has(taken.requester().client());
     }
 
     private @Nullable PendingCommand peek() {

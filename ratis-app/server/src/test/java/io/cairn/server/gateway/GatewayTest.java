@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
+import io.cairn.api.etcd.AuthGrpc;
+import io.cairn.api.etcd.AuthenticateRequest;
+import io.cairn.api.etcd.AuthenticateResponse;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.LeaseGrpc;
@@ -88,6 +91,7 @@ class GatewayTest {
                 .addService(new Watches())
                 .addService(new Leases())
                 .addService(new Locks())
+                .addService(new Logins())
                 .directExecutor()
                 .build()
                 .start();
@@ -258,6 +262,23 @@ class GatewayTest {
     }
 
     @Test
+    void shouldAnswerOthersWhileManyLoginsWait() throws Exception {
+        List<Socket> logins = new ArrayList<>();
+        try {
+            for (int i = 0; i < OpenCalls.WORKING_MAX; i++) {
+                logins.add(send("/v3/auth/authenticate", "{}"));
+            }
+            assertCalls(OpenCalls.WORKING_MAX);
+            assertAnswer(200, "{\"header\":{\"revision\":\"5\"}}", post("/v3/kv/put", "{\"lease\":5}"));
+        } finally {
+            for (Socket socket : logins) {
+                socket.close();
+            }
+        }
+        assertNoCalls();
+    }
+
+    @Test
     void shouldCutOffAClientThatDoesNotRead() throws Exception {
         try (Socket deaf = send("/v3/watch", CREATE)) {
             ServerCallStreamObserver<WatchResponse> watch = next(watches);
@@ -413,6 +434,14 @@ class GatewayTest {
             contexts.add(Context.current());
             watches.add((ServerCallStreamObserver<WatchResponse>) call);
             return new Ignoring<>(call);
+        }
+    }
+
+    /** Never answers a login. */
+    private final class Logins extends AuthGrpc.AuthImplBase {
+        @Override
+        public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {
+            contexts.add(Context.current());
         }
     }
 

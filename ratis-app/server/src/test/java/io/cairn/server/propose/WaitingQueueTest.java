@@ -145,6 +145,30 @@ class WaitingQueueTest {
     }
 
     @Test
+    void shouldKeepBatchesShortOnlyWhileAQuietClientWrites() {
+        int bytes = 16 << 10;
+        Runnable flood = () -> {
+            while (queue.bytes() < 2 * ProposalLimits.BATCH_BYTES_GOAL) {
+                add(user("flooder"), bytes);
+            }
+        };
+        flood.run();
+        queue.takeBatch();
+        flood.run();
+        assertEquals(ProposalLimits.BATCH_BYTES_GOAL / bytes, queue.takeBatch().size());
+        flood.run();
+        add(user("quiet"), 256);
+        queue.takeBatch();
+        for (int i = 0; i < ProposalLimits.SHORT_BATCHES; i++) {
+            flood.run();
+            assertEquals(
+                    ProposalLimits.SHORT_BATCH_BYTES_GOAL / bytes,
+                    queue.takeBatch().size());
+        }
+        assertEquals(ProposalLimits.BATCH_BYTES_GOAL / bytes, queue.takeBatch().size());
+    }
+
+    @Test
     void shouldSendTheClustersOwnWorkFirstWhenClientsFillTheQueue() {
         for (int i = 0; i < ProposalLimits.WAITING_MAX; i++) {
             add(user("user" + i), 1);

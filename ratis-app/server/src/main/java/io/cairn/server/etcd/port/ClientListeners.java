@@ -1,15 +1,15 @@
 package io.cairn.server.etcd.port;
 
 import io.cairn.server.log.GrpcLogFilter;
-import io.netty.channel.RecvByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.cairn.server.transport.EventLoops;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -44,13 +44,12 @@ final class ClientListeners {
             Function<NettyServerBuilder, Server> build) {
         GrpcLogFilter.install();
         for (SocketAddress address : addresses) {
-            NettyServerBuilder builder =
-                    address instanceof UnixDomainSocketAddress
-                            ? socket(address, ofSockets)
-                            : NettyServerBuilder.forAddress(address, ofPorts)
-                                    .channelType(shared.listenerType())
-                                    .bossEventLoopGroup(shared.group())
-                                    .workerEventLoopGroup(shared.group());
+            NettyServerBuilder builder = address instanceof UnixDomainSocketAddress
+                    ? socket(address, ofSockets)
+                    : NettyServerBuilder.forAddress(address, ofPorts)
+                            .channelType(shared.listenerType())
+                            .bossEventLoopGroup(shared.group())
+                            .workerEventLoopGroup(shared.group());
             servers.add(build.apply(builder.withChildOption(ChannelOption.RECVBUF_ALLOCATOR, READ_BUFFERS)));
         }
     }
