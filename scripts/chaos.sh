@@ -12,6 +12,7 @@
 #   --system etcd               test a three-member etcd from CAIRN_ETCD_BIN instead, to show what the checks detect
 #   --restarts N                instead, N rounds of routine restarts of Cairn and the etcd in CAIRN_ETCD_BIN in turn;
 #                               reports how long clients wait, as in the table in docs/reliability.md
+# CHAOS_BUILD=DIR takes the peers from another built checkout, such as one of an older version.
 # A failed run leaves its data, logs, history and a timeline in data/chaos/, and prints the command to repeat it.
 set -euo pipefail
 # shellcheck source=lib/common.sh
@@ -68,6 +69,6 @@ trap 'exit 130' INT
 trap 'exit 143' TERM
 "$JAVA_HOME/bin/java" -Xmx1g -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.05 -XX:+UseSerialGC \
   "${QUIET_FLAGS[@]}" -cp "$CHAOS_LIB/*" "$MAIN_CLASS" \
-  "$CAIRN_HOME" "$CAIRN_DATA/chaos" "$@" {lock}>&- &
+  "${CHAOS_BUILD:-$CAIRN_HOME}" "$CAIRN_DATA/chaos" "$@" {lock}>&- &
 child=$!
 wait "$child"

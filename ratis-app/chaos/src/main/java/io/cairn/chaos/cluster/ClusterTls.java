@@ -14,7 +14,6 @@ import io.cairn.tls.Profile;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
@@ -30,11 +29,12 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLException;
 
 /**
- * Credentials for a secure cluster: a CA, a certificate shared by all peers, and one for the root user, who sends all
- * of a run's requests. One thread modifies it; any thread may connect.
+ * Credentials for a secure cluster: a CA, a certificate shared by all peers, one for the root user, who sends all
+ * recorded requests, and one for another user with the same rights. One thread modifies it; any thread may connect.
  */
 public final class ClusterTls {
     private static final String ROOT = "root";
+    private static final String OTHER_USER = "other";
     private static final String PEER = "peer";
 
     /** More peers than a cluster ever has, including replacements. */
@@ -49,7 +49,8 @@ public final class ClusterTls {
     private final Path folder;
     private final List<String> hosts;
     private final Authority authority = Authority.create("chaos", UNTIL);
-    private final SslContext client;
+    private final SslContext root;
+    private final SslContext otherUser;
 
     /**
      * @param folder where the peers' TLS files are written
@@ -63,11 +64,16 @@ public final class ClusterTls {
                 .toList();
         replace("ca.pem", Pem.text(List.of(authority.own().certificate())));
         renew();
-        Issued root = authority.issue(profile(ROOT, List.of(), Set.of(Profile.Use.CLIENT)));
+        root = client(ROOT);
+        otherUser = client(OTHER_USER);
+    }
+
+    private SslContext client(String user) {
+        Issued issued = authority.issue(profile(user, List.of(), Set.of(Profile.Use.CLIENT)));
         try {
-            client = GrpcSslContexts.configure(GrpcSslContexts.forClient(), SslProvider.JDK)
+            return GrpcSslContexts.configure(GrpcSslContexts.forClient(), SslProvider.JDK)
                     .trustManager(authority.own().certificate())
-                    .keyManager(root.key(), root.certificate())
+                    .keyManager(issued.key(), issued.certificate())
                     .build();
         } catch (SSLException e) {
             throw new IllegalStateException("this JVM cannot speak TLS", e);
@@ -112,29 +118,38 @@ public final class ClusterTls {
                 "--peer-cert-allowed-cn=" + PEER);
     }
 
-    NettyChannelBuilder secure(NettyChannelBuilder channel) {
-        return channel.sslContext(client);
+    SslContext root() {
+        return root;
+    }
+
+    SslContext otherUser() {
+        return otherUser;
     }
 
     /** Enables authentication: every later request needs an authorized user. */
     void enableUsers(PeerClient peer) {
         step(
                 peer,
+                auth -> auth.roleAdd(
+                        AuthRoleAddRequest.newBuilder().setName(ROOT).build()));
+        addUser(peer, ROOT);
+        addUser(peer, OTHER_USER);
+        step(peer, auth -> auth.authEnable(AuthEnableRequest.getDefaultInstance()));
+    }
+
+    private static void addUser(PeerClient peer, String user) {
+        step(
+                peer,
                 auth -> auth.userAdd(AuthUserAddRequest.newBuilder()
-                        .setName(ROOT)
+                        .setName(user)
                         .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
                         .build()));
         step(
                 peer,
-                auth -> auth.roleAdd(
-                        AuthRoleAddRequest.newBuilder().setName(ROOT).build()));
-        step(
-                peer,
                 auth -> auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
-                        .setUser(ROOT)
+                        .setUser(user)
                         .setRole(ROOT)
                         .build()));
-        step(peer, auth -> auth.authEnable(AuthEnableRequest.getDefaultInstance()));
     }
 
     private interface Step {

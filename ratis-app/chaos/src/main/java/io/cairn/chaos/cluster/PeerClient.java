@@ -14,6 +14,7 @@ import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
 import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.testkit.Place;
+import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -22,6 +23,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -48,15 +50,20 @@ public final class PeerClient implements AutoCloseable {
     private volatile boolean ofEtcd;
 
     /** @param tls null for plaintext */
-    PeerClient(Place place, @Nullable ClusterTls tls) {
+    PeerClient(Place place, @Nullable SslContext tls) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(place.host(), place.clientPort());
         // Callbacks only record results, so they can run on the I/O thread.
-        channel = (tls == null ? builder.usePlaintext() : tls.secure(builder))
+        channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls))
                 .disableRetry()
                 .directExecutor()
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .build();
+    }
+
+    /** For calls that no stub would make. */
+    public Channel channel() {
+        return channel;
     }
 
     public KVGrpc.KVBlockingStub kv(Duration within) {

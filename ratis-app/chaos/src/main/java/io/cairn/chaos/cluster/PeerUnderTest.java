@@ -107,7 +107,17 @@ public final class PeerUnderTest implements AutoCloseable {
 
     /** Opens a new connection, which the caller must close. */
     public PeerClient connect() {
-        return new PeerClient(place, tls);
+        return new PeerClient(place, tls == null ? null : tls.root());
+    }
+
+    /** The same, for a client that the peer must tell from all others, also where it tells them by user. */
+    public PeerClient connectAsOtherUser() {
+        return new PeerClient(place, tls == null ? null : tls.otherUser());
+    }
+
+    /** Its host and ports. */
+    public Place place() {
+        return place;
     }
 
     void flags(List<String> next) {

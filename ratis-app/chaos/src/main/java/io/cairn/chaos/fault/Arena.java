@@ -15,13 +15,15 @@ import java.util.function.Consumer;
  * @param log receives progress messages, one line each
  * @param marks receives the names of the crash points reached, for counting
  * @param excuses receives the peers that are allowed to exit on their own
+ * @param violations receives what a fault itself finds wrong, as "guarantee: details"
  */
 public record Arena(
         ClusterUnderTest cluster,
         Random random,
         Consumer<String> log,
         Consumer<String> marks,
-        Consumer<PeerUnderTest> excuses) {
+        Consumer<PeerUnderTest> excuses,
+        Consumer<String> violations) {
     /** The peers that currently match the target; never empty. */
     List<PeerUnderTest> peers(Target target) {
         return switch (target) {

@@ -9,6 +9,7 @@ public sealed interface Fault
         permits CrashPoints,
                 DiskFault,
                 FileFault,
+                HostileClient,
                 MemberFault,
                 NetworkFault,
                 ProcessFault,
@@ -35,6 +36,11 @@ public sealed interface Fault
 
     /** Whether the cluster must be secure. */
     default boolean needsTls() {
+        return false;
+    }
+
+    /** Such a fault needs large keys to read, and a healthy cluster: otherwise the quiet client could fail for other reasons. */
+    default boolean isHostileClient() {
         return false;
     }
 

@@ -22,6 +22,7 @@ import io.cairn.chaos.fault.ProcessFault.ClockJump;
 import io.cairn.chaos.fault.ProcessFault.Kill;
 import io.cairn.chaos.fault.ProcessFault.Pause;
 import io.cairn.chaos.fault.ProcessFault.RollingRestart;
+import io.cairn.chaos.hostile.Attack;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,6 +77,11 @@ public final class Faults {
         KINDS.put("ring", r -> cut(r, Target.ANY, Cut.Shape.RING));
         KINDS.put("renew-certificates", r -> new RenewCertificates(leaderOrAny(r)));
         KINDS.put("learner", r -> new Learner(r.nextInt(3) == 0, millis(r, 0, 1_500)));
+        KINDS.put("huge-lists", r -> hostile(r, Attack.HUGE_LISTS));
+        KINDS.put("write-flood", r -> hostile(r, Attack.WRITE_FLOOD));
+        KINDS.put("stalled-readers", r -> hostile(r, Attack.STALLED_READERS));
+        KINDS.put("idle-connections", r -> hostile(r, Attack.IDLE_CONNECTIONS));
+        KINDS.put("failing-commands", r -> hostile(r, Attack.FAILING_COMMANDS));
     }
 
     private Faults() {}
@@ -95,6 +101,10 @@ public final class Faults {
 
     private static Fault cut(Random random, Target target, Cut.Shape shape) {
         return new Cut(target, shape, millis(random, 2_000, 5_000));
+    }
+
+    private static Fault hostile(Random random, Attack attack) {
+        return new HostileClient(attack, leaderOrAny(random), millis(random, 3_000, 5_000));
     }
 
     private static Target leaderOrAny(Random random) {

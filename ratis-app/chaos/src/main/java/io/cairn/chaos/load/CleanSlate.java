@@ -4,6 +4,7 @@ import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Resets the store between two runs on the same peers. Removes all keys, leases and history, so that the next run
@@ -18,9 +19,10 @@ public final class CleanSlate {
      * Resets the store and returns the recorder for the next run.
      *
      * @param peers healthy peers that no client is still writing to
+     * @param fill writes keys through the given peer that the run neither changes nor reads in recorded requests
      * @throws Await.Overdue if a peer does not complete a step in time
      */
-    public static Recorder wipe(List<PeerUnderTest> peers) {
+    public static Recorder wipe(List<PeerUnderTest> peers, Consumer<PeerUnderTest> fill) {
         Recorder between = new Recorder();
         LastWords last = new LastWords(between);
         PeerUnderTest any = peers.get(0);
@@ -29,6 +31,8 @@ public final class CleanSlate {
         for (PeerUnderTest peer : peers) {
             Await.until(peer.name() + " has deleted the last run", WITHIN, () -> last.deleteAll(peer));
         }
+        fill.accept(any);
+        Await.until(any.name() + " tells its revision", WITHIN, () -> last.readAll(any));
         long empty = between.revision();
         for (PeerUnderTest peer : peers) {
             Await.until(peer.name() + " has applied " + empty, WITHIN, () -> peer.hasApplied(empty));

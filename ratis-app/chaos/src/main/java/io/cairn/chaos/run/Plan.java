@@ -63,7 +63,10 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
         List<String> kinds = new ArrayList<>();
         kinds.add(possible(names, Math.floorMod(seed, names.size()), powers));
         if (random.nextInt(100) < SECOND_FAULT_PERCENT) {
-            kinds.add(possible(names, random.nextInt(names.size()), powers));
+            String second = possible(names, random.nextInt(names.size()), powers);
+            if (!Faults.make(second, new Random(0)).isHostileClient()) {
+                kinds.add(second);
+            }
         }
         List<Fault> faults =
                 kinds.stream().map(kind -> Faults.make(kind, random)).toList();

@@ -56,14 +56,14 @@ final class RestartedCluster implements AutoCloseable {
         cluster.forgetPast();
         Set<String> endpoints =
                 cluster.peers().stream().map(PeerUnderTest::name).collect(Collectors.toSet());
-        Recorder recorder = CleanSlate.wipe(cluster.peers());
+        Recorder recorder = CleanSlate.wipe(cluster.peers(), peer -> {});
         LongestPause pause;
         try (Workload probes = Workload.probes(cluster::peers, random.nextLong(), recorder)) {
             probes.start();
             Await.until("probes are answered", WITHIN, () -> recorder.acknowledged() > 0);
             Await.pause(BEFORE);
             long from = System.nanoTime();
-            fault.strike(new Arena(cluster, random, files::log, step -> {}, damaged -> {}));
+            fault.strike(new Arena(cluster, random, files::log, step -> {}, damaged -> {}, files::log));
             Await.until("every peer runs and is ready", ClusterUnderTest.READY_WITHIN, this::supervise);
             cluster.awaitWhole();
             Await.pause(AFTER);

@@ -6,6 +6,7 @@ import io.cairn.chaos.fault.Arena;
 import io.cairn.chaos.fault.Fault;
 import io.cairn.chaos.history.Fact.Healed;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.hostile.LargeKeys;
 import io.cairn.chaos.load.CleanSlate;
 import io.cairn.chaos.load.Recorder;
 import io.cairn.chaos.load.Workload;
@@ -56,7 +57,7 @@ final class Run {
 
     Verdict play() {
         long began = System.nanoTime();
-        Arena arena = new Arena(cluster, random, log, reached::add, excused::add);
+        Arena arena = new Arena(cluster, random, log, reached::add, excused::add, violations::add);
         try {
             recorder = begin(arena);
             withTraffic(arena);
@@ -87,14 +88,18 @@ final class Run {
     }
 
     private Recorder begin(Arena arena) {
-        if (cluster.started()) {
+        boolean used = cluster.started();
+        if (used) {
             cluster.forgetPast();
-            return CleanSlate.wipe(cluster.peers());
+        } else {
+            plan.faults().forEach(fault -> fault.prepare(arena));
+            cluster.start();
+            log.accept("started");
         }
-        plan.faults().forEach(fault -> fault.prepare(arena));
-        cluster.start();
-        log.accept("started");
-        return new Recorder();
+        if (plan.faults().get(0).isHostileClient()) {
+            return CleanSlate.wipe(cluster.peers(), LargeKeys::write);
+        }
+        return used ? CleanSlate.wipe(cluster.peers(), peer -> {}) : new Recorder();
     }
 
     private void withTraffic(Arena arena) {

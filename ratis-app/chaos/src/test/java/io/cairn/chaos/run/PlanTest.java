@@ -65,6 +65,17 @@ class PlanTest {
     }
 
     @Test
+    void shouldLetAHostileClientMeetOnlyAHealthyCluster() {
+        Set<List<String>> plans = LongStream.range(0, 200)
+                .mapToObj(seed -> Plan.of(seed, List.of("wipe", "huge-lists"), ALL, ANY_SIZE, false)
+                        .kinds())
+                .filter(kinds -> kinds.contains("huge-lists"))
+                .collect(Collectors.toSet());
+
+        assertEquals(Set.of(List.of("huge-lists"), List.of("huge-lists", "wipe")), plans);
+    }
+
+    @Test
     void shouldNameWhatIsNotPossible() {
         List<String> names = List.of("wipe", "loss", "kill-all");
         assertEquals(List.of("loss"), Plan.leftOut(names, Set.of()));

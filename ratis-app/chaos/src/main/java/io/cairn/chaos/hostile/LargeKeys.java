@@ -1,0 +1,44 @@
+package io.cairn.chaos.hostile;
+
+import com.google.protobuf.ByteString;
+import io.cairn.api.etcd.PutRequest;
+import io.cairn.api.etcd.RangeRequest;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.testkit.Await;
+import java.time.Duration;
+
+/** The data that hostile clients read. It is written before a run's history begins, under a prefix that no other client reads. */
+public final class LargeKeys {
+    /** In MiB, too. An eighth of the heap of a peer in these runs. */
+    static final int COUNT = 32;
+
+    /** Zeros, which take no space on the small disks of other faults. */
+    private static final ByteString VALUE = ByteString.copyFrom(new byte[1 << 20]);
+
+    private static final Duration WITHIN = Duration.ofSeconds(12);
+
+    private LargeKeys() {}
+
+    public static void write(PeerUnderTest peer) {
+        for (int i = 0; i < COUNT; i++) {
+            PutRequest put =
+                    PutRequest.newBuilder().setKey(key(i)).setValue(VALUE).build();
+            Await.until(
+                    peer.name() + " takes a large key",
+                    () -> peer.client().kv(WITHIN).put(put).hasHeader());
+        }
+    }
+
+    static RangeRequest first(int count) {
+        return RangeRequest.newBuilder().setKey(key(0)).setRangeEnd(key(count)).build();
+    }
+
+    /** A key that never exists. */
+    static ByteString missing() {
+        return key(COUNT);
+    }
+
+    private static ByteString key(int number) {
+        return ByteString.copyFromUtf8(String.format("z/%02d", number));
+    }
+}

@@ -1,0 +1,75 @@
+package io.cairn.chaos.hostile;
+
+import io.cairn.api.etcd.DeleteRangeRequest;
+import io.cairn.api.etcd.RangeRequest;
+import io.cairn.chaos.cluster.PeerClient;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.testkit.Await;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Optional;
+
+/** A client with one small request at a time, which a peer under attack must serve without an error. Not thread-safe. */
+public final class QuietClient implements AutoCloseable {
+    /** Longer than a peer's own timeout. */
+    private static final Duration WITHIN = Duration.ofSeconds(12);
+
+    private static final Duration PACE = Duration.ofMillis(50);
+
+    private final PeerUnderTest peer;
+    private final PeerClient connection;
+    private int rounds;
+    private long longestNanos;
+
+    /** Connects at once, so before the attack. */
+    public QuietClient(PeerUnderTest peer) {
+        this.peer = peer;
+        this.connection = peer.connect();
+        Await.until("the quiet client is connected", connection::connected);
+    }
+
+    /** Writes and reads for this long, then once more on a new connection. Returns the first failure, if any. */
+    public Optional<String> run(Duration duration) {
+        long deadline = System.nanoTime() + duration.toNanos();
+        Optional<String> failure;
+        do {
+            failure = round(connection, "its connection");
+            Await.pause(PACE);
+        } while (failure.isEmpty() && System.nanoTime() - deadline < 0);
+        try (PeerClient fresh = peer.connect()) {
+            return failure.or(() -> round(fresh, "a new connection"));
+        }
+    }
+
+    private Optional<String> round(PeerClient client, String which) {
+        long began = System.nanoTime();
+        String request = "write";
+        try {
+            client.kv(WITHIN)
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(LargeKeys.missing())
+                            .build());
+            request = "read";
+            client.kv(WITHIN)
+                    .range(RangeRequest.newBuilder().setKey(LargeKeys.missing()).build());
+            rounds++;
+            return Optional.empty();
+        } catch (StatusRuntimeException e) {
+            return Optional.of(
+                    peer.name() + " failed a quiet client's " + request + " on " + which + ": " + e.getMessage());
+        } finally {
+            longestNanos = Math.max(longestNanos, System.nanoTime() - began);
+        }
+    }
+
+    /** How it has fared so far, in one line. */
+    public String summary() {
+        return rounds + " writes and reads, the slowest pair in "
+                + Duration.ofNanos(longestNanos).toMillis() + " ms";
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+    }
+}
