@@ -29,6 +29,7 @@ import io.cairn.server.determinism.DeterminismCheck;
 import io.cairn.server.determinism.HashService;
 import io.cairn.server.lease.FormerLeader;
 import io.cairn.server.lease.LeaseCallService;
+import io.cairn.server.lease.LeaseQuota;
 import io.cairn.server.lease.LeaseRouter;
 import io.cairn.server.lease.Lessor;
 import io.cairn.server.members.HandOver;
@@ -112,6 +113,7 @@ public final class Peer implements AutoCloseable {
     private final ReadBarrier reads;
     private final Lessor lessor;
     private final LeaseRouter leases;
+    private final LeaseQuota leaseQuota;
     private final Checkpointer checkpointer;
     private final Transfers transfers;
     private final CheckpointFetcher fetcher;
@@ -228,8 +230,9 @@ public final class Peer implements AutoCloseable {
         boot = new Boot(config, directory, log, calls, new Joining(directory, log, calls, catchUp, store));
         memberService = resources.push(
                 new MemberService(log, store, proposer, calls, config.maxLearners(), config.electionTimeoutMax()));
+        leaseQuota = new LeaseQuota(config.memory().leases(), store::view, proposer);
         housekeeping = resources.push(new Housekeeping(
-                config, own.id(), log, store, state.checkpoints(), checkpointer, proposer, calls, this.failStop));
+                config, own.id(), log, store, state.checkpoints(), checkpointer, leaseQuota, calls, this.failStop));
         housekeeping.register(service);
         hashes = new HashService(store::view, applier.appliedIndex(), this.failStop);
         service.serve(CallCase.HISTORY_HASH, hashes);
@@ -254,6 +257,7 @@ public final class Peer implements AutoCloseable {
 
     private void applied(long index, List<Applied> applied) {
         lessor.applied(index, applied);
+        leaseQuota.applied(index, applied);
         applied.forEach(counts::add);
         if (determinism != null) {
             determinism.applied(index);

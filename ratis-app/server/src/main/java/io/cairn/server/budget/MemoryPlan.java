@@ -33,6 +33,9 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     /** Ratis keeps the position of each entry of the log on the heap. */
     private static final int LOG_INDEX_ENTRY_BYTES = 256;
 
+    /** The deadline of a lease on the leader. */
+    private static final int LEASE_BYTES = 192;
+
     /** A watch without its keys. */
     private static final int WATCH_BYTES = 512;
 
@@ -99,6 +102,11 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     /** The size of a log file. Ratis keeps a few of them on the heap, where small entries take four times their size. */
     public long logSegmentBytes() {
         return Long.highestOneBit(heapBytes / 40);
+    }
+
+    /** The most leases of the cluster. */
+    public long leases() {
+        return heapBytes / 8 / LEASE_BYTES;
     }
 
     /** The most watches of all clients together. */

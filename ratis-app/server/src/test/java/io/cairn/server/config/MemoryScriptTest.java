@@ -91,25 +91,26 @@ final class MemoryScriptTest {
     @Test
     void shouldDocumentThePlan() throws Exception {
         List<MemoryPlan> plans = List.of(plan(256), plan(512), plan(1024), plan(2048), plan(8192));
-        Map<String, ToLongFunction<MemoryPlan>> rows = Map.of(
-                "heap, MiB", plan -> plan.heapBytes() / MIB,
-                "requests in progress, MiB", plan -> plan.requestBytes() / MIB,
-                "responses in progress, MiB", plan -> plan.responseBytes() / MIB,
-                "connections and streams, MiB", plan -> plan.connectionBytes() / MIB,
-                "applying one log entry, MiB", plan -> plan.entryBytes() / MIB,
-                "RocksDB's cache, MiB", plan -> plan.store().blockCacheBytes() / MIB,
-                "RocksDB's memtable, MiB", plan -> plan.store().memtableBytes() / MIB,
-                "largest `--max-request-bytes`, MiB", MemoryScriptTest::largestRequestMebibytes,
-                "watches", MemoryPlan::watches,
-                "entries in the log", MemoryPlan::logEntries);
-        String text = Files.readString(ROOT.resolve("docs/operations.md"));
 
-        rows.forEach((name, value) -> {
-            String row = plans.stream()
-                    .map(plan -> String.valueOf(value.applyAsLong(plan)))
-                    .collect(Collectors.joining(" | ", "| " + name + " | ", " |"));
-            assertTrue(text.contains(row), row);
-        });
+        assertRow(plans, "heap, MiB", plan -> plan.heapBytes() / MIB);
+        assertRow(plans, "requests in progress, MiB", plan -> plan.requestBytes() / MIB);
+        assertRow(plans, "responses in progress, MiB", plan -> plan.responseBytes() / MIB);
+        assertRow(plans, "connections and streams, MiB", plan -> plan.connectionBytes() / MIB);
+        assertRow(plans, "applying one log entry, MiB", plan -> plan.entryBytes() / MIB);
+        assertRow(plans, "RocksDB's cache, MiB", plan -> plan.store().blockCacheBytes() / MIB);
+        assertRow(plans, "RocksDB's memtable, MiB", plan -> plan.store().memtableBytes() / MIB);
+        assertRow(plans, "largest `--max-request-bytes`, MiB", MemoryScriptTest::largestRequestMebibytes);
+        assertRow(plans, "watches", MemoryPlan::watches);
+        assertRow(plans, "leases", MemoryPlan::leases);
+        assertRow(plans, "entries in the log", MemoryPlan::logEntries);
+    }
+
+    private static void assertRow(List<MemoryPlan> plans, String name, ToLongFunction<MemoryPlan> value)
+            throws IOException {
+        String row = plans.stream()
+                .map(plan -> String.valueOf(value.applyAsLong(plan)))
+                .collect(Collectors.joining(" | ", "| " + name + " | ", " |"));
+        assertTrue(Files.readString(ROOT.resolve("docs/operations.md")).contains(row), row);
     }
 
     private static long largestRequestMebibytes(MemoryPlan plan) {
