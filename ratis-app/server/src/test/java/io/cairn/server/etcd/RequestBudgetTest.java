@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.admin.BackupFile;
+import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.LeaseGrpc;
@@ -29,10 +31,12 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -254,6 +258,18 @@ class RequestBudgetTest {
         }
 
         assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> server.kv().txn(txn.build())));
+    }
+
+    @Test
+    void shouldAdmitABackupThatListsManyFiles() {
+        start();
+        server.peer.kept = CompletableFuture.failedFuture(Status.ABORTED.asRuntimeException());
+        BackupFile file = BackupFile.newBuilder().setName("000001.sst").build();
+        SaveBackupRequest save = SaveBackupRequest.newBuilder()
+                .addAllHave(Collections.nCopies(1000, file))
+                .build();
+
+        assertEquals("ABORTED null", error(() -> server.admin().saveBackup(save).hasNext()));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.cairn.server.etcd.port;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
+import io.cairn.api.admin.AdminGrpc;
 import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.etcd.EtcdError;
@@ -129,13 +130,19 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
             }
             MethodDescriptor<?, ?> method = call.getMethodDescriptor();
             boolean kept = method.getType().clientSendsOneMessage();
-            // Nothing would limit how long a lock or a stream holds the charge.
-            if (fieldBytes > budgets.requests().limit() || kept && OpenStreams.isStream(method)) {
+            // Nothing would limit how long a lock or a stream holds the charge. Backups list many files, but are few.
+            boolean endless = OpenStreams.isStream(method) && !isBackup(method);
+            if (fieldBytes > budgets.requests().limit() || kept && endless) {
                 throw EtcdError.REQUEST_TOO_LARGE.exception();
             }
             if (kept && !chargeUntilHandled(bytes)) {
                 throw EtcdError.TOO_MANY_REQUESTS.exception();
             }
+        }
+
+        private static boolean isBackup(MethodDescriptor<?, ?> method) {
+            return method.getFullMethodName()
+                    .equals(AdminGrpc.getSaveBackupMethod().getFullMethodName());
         }
 
         private boolean chargeUntilHandled(long bytes) {
