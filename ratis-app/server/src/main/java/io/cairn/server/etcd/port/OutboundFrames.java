@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -50,6 +51,12 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
 
     private static final int SCARCE_SMALL_MESSAGES = 128;
 
+    /** How much of its spooled messages a connection sends before the other connections have their turns. */
+    private static final int TURN_BYTES = 64 << 10;
+
+    /** Netty's traffic shapers use 1 to 3. */
+    private static final int WRITABILITY_INDEX = 4;
+
     /** How soon a paused stream notices that other connections have freed memory. */
     private static final long RESUME_POLL_SECONDS = 1;
 
@@ -64,6 +71,7 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     private final AtomicInteger unwritten = new AtomicInteger();
     private final Set<Runnable> paused = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean resumeScheduled = new AtomicBoolean();
+    private int bytesThisTurn;
 
     OutboundFrames(Http2ConnectionHandler http2, Channel channel, ConnectionMemory memory) {
         this.http2 = http2;
@@ -173,7 +181,35 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
                 transfers.remove(streamId);
             }
         });
-        return bytes -> ofStream.forEach(each -> each.moved(bytes));
+        return bytes -> {
+            ofStream.forEach(each -> each.moved(bytes));
+            endTurnAfter(bytes);
+        };
+    }
+
+    /**
+     * Netty writes for as long as a socket takes data, which for a fast reader is megabytes. A scheduled task runs only
+     * after the event loop has read its sockets again.
+     */
+    private void endTurnAfter(int bytes) {
+        boolean hadTurn = bytesThisTurn < TURN_BYTES;
+        bytesThisTurn += bytes;
+        if (hadTurn && bytesThisTurn >= TURN_BYTES) {
+            setWritable(false);
+            channel.eventLoop().schedule(this::beginTurn, 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void beginTurn() {
+        bytesThisTurn = 0;
+        setWritable(true);
+    }
+
+    private void setWritable(boolean writable) {
+        ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+        if (buffer != null) {
+            buffer.setUserDefinedWritability(WRITABILITY_INDEX, writable);
+        }
     }
 
     private void written(long charged) {
