@@ -6,14 +6,10 @@ import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.StoreProcess;
 import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.cli.text.GoDuration;
 import io.cairn.cli.text.Json;
-import io.cairn.cli.text.Table;
 import io.cairn.client.CairnClient;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,14 +23,14 @@ import picocli.CommandLine.Parameters;
         description = "Copies of the cluster's state in a folder or an S3-compatible store",
         subcommands = {
             BackupCommand.Save.class,
-            BackupCommand.ListBackups.class,
+            BackupListCommand.class,
             BackupCommand.Verify.class,
             BackupCommand.Restore.class,
             BackupScheduleCommand.class,
             BackupCommand.Unschedule.class
         })
 public final class BackupCommand extends CommandGroup {
-    private static final String TARGET = "folder of backups, or s3://BUCKET/PREFIX";
+    static final String TARGET = "folder of backups, or s3://BUCKET/PREFIX";
 
     @Command(
             name = "save",
@@ -82,70 +78,6 @@ public final class BackupCommand extends CommandGroup {
         protected int run(CairnClient client) {
             client.backups().note(Optional.empty(), Duration.ZERO);
             return ExitCode.OK;
-        }
-    }
-
-    @Command(name = "list", description = "Lists the backups in TARGET, oldest first; without reading their contents")
-    static final class ListBackups extends CliCommand {
-        @Parameters(paramLabel = "TARGET", description = TARGET)
-        private String target = "";
-
-        @Override
-        protected int run() {
-            List<Map<String, String>> backups = S3Address.is(target)
-                    ? BackupStaging.list(target)
-                    : StoreProcess.backup(console(), List.of("list", "--path=" + target));
-            Table table = new Table("name", "revision", "age", "size", "verified");
-            List<Json> list = new ArrayList<>();
-            boolean problems = false;
-            for (Map<String, String> backup : backups) {
-                problems |= backup.containsKey("problem");
-                table.row(
-                        backup.getOrDefault("name", ""),
-                        backup.getOrDefault("revision", ""),
-                        age(backup, "created"),
-                        backup.containsKey("bytes") ? ByteSize.format(Long.parseLong(backup.get("bytes"))) : "",
-                        verified(backup));
-                list.add(json(backup));
-            }
-            if (wantsJson()) {
-                print(list);
-            } else {
-                printColumns(table);
-            }
-            return problems ? ExitCode.ERROR : ExitCode.OK;
-        }
-
-        private static String verified(Map<String, String> backup) {
-            if (backup.containsKey("problem")) {
-                return "CORRUPT " + backup.get("problem");
-            }
-            return backup.containsKey("verified") ? age(backup, "verified") + " ago" : "never";
-        }
-
-        private static String age(Map<String, String> backup, String field) {
-            if (!backup.containsKey(field)) {
-                return "";
-            }
-            Instant then = Instant.ofEpochMilli(Long.parseLong(backup.get(field)));
-            return GoDuration.format(Duration.ofSeconds(
-                    Math.max(0, Duration.between(then, Instant.now()).toSeconds())));
-        }
-
-        private static Json json(Map<String, String> backup) {
-            Json json = new Json().put("name", backup.getOrDefault("name", ""));
-            for (String number : List.of("revision", "files", "bytes")) {
-                if (backup.containsKey(number)) {
-                    json.put(number, Long.parseLong(backup.get(number)));
-                }
-            }
-            for (String time : List.of("created", "verified")) {
-                json.putUnlessEmpty(time, StoreProcess.time(backup, time));
-            }
-            for (String text : List.of("hash", "peer", "cluster_id", "problem")) {
-                json.putUnlessEmpty(text, backup.getOrDefault(text, ""));
-            }
-            return json;
         }
     }
 

@@ -5,8 +5,6 @@ import io.cairn.cli.text.ExitCode;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -42,19 +40,6 @@ final class BackupStaging {
             return S3Address.parse(target);
         } catch (IllegalArgumentException e) {
             throw new CliException(ExitCode.BAD_ARGS, String.valueOf(e.getMessage()));
-        }
-    }
-
-    /** Lists the backups in a bucket, with the fields that {@code StoreProcess} reports for a folder. */
-    static List<Map<String, String>> list(String target) {
-        try (BucketBackups store = BucketBackups.open(address(target))) {
-            List<Map<String, String>> backups = new ArrayList<>();
-            for (BackupName backup : store.good()) {
-                backups.add(store.describe(backup));
-            }
-            return backups;
-        } catch (IOException e) {
-            throw failure(e);
         }
     }
 

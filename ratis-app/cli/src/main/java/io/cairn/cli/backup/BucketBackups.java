@@ -1,6 +1,5 @@
 package io.cairn.cli.backup;
 
-import io.cairn.cli.backup.BackupContents.DataFile;
 import io.cairn.cli.backup.BackupTarget.Added;
 import io.cairn.cli.backup.Bucket.StoredObject;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +21,7 @@ import java.util.zip.CRC32C;
  * manifest is written last and deleted first. Unreferenced files are deleted once they are a day old; until then they
  * may belong to an upload in progress, here or elsewhere. Not thread-safe.
  */
-final class BucketBackups implements AutoCloseable {
+final class BucketBackups implements BackupStore {
     private static final String MANIFEST = "manifest";
     private static final String STATE = "state";
     private static final String VERIFIED = "verified";
@@ -55,7 +53,7 @@ final class BucketBackups implements AutoCloseable {
     Added upload(Path backup) throws IOException {
         String name = String.valueOf(backup.getFileName());
         Path manifest = backup.resolve(MANIFEST);
-        BackupContents contents = BackupContents.ofManifest(manifest.toString(), Files.readAllBytes(manifest));
+        BackupManifest contents = decode(manifest.toString(), Files.readAllBytes(manifest));
         List<DataFile> missing = missing(contents);
         for (DataFile file : missing) {
             bucket.put(data + file.key(), backup.resolve("files").resolve(file.name()), file.crc32c());
@@ -72,7 +70,7 @@ final class BucketBackups implements AutoCloseable {
         return new Added(address + name, missing.size(), bytes);
     }
 
-    private List<DataFile> missing(BackupContents contents) throws IOException {
+    private List<DataFile> missing(BackupManifest contents) throws IOException {
         Map<String, Long> there =
                 bucket.list(data).stream().collect(Collectors.toMap(StoredObject::key, StoredObject::size));
         return contents.files().stream()
@@ -129,31 +127,37 @@ final class BucketBackups implements AutoCloseable {
                 .toList());
     }
 
-    private BackupContents contents(BackupName backup) throws IOException {
+    private BackupManifest contents(BackupName backup) throws IOException {
         String key = key(backup.text(), MANIFEST);
-        return BackupContents.ofManifest(
-                address + key.substring(address.prefix().length()), bucket.read(key));
+        return decode(address + key.substring(address.prefix().length()), bucket.read(key));
     }
 
-    /** A backup's metadata, with the same field names as for a local backup. */
-    Map<String, String> describe(BackupName backup) throws IOException {
-        BackupContents contents = contents(backup);
-        Map<String, String> state = values(backup, STATE);
-        Map<String, String> fields = new LinkedHashMap<>();
-        fields.put("name", backup.text());
-        fields.put("created", contents.values().getOrDefault("created", "0"));
-        fields.put("bytes", Long.toString(contents.bytes()));
-        fields.put("files", Integer.toString(contents.files().size()));
-        fields.put("cluster_id", contents.values().getOrDefault("cluster", "").replaceFirst("^0+", ""));
-        fields.put("revision", state.getOrDefault("revision", "0"));
-        fields.put("hash", state.getOrDefault("hash", ""));
-        fields.put("peer", state.getOrDefault("peer", ""));
-        fields.put("verified", values(backup, VERIFIED).getOrDefault("verified", "0"));
-        return fields;
+    private static BackupManifest decode(String where, byte[] manifest) throws IOException {
+        return BackupManifest.decode(manifest).orElseThrow(() -> new IOException(where + " is damaged"));
     }
 
-    private Map<String, String> values(BackupName backup, String text) throws IOException {
-        return BackupContents.of(bucket.read(key(backup.text(), text))).values();
+    @Override
+    public List<StoredBackup> list() throws IOException {
+        List<StoredObject> objects = new ArrayList<>(bucket.list(texts));
+        List<BackupName> names = good(objects);
+        objects.addAll(bucket.list(data));
+        Map<String, Long> sizes = objects.stream().collect(Collectors.toMap(StoredObject::key, StoredObject::size));
+        List<StoredBackup> backups = new ArrayList<>();
+        for (BackupName backup : names) {
+            backups.add(StoredBackup.read(backup.text(), new StoredBackup.Parts() {
+                @Override
+                public Optional<byte[]> text(String name) throws IOException {
+                    String key = key(backup.text(), name);
+                    return sizes.containsKey(key) ? Optional.of(bucket.read(key)) : Optional.empty();
+                }
+
+                @Override
+                public Optional<Long> size(DataFile file) {
+                    return Optional.ofNullable(sizes.get(data + file.key()));
+                }
+            }));
+        }
+        return backups;
     }
 
     /**

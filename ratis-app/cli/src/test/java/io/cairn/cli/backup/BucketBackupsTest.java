@@ -8,13 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.backup.BackupTarget.Added;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,22 +27,8 @@ class BucketBackupsTest {
 
     /** Creates a backup folder in which each file contains its own name. */
     private Path backup(long revision, String... files) throws IOException {
-        Path backup =
-                folder.resolve(BackupNames.of(revision, "2026-01-01T00:00:00Z").text());
-        Files.createDirectories(backup.resolve("files"));
-        StringBuilder manifest = new StringBuilder("cairn-checkpoint 1\ncreated 5\ncluster 00000000000000ab\n");
-        manifest.append("files ").append(files.length).append('\n');
-        for (String file : files) {
-            byte[] content = file.getBytes(StandardCharsets.UTF_8);
-            CRC32C sum = new CRC32C();
-            sum.update(content);
-            Files.write(backup.resolve("files").resolve(file), content);
-            manifest.append(String.format("%08x %d %s%n", sum.getValue(), content.length, file));
-        }
-        Files.writeString(backup.resolve("manifest"), manifest.append("crc32c 00000000\n"));
-        Files.writeString(backup.resolve("state"), "peer n1\nrevision " + revision + "\nhash 0000abcd\n");
-        Files.writeString(backup.resolve("verified"), "verified 77\n");
-        return backup;
+        return SampleBackups.make(
+                folder, BackupNames.of(revision, "2026-01-01T00:00:00Z"), SampleBackups.CLUSTER, List.of(files));
     }
 
     private static BackupName name(Path backup) {
@@ -154,23 +137,5 @@ class BucketBackupsTest {
         assertEquals("a", Files.readString(other.resolve("files/a")));
         S3Address missing = S3Address.parse("s3://bucket/cairn/" + BackupNames.of(9, "2026-01-01T00:00:00Z"));
         assertThrows(IOException.class, () -> new BucketBackups(missing, bucket).fetch(folder));
-    }
-
-    @Test
-    void shouldDescribeABackupAsOneInAFolder() throws IOException {
-        Path backup = backup(12, "a", "bcd");
-        backups.upload(backup);
-        assertEquals(
-                Map.of(
-                        "name", backup.getFileName().toString(),
-                        "created", "5",
-                        "bytes", "4",
-                        "files", "2",
-                        "cluster_id", "ab",
-                        "revision", "12",
-                        "hash", "0000abcd",
-                        "peer", "n1",
-                        "verified", "77"),
-                backups.describe(name(backup)));
     }
 }

@@ -16,7 +16,6 @@ import java.util.Optional;
  * standard output; on failure, writes one line to standard error and exits with 1.
  *
  * <pre>
- * list   --path=DIR
  * verify --path=BACKUP
  * restore --path=BACKUP --check-hash=true|false --member=NAME=DATA-DIR … --peer=NAME=HOST:PORT … --token=… --salt=… --bump=N --compact=true|false
  * </pre>
@@ -44,7 +43,6 @@ public final class BackupMain {
         Flags flags = new Flags(args);
         Path path = Path.of(flags.one("path"));
         switch (args.length == 0 ? "" : args[0]) {
-            case "list" -> ListBackups.run(path, report);
             case "verify" -> verify(path, report);
             case "restore" -> restore(path, flags, report);
             default -> throw new Failure("unknown verb");

@@ -107,12 +107,4 @@ class CorruptBackupTest {
         Files.write(stranger, new byte[3]);
         assertRefused(stranger, "extra");
     }
-
-    @Test
-    void shouldListADamagedBackupWithItsProblem() throws Exception {
-        Path state = backup.resolve("state");
-        Files.write(state, new byte[] {1});
-        String listed = SampleBackup.run("list", "--path=" + backup.getParent());
-        assertTrue(listed.contains("problem\tstate: "), listed);
-    }
 }

@@ -1,0 +1,48 @@
+package io.cairn.cli.backup;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/** Backups with valid text files, in which each data file contains its own name. */
+final class SampleBackups {
+    static final long CLUSTER = 0xab;
+
+    private SampleBackups() {}
+
+    /** @param state further lines of its state file */
+    static Path make(Path root, BackupName name, long clusterId, List<String> files, String... state)
+            throws IOException {
+        Path backup = root.resolve(name.text());
+        Files.createDirectories(backup.resolve("files"));
+        List<String> manifest = new ArrayList<>(List.of(
+                "cairn-checkpoint 1",
+                "created " + name.time().toEpochMilli(),
+                "cluster " + HexFormat.of().toHexDigits(clusterId),
+                "files " + files.size()));
+        for (String file : files) {
+            Files.writeString(backup.resolve("files").resolve(file), file);
+            manifest.add(file(file).key().replaceFirst("-(\\d+)-", " $1 "));
+        }
+        List<String> lines = new ArrayList<>(List.of("peer n1", "revision " + name.revision(), "hash 0000abcd"));
+        lines.addAll(List.of(state));
+        Files.write(backup.resolve("manifest"), new BackupText(manifest).encode());
+        Files.write(backup.resolve("state"), new BackupText(lines).encode());
+        Files.write(
+                backup.resolve("verified"),
+                new BackupText(List.of("verified " + name.time().toEpochMilli())).encode());
+        return backup;
+    }
+
+    static DataFile file(String name) {
+        byte[] content = name.getBytes(StandardCharsets.UTF_8);
+        CRC32C sum = new CRC32C();
+        sum.update(content);
+        return new DataFile(name, content.length, (int) sum.getValue());
+    }
+}
