@@ -99,6 +99,6 @@ step "the doctor looks at the stopped cluster"
 expect "one directory" '^nothing is wrong: the data of n1 is intact, but not enough for a majority; not looked at: n[23], n[23]$' \
   cairn doctor "$CAIRN_DATA/n1"
 rm -r "$CAIRN_DATA/n2/raft"
-expect_failure "a lost log" '^    mv .*/n2 .*/n2.lost, then start all peers' cairn doctor "$CAIRN_DATA"/n?
+expect_failure "a lost log" '^    start the other peers, run .cairn member reset .*/n2' cairn doctor "$CAIRN_DATA"/n?
 
 say "passed: a secure cluster"

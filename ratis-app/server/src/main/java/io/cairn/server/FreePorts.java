@@ -84,7 +84,17 @@ final class FreePorts {
                 close(socket);
             }
             throw new StartRefused("cannot listen on " + endpoint.hostPort() + " (" + flag + "): " + e.getMessage()
-                    + "; stop what uses the port or choose another one");
+                    + "; " + advice(endpoint));
+        }
+    }
+
+    /** The exception's text depends on the locale, so a second attempt on any port tells the causes apart. */
+    private static String advice(HostPort endpoint) {
+        try (ServerSocket anyPort = new ServerSocket()) {
+            anyPort.bind(new InetSocketAddress(endpoint.host(), 0));
+            return "stop what uses the port or choose another one";
+        } catch (IOException notLocal) {
+            return endpoint.host() + " is not an address of this machine; use one that is, or 0.0.0.0";
         }
     }
 

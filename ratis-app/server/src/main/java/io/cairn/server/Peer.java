@@ -7,6 +7,7 @@ import io.cairn.server.apply.ApplyMeter;
 import io.cairn.server.apply.OwnIdentity;
 import io.cairn.server.boot.Boot;
 import io.cairn.server.boot.DataDirectory;
+import io.cairn.server.boot.FirstStart;
 import io.cairn.server.boot.Identity;
 import io.cairn.server.boot.JoinProgress;
 import io.cairn.server.boot.JoinService;
@@ -296,6 +297,7 @@ public final class Peer implements AutoCloseable {
      */
     public static Peer start(PeerConfig config, @Nullable StateMachine application, FailStop failStop)
             throws StartRefused {
+        FirstStart.check(config);
         FreePorts.require(config);
         CloseStack resources = new CloseStack();
         try {

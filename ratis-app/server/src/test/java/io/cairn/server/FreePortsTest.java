@@ -36,6 +36,14 @@ final class FreePortsTest {
     }
 
     @Test
+    void shouldSayThatAnAddressIsNotOfThisMachine() throws Exception {
+        PeerConfig config = listeningOn("https://192.0.2.1:" + first);
+        String why = assertThrows(StartRefused.class, () -> FreePorts.require(config))
+                .getMessage();
+        assertTrue(why.contains("192.0.2.1 is not an address of this machine"), why);
+    }
+
+    @Test
     void shouldLeaveThePortsFree() throws Exception {
         PeerConfig config = listeningOn("https://127.0.0.1:" + first, "http://127.0.0.1:" + second);
         assertDoesNotThrow(() -> FreePorts.require(config));

@@ -38,7 +38,8 @@ import picocli.CommandLine.Parameters;
             MemberCommand.Remove.class,
             MemberCommand.Promote.class,
             MemberCommand.Update.class,
-            MemberCommand.Replace.class
+            MemberCommand.Replace.class,
+            ResetCommand.class
         })
 public final class MemberCommand extends CommandGroup {
     @Command(name = "list", description = "Lists all members in the cluster")

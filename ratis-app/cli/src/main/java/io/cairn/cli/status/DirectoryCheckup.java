@@ -43,7 +43,8 @@ record DirectoryCheckup(List<Map<String, String>> directories, Map<String, Strin
                 findings.add(new Finding(
                         name,
                         "was removed from its cluster, and will not start",
-                        "to bring it back: scripts/cairn member add, then start it with an empty data directory"));
+                        "to add it again, run `cairn member reset " + quoted(directory) + "` and `cairn member add "
+                                + name + " --peer-urls=URL`, then start it with --initial-cluster-state=existing"));
             } else if (!problems.isEmpty()) {
                 findings.add(new Finding(name, "is damaged: " + String.join("; ", problems), repair(directory)));
             } else if (JOINING.contains(directory.getOrDefault("phase", ""))) {
@@ -63,12 +64,12 @@ record DirectoryCheckup(List<Map<String, String>> directories, Map<String, Strin
         if (!hasMajority() && !Boolean.parseBoolean(directory.get("log_lost"))) {
             return "check its disk, then start it: if it meets the damage it stops, and the next start rebuilds its store";
         }
-        String replace = "mv " + path(directory) + " " + path(directory)
-                + ".lost, then start all peers: it fetches the data from the others";
+        String replace = "start the other peers, run `cairn member reset " + quoted(directory)
+                + "`, then start it: it fetches the data from them";
         return hasMajority()
                 ? replace
-                : "if a majority of the peers is intact: " + replace + ". If not: scripts/cairn recover inspect "
-                        + directories.stream().map(DirectoryCheckup::path).collect(Collectors.joining(" "));
+                : "if a majority of the peers is intact: " + replace + ". If not: `cairn recover inspect "
+                        + directories.stream().map(DirectoryCheckup::quoted).collect(Collectors.joining(" ")) + "`";
     }
 
     /** For directories without findings. */
@@ -86,6 +87,11 @@ record DirectoryCheckup(List<Map<String, String>> directories, Map<String, Strin
 
     private static String path(Map<String, String> directory) {
         return directory.getOrDefault("path", "");
+    }
+
+    /** The path as one word of a shell command. */
+    private static String quoted(Map<String, String> directory) {
+        return "'" + path(directory).replace("'", "'\\''") + "'";
     }
 
     private static List<String> list(Map<String, String> fields, String prefix) {

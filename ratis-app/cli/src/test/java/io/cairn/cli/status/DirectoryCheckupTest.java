@@ -22,10 +22,10 @@ class DirectoryCheckupTest {
     void shouldNotGiveUpADirectoryThatMayBeNeeded() {
         String store = finding(Map.of("problem.0", "store", "log_lost", "false"), Long.MAX_VALUE)
                 .advice();
-        assertFalse(store.contains("mv "), store);
+        assertFalse(store.contains("reset"), store);
         String log = finding(Map.of("problem.0", "log", "log_lost", "true", "path", "n1"), Long.MAX_VALUE)
                 .advice();
-        assertTrue(log.startsWith("if a majority") && log.endsWith("recover inspect n1"), log);
+        assertTrue(log.startsWith("if a majority") && log.endsWith("recover inspect 'n1'`"), log);
     }
 
     @Test

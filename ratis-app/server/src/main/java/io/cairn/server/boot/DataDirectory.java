@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -46,10 +47,11 @@ public final class DataDirectory implements AutoCloseable {
     public static DataDirectory open(Path path, String name, String token) throws StartRefused {
         try {
             Files.createDirectories(path);
+            refuseOtherFiles(path);
             FileChannel lockFile = lock(path);
             try {
                 IdentityFile file = new IdentityFile(path);
-                Identity known = file.exists() ? known(file, path, name, token) : fresh(path, name, token);
+                Identity known = file.exists() ? known(file, path, name, token) : fresh(name, token);
                 Identity counted = known.nextIncarnation();
                 file.write(counted);
                 // Only now is it certain that the path is a data directory, and not a mistyped one.
@@ -60,11 +62,18 @@ public final class DataDirectory implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            throw new StartRefused("cannot use the data directory " + path + ": " + e, e);
+            throw unusable(path, e);
         }
     }
 
-    private static FileChannel lock(Path path) throws IOException, StartRefused {
+    static StartRefused unusable(Path path, IOException cause) {
+        String advice = cause instanceof AccessDeniedException
+                ? "; the user " + System.getProperty("user.name") + " must be able to read and write it"
+                : "";
+        return new StartRefused("cannot use the data directory " + path + ": " + cause + advice, cause);
+    }
+
+    static FileChannel lock(Path path) throws IOException, StartRefused {
         FileChannel channel =
                 FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         @Nullable FileLock lock;
@@ -75,29 +84,29 @@ public final class DataDirectory implements AutoCloseable {
         }
         if (lock == null) {
             channel.close();
-            throw new StartRefused("another process uses the data directory " + path);
+            throw new StartRefused("another process uses the data directory " + path + "; nothing was changed");
         }
         return channel;
     }
 
-    private static Identity read(IdentityFile file, Path path, String name) throws IOException, StartRefused {
+    private static Identity read(IdentityFile file, Path path) throws IOException, StartRefused {
         try {
             return file.read();
         } catch (StartRefused e) {
-            throw new StartRefused(e.getMessage() + ". " + Remedy.replace(path, name), e);
+            throw new StartRefused(e.getMessage() + ". " + Remedy.reset(path), e);
         }
     }
 
     private static Identity known(IdentityFile file, Path path, String name, String token)
             throws IOException, StartRefused {
-        Identity identity = read(file, path, name);
+        Identity identity = read(file, path);
         if (!identity.name().equals(name)) {
             throw new StartRefused("the data directory " + path + " belongs to the peer '" + identity.name()
-                    + "', not to '" + name + "'");
+                    + "', not to '" + name + "'; correct --data-dir or --name");
         }
         if (!identity.token().equals(token)) {
             throw new StartRefused("the data directory " + path + " belongs to the cluster with token '"
-                    + identity.token() + "', not to '" + token + "'");
+                    + identity.token() + "', not to '" + token + "'; correct --data-dir or --initial-cluster-token");
         }
         if (Files.exists(path.resolve(DIVERGED))) {
             throw new StartRefused(Files.readString(path.resolve(DIVERGED)));
@@ -105,21 +114,35 @@ public final class DataDirectory implements AutoCloseable {
         if (identity.phase() == Phase.REMOVED) {
             throw new StartRefused(
                     "the data directory " + path + " belongs to a peer that was removed from its cluster;"
-                            + " to use it again, delete the directory and add the peer as a new member");
+                            + " to add it again, run `" + Remedy.resetCommand(path) + "` and `cairn member add " + name
+                            + " --peer-urls=URL`, then start it with --initial-cluster-state=existing");
         }
         return identity;
     }
 
-    private static Identity fresh(Path path, String name, String token) throws IOException, StartRefused {
-        try (Stream<Path> files = Files.list(path)) {
-            List<String> others = files.map(f -> f.getFileName().toString())
-                    .filter(f -> !IGNORED_WHEN_NEW.contains(f))
-                    .toList();
-            if (!others.isEmpty()) {
-                throw new StartRefused("the data directory " + path + " has no identity but holds " + others.get(0)
-                        + "; a peer that forgot who it is must begin with an empty one");
-            }
+    /** Runs before anything is created in the directory, which may be another program's. */
+    private static void refuseOtherFiles(Path path) throws IOException, StartRefused {
+        List<String> others =
+                entries(path).stream().filter(name -> !isIgnoredWhenNew(name)).toList();
+        if (!others.isEmpty() && !new IdentityFile(path).exists()) {
+            throw new StartRefused("the data directory " + path + " has no identity but holds " + others.get(0)
+                    + (DirectoryReset.isOfPeer(path)
+                            ? ": this peer must not vote with these files. " + Remedy.reset(path)
+                            : ", which may be another program's; nothing was changed. Choose another --data-dir"));
         }
+    }
+
+    static List<String> entries(Path path) throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    static boolean isIgnoredWhenNew(String name) {
+        return IGNORED_WHEN_NEW.contains(name) || DirectoryReset.isSetAside(name);
+    }
+
+    private static Identity fresh(String name, String token) {
         long id = 0;
         while (id == 0) {
             id = new SecureRandom().nextLong();
@@ -168,7 +191,16 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Recovery instructions for when this directory is unusable. */
     String remedy() {
-        return Remedy.replace(path, identity.name());
+        return Remedy.reset(path);
+    }
+
+    /** The refusal for an I/O error while the directory was opened. */
+    StartRefused unreadable(Exception cause) {
+        return cause instanceof AccessDeniedException denied
+                ? unusable(path, denied)
+                : new StartRefused(
+                        "cannot open the data directory: " + cause.getMessage() + ". " + Remedy.replaceDisk(path),
+                        cause);
     }
 
     /** Makes the next start verify the whole store before using it. */
@@ -219,19 +251,5 @@ public final class DataDirectory implements AutoCloseable {
     @Override
     public void close() throws IOException {
         lockFile.close();
-    }
-
-    /** Recovery instructions for an unusable directory whose peer is still a member of the cluster. */
-    static final class Remedy {
-        private Remedy() {}
-
-        /**
-         * Text to append to an error message. It advises no deletion, as the directory may hold the last copy of data.
-         */
-        static String replace(Path directory, String name) {
-            return "Type: mv " + directory + " " + directory + ".lost; then start this peer again, and it comes back in"
-                    + " place of its lost self. Or give its place to another machine: cairn member replace " + name
-                    + " --with NAME=PEER-URL. With no majority left: cairn recover inspect DIR...";
-        }
     }
 }

@@ -45,7 +45,9 @@ final class IdentityFile {
         }
         String format = p.getProperty("format", "");
         if (!format.equals(FORMAT)) {
-            throw new StartRefused(file + " has format '" + format + "', this Cairn reads " + FORMAT);
+            throw new StartRefused(
+                    file + " is damaged, or of a newer Cairn, which you should start instead: it has format '" + format
+                            + "', this Cairn reads " + FORMAT);
         }
         try {
             Identity identity = decode(p);

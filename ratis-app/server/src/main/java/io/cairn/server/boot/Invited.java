@@ -69,12 +69,15 @@ public final class Invited {
             if (firstAnswer != 0 && now - firstAnswer > INVITED_WITHIN.toNanos()) {
                 throw new StartRefused("the cluster has no place for a peer at "
                         + config.advertisePeer().url() + " and no member named '" + config.name()
-                        + "'; make one first: member add " + config.name() + " --peer-urls="
-                        + config.advertisePeer().url());
+                        + "'; make one first: `cairn member add " + config.name() + " --peer-urls="
+                        + config.advertisePeer().url() + "`");
             }
             if (now - start > ANSWER_WITHIN.toNanos() && firstAnswer == 0) {
                 throw new StartRefused("no peer of the existing cluster answered within " + ANSWER_WITHIN.toSeconds()
-                        + " s: " + config.initialCluster().values());
+                        + " s; start one, or correct --initial-cluster, --initial-cluster-token or the peer's TLS settings. Tried: "
+                        + config.initialCluster().values().stream()
+                                .map(HostPort::url)
+                                .toList());
             }
             if (now - nextSay > 0) {
                 LOG.info(

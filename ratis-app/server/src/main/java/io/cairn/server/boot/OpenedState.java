@@ -47,10 +47,7 @@ public record OpenedState(Store store, Checkpoints checkpoints, Position from) {
                 throw e;
             }
         } catch (IOException | FaultException e) {
-            throw new StartRefused(
-                    "cannot open the data directory: " + e.getMessage()
-                            + ". If its disk cannot read or write that any more: " + directory.remedy(),
-                    e);
+            throw directory.unreadable(e);
         }
     }
 

@@ -150,7 +150,7 @@ final class StoreRepair {
         } catch (IOException e) {
             throw new StartRefused(
                     "the store is damaged, no checkpoint here can take its place, and " + e.getMessage()
-                            + ". Start the other peers, then this one again. If that does not help: "
+                            + ". Start the other peers, then this one again; do the following only if that does not help. "
                             + directory.remedy(),
                     e);
         }

@@ -20,9 +20,8 @@ public interface FailStop {
         private static final long serialVersionUID = 1L;
 
         public Removed() {
-            super(
-                    "this peer was removed from its cluster; to use it again, delete its data directory and add it as a new"
-                            + " member");
+            super("this peer was removed from its cluster; to add it again, run `cairn member reset` on its data"
+                    + " directory, then `cairn member add`");
         }
     }
 }

@@ -73,8 +73,9 @@ public final class CorruptionCheck implements AutoCloseable {
             HashComparison comparison = compare();
             List<Long> corrupt = comparison.corrupt();
             if (corrupt.contains(neighbours.ownId()) || corrupt.contains(HashComparison.UNKNOWN_MEMBER)) {
-                throw new StartRefused("the initial corruption check failed: at revision " + comparison.revision()
-                        + " another member has other data than this peer, and no majority confirms this peer's");
+                throw new StartRefused(
+                        "the initial corruption check failed: at revision " + comparison.revision()
+                                + " another member has other data than this peer, and no majority confirms this peer's. Start the other members and run `cairn doctor` against them; if they agree, run `cairn member reset` on this peer's data directory");
             }
         }
         schedule(settings.interval(), this::check);

@@ -102,7 +102,7 @@ public final class DeterminismCheck implements AutoCloseable {
         String why = "the state machine " + name + " is not deterministic: log entry " + found.index()
                 + ", which changed " + changed
                 + " here, had another result on another peer, and no majority confirms this one."
-                + " Fix it, move this peer's data directory away, and start the peer again;"
+                + " Fix it and keep this data directory. If the other members serve clients, start this peer on an empty one;"
                 + " if a majority has stopped, restore a backup";
         // Stopping writes to the disk, which the scheduler must not wait for.
         DaemonThreads.start("diverged", () -> failStop.stop(why, new Diverged(why)));

@@ -1,10 +1,14 @@
 package io.cairn.server.recover;
 
+import io.cairn.server.boot.DirectoryReset;
+import io.cairn.server.boot.StartRefused;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Flags;
 import io.cairn.server.offline.Report;
 import io.cairn.statemachine.FaultException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -13,6 +17,7 @@ import java.util.Optional;
  *
  * <pre>
  * inspect --dir=DIR …
+ * reset   --dir=DIR --cluster=ID
  * commit  --dir=DIR … [--from=DIR] [--lose-entries=N] --plan=true|false
  *         --member=NAME=DATA-DIR … --peer=NAME=HOST:PORT … --token=… --salt=… --bump=N --compact=true|false
  * </pre>
@@ -49,7 +54,19 @@ public final class RecoverMain {
                                 Boolean.parseBoolean(flags.one("plan")),
                                 flags.wanted()),
                         report);
+            case "reset" -> reset(flags, report);
             default -> throw new Failure("unknown verb");
+        }
+    }
+
+    private static void reset(Flags flags, Report report) throws IOException, Failure {
+        Path directory = Path.of(flags.one("dir")).toAbsolutePath();
+        try {
+            report.put("moved_to", DirectoryReset.run(directory, Long.parseLong(flags.one("cluster"))));
+        } catch (StartRefused e) {
+            throw new Failure(String.valueOf(e.getMessage()));
+        } catch (AccessDeniedException e) {
+            throw new Failure("no access to " + e.getMessage() + "; run this as the peer's user");
         }
     }
 }

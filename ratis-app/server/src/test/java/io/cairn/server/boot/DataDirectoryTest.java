@@ -1,7 +1,6 @@
 package io.cairn.server.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -77,7 +76,8 @@ class DataDirectoryTest {
     void shouldRefuseAFolderThatHoldsSomethingElse() throws Exception {
         Files.createDirectories(folder.resolve("n1/raft"));
         assertTrue(refusal("n1", "t").contains("has no identity but holds raft"));
-        assertFalse(Files.exists(folder.resolve("n1/identity")));
+        assertTrue(refusal("n1", "t").endsWith("Choose another --data-dir"));
+        assertEquals(List.of("raft"), DataDirectory.entries(folder.resolve("n1")), "not even a lock file");
     }
 
     @Test

@@ -111,7 +111,7 @@ class OpenedStateTest {
     private void refuses(String why) {
         StartRefused refused = assertThrows(StartRefused.class, this::open);
         assertTrue(refused.getMessage().contains(why), refused.getMessage());
-        assertTrue(refused.getMessage().contains("mv "), refused.getMessage());
+        assertTrue(refused.getMessage().contains("cairn member reset "), refused.getMessage());
     }
 
     @Test
@@ -355,7 +355,7 @@ class OpenedStateTest {
         directory.suspect("a block was damaged");
         StartRefused refused = assertThrows(StartRefused.class, this::open);
         assertTrue(refused.getMessage().contains("nobody answers. Start the other peers"), refused.getMessage());
-        assertTrue(refused.getMessage().contains("cairn member replace n1"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("cairn member reset "), refused.getMessage());
         assertTrue(Files.exists(directory.damagedStore()));
         assertEquals(0, setAside());
     }

@@ -234,7 +234,7 @@ class BadStartIT {
         peer.kill();
         Folders.delete(peer.data().resolve("store"));
         Folders.delete(peer.data().resolve("checkpoints"));
-        assertRefused("mv ");
+        assertRefused("cairn member reset ");
         peer.wipe();
         assertComesBack();
     }

@@ -153,7 +153,9 @@ class FlippedBitIT {
             assertTrue(line.startsWith("cairn: "), line);
             if (exit == REFUSED) {
                 assertTrue(files.stream().anyMatch(f -> line.contains(f.toString())), () -> "names the file: " + line);
-                assertTrue(line.contains("Type: mv " + victim.data() + " "), () -> "says what to type: " + line);
+                assertTrue(
+                        line.contains("`cairn member reset " + victim.data() + "`"),
+                        () -> "says what to type: " + line);
                 break;
             }
         }

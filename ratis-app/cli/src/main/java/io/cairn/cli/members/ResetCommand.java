@@ -1,0 +1,52 @@
+package io.cairn.cli.members;
+
+import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.command.StoreProcess;
+import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.ExitCode;
+import io.cairn.cli.text.Json;
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.admin.Members.MemberList;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "reset",
+        description = {
+            "Sets the files of a stopped peer aside, so that it fetches all data from the others at its next start.",
+            "Deletes nothing, and refuses unless the cluster at --endpoints has a majority without that peer."
+        })
+final class ResetCommand extends ClientCommand {
+    @Parameters(paramLabel = "DATA-DIR", description = "of the stopped peer")
+    private Path directory = Path.of("");
+
+    @Override
+    protected int run(CairnClient client) {
+        long clusterId = confirmedByMajority(client).header().clusterId();
+        List<Map<String, String>> report =
+                StoreProcess.recover(console(), List.of("reset", "--dir=" + directory, "--cluster=" + clusterId));
+        String aside = report.get(0).getOrDefault("moved_to", "");
+        if (wantsJson()) {
+            print(new Json().put("moved_to", aside));
+        } else {
+            console().line("moved the files to " + aside + "; start the peer, and delete that folder once it is ready");
+        }
+        return ExitCode.OK;
+    }
+
+    private static MemberList confirmedByMajority(CairnClient client) {
+        try {
+            return client.members().list();
+        } catch (CairnException failure) {
+            throw new CliException(
+                    ExitCode.ERROR,
+                    "nothing was changed, because no majority confirmed that it can do without this directory ("
+                            + failure.getMessage() + "). Check --endpoints and --user, and start the other members."
+                            + " If there are none, or a majority is lost: cairn recover inspect --help");
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.cairn.server.boot;
+
+import io.cairn.server.disk.OwnerOnly;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Empties a stopped peer's data directory without deleting anything. The files move to a folder inside it, because the
+ * directory itself may be a mount point.
+ */
+public final class DirectoryReset {
+    private static final String PREFIX = "before-reset-";
+
+    private DirectoryReset() {}
+
+    /**
+     * @param clusterId of the cluster that was seen to serve clients
+     * @return the folder that now has the files
+     * @throws StartRefused if the directory is in use, or is not that of a member of this cluster
+     */
+    public static Path run(Path directory, long clusterId) throws IOException, StartRefused {
+        if (!Files.isDirectory(directory) || !isOfPeer(directory)) {
+            throw new StartRefused(directory + " holds no data of a peer; nothing was changed");
+        }
+        // A lock file that root created here would keep the peer's own user out.
+        FileChannel lock = Files.exists(directory.resolve("lock")) ? DataDirectory.lock(directory) : null;
+        try (lock) {
+            requireCluster(directory, clusterId);
+            return setAside(directory);
+        }
+    }
+
+    /** Whether a peer has used the directory, even if its identity is lost. */
+    static boolean isOfPeer(Path directory) {
+        return new IdentityFile(directory).exists()
+                || Files.exists(directory.resolve("lock"))
+                        && Stream.of("raft", "store").map(directory::resolve).anyMatch(Files::isDirectory);
+    }
+
+    /** Whether this entry of a data directory holds the files of an earlier reset. */
+    static boolean isSetAside(String name) {
+        return name.startsWith(PREFIX);
+    }
+
+    private static void requireCluster(Path directory, long clusterId) throws IOException, StartRefused {
+        long own = clusterOf(new IdentityFile(directory));
+        if (own != 0 && own != clusterId) {
+            throw new StartRefused(directory + " belongs to cluster " + Long.toHexString(own)
+                    + ", but --endpoints reach cluster " + Long.toHexString(clusterId) + "; nothing was changed");
+        }
+    }
+
+    /** 0 if unknown: a damaged identity is one of the reasons for a reset. */
+    private static long clusterOf(IdentityFile file) throws IOException {
+        try {
+            return file.exists() ? file.read().clusterId() : 0;
+        } catch (StartRefused damaged) {
+            return 0;
+        }
+    }
+
+    private static Path setAside(Path directory) throws IOException {
+        List<String> names = DataDirectory.entries(directory).stream()
+                .filter(name -> !DataDirectory.isIgnoredWhenNew(name))
+                .toList();
+        int number = 1;
+        while (Files.exists(directory.resolve(PREFIX + number))) {
+            number++;
+        }
+        Path aside = OwnerOnly.create(directory.resolve(PREFIX + number));
+        for (String name : names) {
+            Files.move(directory.resolve(name), aside.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        }
+        return aside;
+    }
+}

@@ -1,0 +1,52 @@
+package io.cairn.server.boot;
+
+import io.cairn.server.config.PeerConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Refuses directories without an identity in which this peer's settings would do harm. Changes nothing in them. */
+public final class FirstStart {
+    private FirstStart() {}
+
+    public static void check(PeerConfig config) throws StartRefused {
+        Path path = config.dataDir().toAbsolutePath();
+        if (!Files.isDirectory(path) || new IdentityFile(path).exists()) {
+            return;
+        }
+        if (Files.isDirectory(path.resolve("member"))) {
+            throw new StartRefused(path + " is a data directory of etcd, which Cairn cannot run on; it is unchanged."
+                    + " Keep it, stop etcd, and run `" + importCommand(config, path)
+                    + "`, where NEW-DIR is empty and on a persistent disk. Then start this peer with"
+                    + " --data-dir=NEW-DIR."
+                    + (isAlone(config) ? "" : " All members must import the same directory: copy the last leader's."));
+        }
+        if (isAlone(config) && entries(path).stream().anyMatch(DirectoryReset::isSetAside)) {
+            throw new StartRefused("the data directory " + path + " was reset, but --initial-cluster names no other"
+                    + " member, so this peer would found a new, empty cluster; add the other members to it");
+        }
+    }
+
+    private static boolean isAlone(PeerConfig config) {
+        return config.initialCluster().keySet().stream().allMatch(config.name()::equals);
+    }
+
+    private static List<String> entries(Path path) throws StartRefused {
+        try {
+            return DataDirectory.entries(path);
+        } catch (IOException e) {
+            throw DataDirectory.unusable(path, e);
+        }
+    }
+
+    private static String importCommand(PeerConfig config, Path source) {
+        String members = config.initialCluster().entrySet().stream()
+                .map(member -> member.getKey() + "=" + member.getValue().url())
+                .collect(Collectors.joining(","));
+        return "cairn import etcd " + Remedy.quoted(source) + " --data-dir=NEW-DIR --name="
+                + Remedy.quoted(config.name()) + " --initial-cluster=" + Remedy.quoted(members)
+                + " --initial-cluster-token=" + Remedy.quoted(config.token());
+    }
+}
