@@ -6,6 +6,7 @@
 #   --all     also the tests tagged "slow", the container image, backups in S3, moving from and to etcd, and a long chaos campaign
 #             (CHAOS_MINUTES, 45 by default)
 # CAIRN_ETCD_BIN, a folder with etcd and etcdctl, adds the tests that compare with etcd.
+# OLDER_ETCD, the folder that test/older-etcd.sh prints, repeats those of moving from etcd with 3.4 to 3.6.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -59,7 +60,7 @@ case $tier in
   --quick) maven+=(-Dtest.excluded.tags=slow -DskipITs) ;;
   --all)
     chaos=(--minutes "${CHAOS_MINUTES:-45}")
-    scripts_beside=(secure disk etcd-snapshot image)
+    scripts_beside=(secure disk host-names etcd-snapshot image)
     scripts_after=(debian page backup memory)
     ;;
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
@@ -72,6 +73,7 @@ export JAVA_HOME
 peer_jvm_flags
 export MAVEN_OPTS="${MAVEN_FLAGS[*]} ${PEER_FLAGS[*]} ${MAVEN_OPTS:-}"
 [[ -z ${CAIRN_ETCD_BIN:-} ]] || maven+=("-Dcairn.etcd.bin=$(realpath -- "$CAIRN_ETCD_BIN")")
+[[ -z ${OLDER_ETCD:-} ]] || maven+=("-Dcairn.etcd.older=$(realpath -- "$OLDER_ETCD")")
 
 section "scripts: syntax"
 for script in "$CAIRN_HOME"/scripts/{*.sh,cairn,lib/*.sh,test/*.sh,test/image/*.sh,control/scripts/*.sh} "$CAIRN_HOME/ratis-app/src/image"/cairn* "$CAIRN_HOME/.ci/run"; do

@@ -3,6 +3,7 @@ package io.cairn.embedded;
 import io.cairn.api.admin.Role;
 import io.cairn.server.Peer;
 import io.cairn.server.PeerFaults;
+import io.cairn.server.boot.DataDirectory;
 import io.cairn.server.boot.StartRefused;
 import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.config.ConfigException;
@@ -223,7 +224,7 @@ public final class CairnPeer implements AutoCloseable {
                     .map(setting -> "--" + setting.getKey() + "=" + setting.getValue())
                     .toArray(String[]::new);
             try {
-                PeerConfig config = PeerConfigReader.read(flags, Map.of(), LOG::warn);
+                PeerConfig config = PeerConfigReader.read(flags, Map.of(), LOG::warn, DataDirectory::earlierStart);
                 Stop stop = new Stop(onStop);
                 return new CairnPeer(config, Peer.start(config, application, stop::because), stop);
             } catch (ConfigException e) {

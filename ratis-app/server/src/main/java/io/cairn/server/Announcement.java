@@ -1,6 +1,7 @@
 package io.cairn.server;
 
 import io.cairn.server.budget.Requester;
+import io.cairn.server.config.HostPort;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.contract.Proposals;
 import io.cairn.statemachine.Member;
@@ -20,18 +21,19 @@ final class Announcement {
 
     private final Proposals proposals;
     private final Store store;
-    private final PublishMember command;
+    private final PeerConfig config;
+    private final long id;
 
     Announcement(PeerConfig config, long id, Proposals proposals, Store store) {
+        this.config = config;
+        this.id = id;
         this.proposals = proposals;
         this.store = store;
-        this.command = new PublishMember(
-                id, config.name(), List.of(config.advertisePeer().url()), config.advertiseClientUrls());
     }
 
     /** Blocks until the member table has this peer's current name and URLs. */
     void make() throws InterruptedException {
-        while (!isMade()) {
+        for (PublishMember command = command(); !isMade(command); command = command()) {
             try {
                 proposals.propose(command, Requester.CLUSTER).get(ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
             } catch (ExecutionException | TimeoutException e) {
@@ -41,13 +43,29 @@ final class Announcement {
         }
     }
 
-    private boolean isMade() {
+    private PublishMember command() {
+        return new PublishMember(id, config.name(), List.of(peerUrl()), config.advertiseClientUrls());
+    }
+
+    /** The data directory knows only the first address; {@code member update} may have changed it since. */
+    private String peerUrl() {
+        HostPort advertised = config.advertisePeer();
         try (View view = store.view()) {
-            return view.members().stream().anyMatch(this::isThis);
+            return view.configuration().current().stream()
+                    .filter(member -> config.advertisePeerKept() && member.id() == id)
+                    .map(member -> (advertised.secure() ? "https://" : "http://") + member.address())
+                    .findFirst()
+                    .orElse(advertised.url());
         }
     }
 
-    private boolean isThis(Member m) {
+    private boolean isMade(PublishMember command) {
+        try (View view = store.view()) {
+            return view.members().stream().anyMatch(member -> isPublished(command, member));
+        }
+    }
+
+    private static boolean isPublished(PublishMember command, Member m) {
         return m.id() == command.id()
                 && m.name().equals(command.name())
                 && m.peerUrls().equals(command.peerUrls())

@@ -1,5 +1,6 @@
 package io.cairn.server;
 
+import io.cairn.server.boot.DataDirectory;
 import io.cairn.server.boot.StartRefused;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.HostPort;
@@ -44,7 +45,7 @@ public final class PeerMain {
             return;
         }
         try {
-            run(PeerConfigReader.read(args, System.getenv(), LOG::warn));
+            run(PeerConfigReader.read(args, System.getenv(), LOG::warn, DataDirectory::earlierStart));
         } catch (ConfigException | StartRefused e) {
             refuse(e.getMessage(), EXIT_REFUSED);
         }

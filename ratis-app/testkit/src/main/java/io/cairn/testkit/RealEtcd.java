@@ -10,11 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A real single-member etcd on loopback, with its own data directory. */
 public final class RealEtcd implements AutoCloseable {
     /** The system property that names the folder of etcd and etcdctl; tests that need them are skipped without it. */
     public static final String BIN = "cairn.etcd.bin";
+
+    /** The system property that names the folder of scripts/test/older-etcd.sh. Only the long tier sets it. */
+    private static final String OLDER = "cairn.etcd.older";
 
     private static final int TAIL_CHARS = 6000;
 
@@ -24,9 +28,14 @@ public final class RealEtcd implements AutoCloseable {
 
     /** Starts the etcd from {@link #BIN} and waits until it is healthy. */
     public RealEtcd(Path folder, String... flags) {
+        this(binary("etcd"), folder, flags);
+    }
+
+    /** Starts one of the {@link #releases}. */
+    public RealEtcd(Path program, Path folder, String... flags) {
         output = folder.resolve("etcd.log");
         List<String> command = new ArrayList<>(List.of(
-                binary("etcd").toString(),
+                program.toString(),
                 "--name=n1",
                 "--data-dir=" + folder.resolve("etcd"),
                 "--listen-client-urls=" + place.clientUrl(),
@@ -49,6 +58,14 @@ public final class RealEtcd implements AutoCloseable {
     /** The path of an executable in {@link #BIN}. */
     public static Path binary(String name) {
         return Path.of(System.getProperty(BIN), name);
+    }
+
+    /** The etcd of {@link #BIN}, and in the long tier each older release that Cairn imports from. */
+    public static List<Path> releases() {
+        String older = System.getProperty(OLDER, "");
+        Stream<String> versions = older.isEmpty() ? Stream.empty() : Stream.of("3.4", "3.5", "3.6");
+        return Stream.concat(versions.map(version -> Path.of(older, version, "etcd")), Stream.of(binary("etcd")))
+                .toList();
     }
 
     private boolean isHealthy(HttpClient client) throws InterruptedException {

@@ -3,6 +3,7 @@ package io.cairn.cli.bench;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.client.internal.Endpoint;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
@@ -15,7 +16,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,11 +101,7 @@ final class Bench {
 
     /** The one place where the benchmark connects. */
     private ManagedChannel open(String endpoint) {
-        URI uri = URI.create("http://" + endpoint.replaceFirst("^https?://", ""));
-        if (uri.getHost() == null || uri.getPort() < 0) {
-            throw new CliException(ExitCode.BAD_ARGS, "endpoint " + endpoint + ": want host:port");
-        }
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(uri.getHost(), uri.getPort());
+        NettyChannelBuilder builder = parsed(endpoint).channel();
         return (isSecure(endpoint) ? builder.sslContext(plan.tls()) : builder.usePlaintext())
                 .proxyDetector(address -> null)
                 .disableServiceConfigLookUp()
@@ -113,6 +109,14 @@ final class Bench {
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .directExecutor()
                 .build();
+    }
+
+    private static Endpoint parsed(String endpoint) {
+        try {
+            return Endpoint.parse(endpoint);
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.BAD_ARGS, String.valueOf(e.getMessage()));
+        }
     }
 
     /** An endpoint's explicit scheme overrides the run's TLS options. */

@@ -3,16 +3,12 @@ package io.cairn.cli.command;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
-import io.grpc.netty.GrpcSslContexts;
+import io.cairn.client.internal.Tls;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.Console;
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,21 +75,15 @@ public record ClusterAccess(
         if (authorities.isEmpty() && certificate.isEmpty() && !trustAnybody) {
             return null;
         }
-        // Missing or invalid files already fail in the setters, before the context is built.
         try {
-            SslContextBuilder builder = GrpcSslContexts.forClient();
-            if (trustAnybody) {
-                builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-            } else if (!authorities.isEmpty()) {
-                builder.trustManager(new File(authorities));
-            }
-            if (!certificate.isEmpty()) {
-                builder.keyManager(new File(certificate), new File(key));
-            }
-            return builder.build();
-        } catch (SSLException | IllegalArgumentException e) {
+            return new Tls(file(authorities), file(certificate), file(key), trustAnybody).context();
+        } catch (IllegalArgumentException e) {
             throw new CliException(ExitCode.BAD_ARGS, "TLS cannot be set up: " + e.getMessage());
         }
+    }
+
+    private static @Nullable Path file(String name) {
+        return name.isEmpty() ? null : Path.of(name);
     }
 
     /** Omits the password. */

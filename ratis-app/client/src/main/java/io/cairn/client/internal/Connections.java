@@ -108,7 +108,7 @@ public final class Connections implements AutoCloseable {
 
     /** The one place where the client opens channels. */
     private ManagedChannel open(Endpoint endpoint) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port());
+        NettyChannelBuilder builder = endpoint.channel();
         return (endpoint.isSecure(tls != null) ? builder.sslContext(secured()) : builder.usePlaintext())
                 // Peers are addressed directly: no proxies and no service configuration from DNS.
                 .proxyDetector(address -> null)

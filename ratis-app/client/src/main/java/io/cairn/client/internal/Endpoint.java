@@ -1,5 +1,6 @@
 package io.cairn.client.internal;
 
+import io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
 import java.net.URISyntaxException;
 
@@ -16,17 +17,24 @@ public record Endpoint(String text, String scheme, String host, int port) {
         String scheme = trimmed.startsWith("https://") ? "https" : trimmed.startsWith("http://") ? "http" : "";
         String authority = scheme.isEmpty() ? trimmed : trimmed.substring(scheme.length() + "://".length());
         try {
-            URI uri = new URI("http://" + authority);
+            // URI knows no host names with an underscore, so it checks one with a letter in its place.
+            URI uri = new URI("http://" + authority.replace('_', 'x'));
             if (uri.getHost() != null
+                    && uri.getRawAuthority().length() == authority.length()
+                    && uri.getUserInfo() == null
                     && uri.getPort() > 0
-                    && uri.getPort() <= PORT_MAX
-                    && uri.getPath().isEmpty()) {
-                return new Endpoint(trimmed, scheme, uri.getHost(), uri.getPort());
+                    && uri.getPort() <= PORT_MAX) {
+                return new Endpoint(trimmed, scheme, authority.substring(0, authority.lastIndexOf(':')), uri.getPort());
             }
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException("endpoint " + text + ": want host:port", e);
         }
         throw new IllegalArgumentException("endpoint " + text + ": want host:port");
+    }
+
+    /** Begins a channel to this endpoint. */
+    public NettyChannelBuilder channel() {
+        return host.contains("_") ? HostResolver.channel(this) : NettyChannelBuilder.forAddress(host, port);
     }
 
     /** @param preferred the default if the endpoint has no scheme */

@@ -57,8 +57,8 @@ final class ReloadingSslContext extends SslContext {
         SslContextBuilder builder = GrpcSslContexts.forClient();
         if (files.trustsAnybody()) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-        } else if (trusted != null) {
-            builder.trustManager(trusted);
+        } else {
+            builder.trustManager(new UnderscoreTrust(trusted));
         }
         if (own != null) {
             builder.keyManager(own.key(), own.chain());

@@ -19,7 +19,7 @@ public record Tls(
     public static final Tls DEFAULT = new Tls(null, null, null, false);
 
     /** @throws IllegalArgumentException if a file is missing or invalid */
-    SslContext context() {
+    public SslContext context() {
         return new ReloadingSslContext(this);
     }
 }

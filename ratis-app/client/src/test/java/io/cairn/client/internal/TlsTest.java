@@ -1,6 +1,7 @@
 package io.cairn.client.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.api.etcd.KVGrpc;
@@ -76,6 +77,23 @@ class TlsTest {
     }
 
     @Test
+    void shouldVerifyAHostNameWithAnUnderscore() throws Exception {
+        Authority authority = Authority.create("first", VALID);
+        int port = serve(authority);
+        write(authority, "one");
+        for (String host : List.of("shop_etcd", "etcd_1.shop")) {
+            assertEquals("CN=one", caller(files().context(), port, host), host);
+        }
+        for (String host : List.of("other_etcd", "a.etcd_1.shop", "other")) {
+            assertNotEquals("CN=one", caller(files().context(), port, host), host);
+        }
+        Files.writeString(
+                directory.resolve("ca.pem"),
+                Pem.text(List.of(Authority.create("other", VALID).own().certificate())));
+        assertNotEquals("CN=one", caller(files().context(), port, "shop_etcd"));
+    }
+
+    @Test
     void shouldReadEveryFormatOfKeys() throws Exception {
         for (KeyPair pair :
                 List.of(pair("RSA", 2048), pair("EC", 256), pair("EC", 384), pair("EC", 521), pair("Ed25519", 255))) {
@@ -118,7 +136,7 @@ class TlsTest {
 
     /** Starts a server that fails every range with the subject of the caller's certificate. */
     private int serve(Authority authority) throws IOException {
-        Issued own = authority.issue(Profile.ofPeer("peer", List.of("127.0.0.1"), VALID));
+        Issued own = authority.issue(Profile.ofPeer("peer", List.of("127.0.0.1", "shop_etcd", "*.shop"), VALID));
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .sslContext(GrpcSslContexts.configure(SslContextBuilder.forServer(own.key(), own.certificate()))
                         .trustManager(authority.own().certificate())
@@ -146,7 +164,12 @@ class TlsTest {
     }
 
     private static String caller(SslContext context, int port) {
+        return caller(context, port, "127.0.0.1");
+    }
+
+    private static String caller(SslContext context, int port, String host) {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
+                .overrideAuthority(host + ":" + port)
                 .sslContext(context)
                 .build();
         try {

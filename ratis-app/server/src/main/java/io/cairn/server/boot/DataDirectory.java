@@ -1,6 +1,7 @@
 package io.cairn.server.boot;
 
 import io.cairn.server.boot.Identity.Phase;
+import io.cairn.server.config.EarlierStart;
 import io.cairn.server.disk.OwnerOnly;
 import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class DataDirectory implements AutoCloseable {
     /** Harmless leftovers of an aborted first start, or files owned by the file system. */
     private static final Set<String> IGNORED_WHEN_NEW = Set.of("lock", "identity.tmp", "lost+found");
+
+    /** What k3s, RKE2 and Bitnami's image write into the data directory before they start the server. */
+    private static final Set<String> OF_INSTALLERS = Set.of("config", "name", "member_id", "new_member_envs");
 
     /** Marker file: the store may be corrupt. */
     private static final String SUSPECT = "store-suspect";
@@ -63,6 +68,21 @@ public final class DataDirectory implements AutoCloseable {
             }
         } catch (IOException e) {
             throw unusable(path, e);
+        }
+    }
+
+    /** Changes nothing. Empty also if the identity is unreadable, which {@link #open} explains. */
+    public static Optional<EarlierStart> earlierStart(Path path) {
+        try {
+            Identity identity = new IdentityFile(path).read();
+            String address = identity.founders().stream()
+                    .filter(member -> identity.clusterId() != 0 && member.id() == identity.id())
+                    .map(Participant::address)
+                    .findFirst()
+                    .orElse(null);
+            return Optional.of(new EarlierStart(identity.name(), identity.token(), address));
+        } catch (IOException | StartRefused none) {
+            return Optional.empty();
         }
     }
 
@@ -139,7 +159,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     static boolean isIgnoredWhenNew(String name) {
-        return IGNORED_WHEN_NEW.contains(name) || DirectoryReset.isSetAside(name);
+        return IGNORED_WHEN_NEW.contains(name) || OF_INSTALLERS.contains(name) || DirectoryReset.isSetAside(name);
     }
 
     private static Identity fresh(String name, String token) {

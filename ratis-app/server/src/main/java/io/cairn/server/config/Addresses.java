@@ -21,7 +21,7 @@ final class Addresses {
     static HostPort one(SettingValue given) throws ConfigException {
         List<HostPort> all = several(given);
         if (all.size() != 1) {
-            throw given.wrong("exactly one URL is supported");
+            throw given.wrong("a peer has one such URL; keep the one that all other peers can reach");
         }
         return all.get(0);
     }
@@ -78,7 +78,7 @@ final class Addresses {
                 throw given.wrong(endpoint.url() + " is there twice");
             }
             if (all.put(name, endpoint) != null) {
-                throw given.wrong("the name " + name + " is there twice");
+                throw given.wrong("the name " + name + " is there twice; a member has one name and one peer URL");
             }
         }
         return all;
@@ -96,10 +96,11 @@ final class Addresses {
                 || uri.getRawQuery() != null) {
             throw given.wrong("'" + url + "' is not http://HOST:PORT; " + EXAMPLE);
         }
-        if (uri.getHost() == null || uri.getPort() < 1) {
+        String authority = uri.getRawAuthority();
+        if (authority == null || !HostPort.HOST_PORT.matcher(authority).matches() || authority.matches(".*:0+")) {
             throw given.wrong("'" + url + "' lacks a host or a port; " + EXAMPLE);
         }
-        return endpoint(given, url, uri, secure);
+        return endpoint(given, url, authority, secure);
     }
 
     private static URI uri(SettingValue given, String url) throws ConfigException {
@@ -110,11 +111,10 @@ final class Addresses {
         }
     }
 
-    private static HostPort endpoint(SettingValue given, String url, URI uri, boolean secure) throws ConfigException {
-        String host = uri.getHost();
+    private static HostPort endpoint(SettingValue given, String url, String authority, boolean secure)
+            throws ConfigException {
         try {
-            String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-            return new HostPort(bare, uri.getPort(), secure);
+            return HostPort.parse(authority, secure);
         } catch (IllegalArgumentException e) {
             throw given.wrong("'" + url + "': a port is 1 to 65535");
         }

@@ -19,9 +19,12 @@ import org.jspecify.annotations.Nullable;
 /** Builds a {@link PeerConfig} from the merged settings, validating each value and then their combination. */
 final class ConfigAssembly {
     private final Layers layers;
+    private final boolean member;
 
-    ConfigAssembly(Layers layers) {
+    /** @param member whether the data directory belongs to a cluster already, so that {@code --initial-cluster} decides nothing */
+    ConfigAssembly(Layers layers, boolean member) {
         this.layers = layers;
+        this.member = member;
     }
 
     PeerConfig config() throws ConfigException {
@@ -29,12 +32,13 @@ final class ConfigAssembly {
         PeerConfig config = new PeerConfig(
                 Names.checked(given(Setting.NAME), given(Setting.NAME).text()),
                 path(Setting.DATA_DIR),
-                Addresses.ports(given(Setting.LISTEN_CLIENT_URLS)),
+                clientPorts(),
                 Addresses.sockets(given(Setting.LISTEN_CLIENT_URLS)),
                 urls(Setting.ADVERTISE_CLIENT_URLS),
                 Addresses.one(given(Setting.LISTEN_PEER_URLS)),
                 reachable(
                         Setting.INITIAL_ADVERTISE_PEER_URLS, Addresses.one(given(Setting.INITIAL_ADVERTISE_PEER_URLS))),
+                given(Setting.INITIAL_ADVERTISE_PEER_URLS).origin().equals(EarlierStart.ORIGIN),
                 Addresses.byName(given(Setting.INITIAL_CLUSTER)),
                 flag(Setting.INITIAL_CLUSTER_STATE, "existing", "new"),
                 text(Setting.INITIAL_CLUSTER_TOKEN),
@@ -69,10 +73,15 @@ final class ConfigAssembly {
                         JwtOptions.read(given(Setting.AUTH_TOKEN), layers::warn)),
                 clientTls(),
                 TlsProtocols.read(
-                        given(Setting.TLS_MIN_VERSION), given(Setting.TLS_MAX_VERSION), given(Setting.CIPHER_SUITES)),
+                        given(Setting.TLS_MIN_VERSION),
+                        given(Setting.TLS_MAX_VERSION),
+                        given(Setting.CIPHER_SUITES),
+                        layers::warn),
                 peerTls());
         checkLogBounds(config);
-        checkCluster(config);
+        if (!member) {
+            checkCluster(config);
+        }
         checkPeerTls(config);
         warnOfPlaintext(
                 Setting.LISTEN_CLIENT_URLS,
@@ -86,6 +95,21 @@ final class ConfigAssembly {
                 Setting.PEER_TRUSTED_CA_FILE,
                 Setting.PEER_CLIENT_CERT_AUTH);
         return config;
+    }
+
+    /** A URL for HTTP serves gRPC as well, so it must not be open to anybody who could not reach gRPC anyway. */
+    private List<HostPort> clientPorts() throws ConfigException {
+        List<HostPort> grpc = Addresses.ports(given(Setting.LISTEN_CLIENT_URLS));
+        SettingValue given = given(Setting.LISTEN_CLIENT_HTTP_URLS);
+        List<HostPort> http = given.text().isEmpty() ? List.of() : Addresses.several(given);
+        for (HostPort url : http) {
+            if (grpc.stream().noneMatch(open -> open.isAsOpenAs(url))) {
+                throw given.wrong(url.url() + " would serve gRPC too, and " + Setting.LISTEN_CLIENT_URLS.flag()
+                        + " has no URL with that scheme and host; if all who reach it may read and write keys, move it"
+                        + " there, and for metrics and health alone use " + Setting.LISTEN_METRICS_URLS.flag());
+            }
+        }
+        return Stream.concat(grpc.stream(), http.stream()).toList();
     }
 
     /** As in etcd, only the URL turns TLS on. Whoever sets these without it probably believes that the port is protected. */
@@ -275,7 +299,8 @@ final class ConfigAssembly {
         HostPort self = peers.get(config.name());
         if (config.joining()) {
             if (peers.size() == (self == null ? 0 : 1)) {
-                throw cluster.wrong("must name a peer of the existing cluster");
+                throw cluster.wrong("must name a peer of the existing cluster, since " + config.dataDir()
+                        + " holds no member of a Cairn cluster");
             }
         } else if (self == null) {
             throw cluster.wrong("must include this peer, " + Setting.NAME.flag() + "=" + config.name());
@@ -290,9 +315,11 @@ final class ConfigAssembly {
     /** A peer uses TLS for outgoing peer connections if and only if it listens with TLS. */
     private void checkPeerTls(PeerConfig config) throws ConfigException {
         boolean secure = config.listenPeer().secure();
-        for (HostPort peer : config.initialCluster().values()) {
+        for (HostPort peer : member
+                ? List.of(config.advertisePeer())
+                : config.initialCluster().values()) {
             if (peer.secure() != secure) {
-                throw given(Setting.INITIAL_CLUSTER)
+                throw given(member ? Setting.INITIAL_ADVERTISE_PEER_URLS : Setting.INITIAL_CLUSTER)
                         .wrong(peer.url() + " does not go with " + Setting.LISTEN_PEER_URLS.flag() + "="
                                 + config.listenPeer().url() + ": all peers of a cluster speak TLS, or none");
             }

@@ -1,10 +1,5 @@
 package io.cairn.server.config;
 
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,28 +9,31 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/** etcd's configuration file: YAML whose keys are flags without their dashes, those for TLS in two sections. */
+/** etcd's configuration file: YAML whose keys are flags without their dashes, some of them in sections. */
 final class EtcdFile {
     private static final String PEER = "peer-";
 
     /** Maps each section to the prefix that turns its keys into flag names. */
-    private static final Map<String, String> SECTIONS =
-            Map.of("client-transport-security", "", "peer-transport-security", PEER);
+    private static final Map<String, String> SECTIONS = Map.of(
+            "client-transport-security",
+            "",
+            "peer-transport-security",
+            PEER,
+            "socket-options",
+            "socket-",
+            "discovery-config",
+            "discovery-");
 
     /** In etcd's configuration file, and only there, these values are in nanoseconds. */
     private static final String IN_NANOS =
-            "watch-progress-notify-interval|(experimental-)?(corrupt|compact-hash)-check-time";
+            "(experimental-)?(watch-progress-notify-interval|warning-unary-request-duration|(corrupt|compact-hash)-check-time)";
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private EtcdFile() {}
 
-    static boolean isOne(Path file) {
-        return file.toString().endsWith(".yml") || file.toString().endsWith(".yaml");
-    }
-
     /** Returns the values by flag name (without dashes), omitting keys that have no value. */
-    static Map<String, String> texts(Path file) throws ConfigException {
+    static Map<String, String> texts(ConfigFile file) throws ConfigException {
         Map<String, String> texts = new TreeMap<>();
         for (Map.Entry<?, ?> entry : mapping(file, parsed(file)).entrySet()) {
             String key = String.valueOf(entry.getKey());
@@ -49,22 +47,25 @@ final class EtcdFile {
         return texts;
     }
 
-    private static @Nullable Object parsed(Path file) throws ConfigException {
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            return new Load(LoadSettings.builder().setLabel(file.toString()).build()).loadFromReader(reader);
-        } catch (IOException | YamlEngineException e) {
-            throw SettingSources.unreadable(file, e);
+    private static @Nullable Object parsed(ConfigFile file) throws ConfigException {
+        try {
+            return new Load(LoadSettings.builder()
+                            .setLabel(file.path().toString())
+                            .build())
+                    .loadFromString(file.text());
+        } catch (YamlEngineException e) {
+            throw ConfigFile.unreadable(file.path(), e.getMessage());
         }
     }
 
-    private static Map<?, ?> mapping(Path file, @Nullable Object value) throws ConfigException {
+    private static Map<?, ?> mapping(ConfigFile file, @Nullable Object value) throws ConfigException {
         if (value == null) {
             return Map.of();
         }
         if (value instanceof Map<?, ?> map) {
             return map;
         }
-        throw new ConfigException("cannot read " + file + " named by --config-file: '" + value + "' is not KEY: VALUE");
+        throw ConfigFile.unreadable(file.path(), "'" + value + "' is not KEY: VALUE");
     }
 
     /** Allowed names are {@code allowed-cn} in the section and {@code --peer-cert-allowed-cn} as a flag. */

@@ -19,7 +19,7 @@ final class EtcdValues {
     /** For etcd's "no quota": more than any disk has. */
     private static final String UNLIMITED = "1024TiB";
 
-    private static final String ETCD_DEFAULT_NAME = "default";
+    static final String DEFAULT_NAME = "default";
     /** The spellings of Go's {@code strconv.ParseBool}, as patterns. */
     static final String TRUE = "1|t|T|true|True|TRUE";
 
@@ -37,7 +37,7 @@ final class EtcdValues {
     void translate() throws ConfigException {
         switches();
         numbers();
-        name();
+        initialCluster();
         choosePorts(Setting.LISTEN_CLIENT_URLS, Setting.ADVERTISE_CLIENT_URLS);
         choosePorts(Setting.LISTEN_PEER_URLS, Setting.INITIAL_ADVERTISE_PEER_URLS, Setting.INITIAL_CLUSTER);
         choosePorts(Setting.LISTEN_METRICS_URLS);
@@ -66,11 +66,27 @@ final class EtcdValues {
         }
     }
 
-    private void name() {
+    /** Separate, since the data directory may depend on the name, and the other values on the data directory. */
+    void translateName() {
         if (layers.get(Setting.NAME).isDefault()
                 && isAlone()
-                && text(Setting.INITIAL_CLUSTER).startsWith(ETCD_DEFAULT_NAME + "=")) {
-            layers.replace(Setting.NAME, ETCD_DEFAULT_NAME);
+                && text(Setting.INITIAL_CLUSTER).startsWith(DEFAULT_NAME + "=")) {
+            layers.replace(Setting.NAME, DEFAULT_NAME);
+        }
+    }
+
+    /** Templates leave a comma at the end, and {@code member add} lists members that have not started without a name. */
+    private void initialCluster() {
+        SettingValue given = layers.get(Setting.INITIAL_CLUSTER);
+        String members = given.text().replaceFirst(",$", "");
+        if (!members.equals(given.text())) {
+            layers.warn(given.say("ends with a comma; is a member missing?"));
+        }
+        if (text(Setting.INITIAL_CLUSTER_STATE).equals("existing")) {
+            members = members.replaceAll(",=[^,]*", "").replaceFirst("^=[^,]*,", "");
+        }
+        if (!members.equals(given.text())) {
+            layers.replace(Setting.INITIAL_CLUSTER, members);
         }
     }
 
@@ -107,7 +123,11 @@ final class EtcdValues {
         SettingValue listen = layers.get(Setting.LISTEN_PEER_URLS);
         List<HostPort> all = Addresses.several(listen);
         if (all.size() > 1) {
-            HostPort advertised = Addresses.one(layers.get(Setting.INITIAL_ADVERTISE_PEER_URLS));
+            SettingValue given = layers.get(Setting.INITIAL_ADVERTISE_PEER_URLS);
+            if (given.isDefault()) {
+                throw listen.wrong("set " + given.setting().flag() + " to the URL that other peers use");
+            }
+            HostPort advertised = Addresses.one(given);
             HostPort called = all.stream()
                     .max(Comparator.<HostPort, Boolean>comparing(advertised::equals)
                             .thenComparing(endpoint -> endpoint.port() == advertised.port())

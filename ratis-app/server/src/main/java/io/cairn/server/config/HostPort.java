@@ -2,6 +2,7 @@ package io.cairn.server.config;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record HostPort(String host, int port, boolean secure) {
     private static final int MAX_PORT = 65535;
+
+    static final Pattern HOST_PORT = Pattern.compile("((?<name>[\\w.-]+)|\\[(?<ipv6>[^\\]]+)]):(?<port>\\d+)");
 
     /** Only matching text is passed to {@link InetAddress}, which parses it without a DNS lookup. */
     private static final Pattern IP_LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
@@ -27,6 +30,20 @@ public record HostPort(String host, int port, boolean secure) {
     /** Creates an address without TLS. */
     public HostPort(String host, int port) {
         this(host, port, false);
+    }
+
+    /**
+     * The inverse of {@link #hostPort()}. {@link java.net.URI#getHost} would not do: it knows no names with an underscore.
+     *
+     * @throws IllegalArgumentException if the text is not a host and a port
+     */
+    public static HostPort parse(String hostPort, boolean secure) {
+        Matcher parts = HOST_PORT.matcher(hostPort);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("not host:port: " + hostPort);
+        }
+        String host = parts.group("name") == null ? parts.group("ipv6") : parts.group("name");
+        return new HostPort(host, Integer.parseInt(parts.group("port")), secure);
     }
 
     /** The URL as written in a flag: {@code http://127.0.0.1:2379}, {@code http://[::1]:2379}. */
@@ -52,6 +69,11 @@ public record HostPort(String host, int port, boolean secure) {
     public boolean wildcard() {
         InetAddress address = literal();
         return address != null && address.isAnyLocalAddress();
+    }
+
+    /** Whether all who can reach the other listening address can reach this one's host in the same way. */
+    boolean isAsOpenAs(HostPort other) {
+        return secure == other.secure && (wildcard() || host.equals(other.host) || other.loopback());
     }
 
     private @Nullable InetAddress literal() {

@@ -32,6 +32,10 @@ final class Layers {
         given.put(setting, new SettingValue(setting, text.strip(), origin));
     }
 
+    void putIfAbsent(Setting setting, String text, String origin) {
+        given.putIfAbsent(setting, new SettingValue(setting, text, origin));
+    }
+
     /** Replaces a value, but keeps its origin for error messages. */
     void replace(Setting setting, String text) {
         given.put(setting, get(setting).with(text));

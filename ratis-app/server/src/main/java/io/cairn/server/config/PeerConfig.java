@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param advertiseClientUrls client URLs in the member list, at least one, for example http://127.0.0.1:2379
  * @param listenPeer listen address for Raft and other peer RPCs
  * @param advertisePeer address advertised to other peers
+ * @param advertisePeerKept whether that address was left out, so that the one in the member list stays
  * @param initialCluster name to peer address of the founders, in the order given; includes this peer unless it joins
  * @param joining true when a cluster exists and this peer must become a member of it
  * @param token distinguishes clusters bootstrapped with the same addresses
@@ -60,6 +61,7 @@ public record PeerConfig(
         List<String> advertiseClientUrls,
         HostPort listenPeer,
         HostPort advertisePeer,
+        boolean advertisePeerKept,
         Map<String, HostPort> initialCluster,
         boolean joining,
         String token,
@@ -110,7 +112,8 @@ public record PeerConfig(
     public List<String> clientHosts() {
         Stream<String> told = advertiseClientUrls.stream()
                 .filter(url -> !Addresses.isSocket(url))
-                .map(url -> URI.create(url).getHost().replaceAll("[\\[\\]]", ""));
+                .map(url ->
+                        HostPort.parse(URI.create(url).getRawAuthority(), false).host());
         Stream<String> own =
                 listenClient.stream().filter(endpoint -> !endpoint.wildcard()).map(HostPort::host);
         return Stream.of(Stream.of("localhost", "127.0.0.1", "::1"), own, told)

@@ -5,13 +5,21 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Reads a peer's configuration. Precedence per setting, highest first: flags, CAIRN_ variables, ETCD_ variables, the
- * --config-file, defaults. The only I/O is reading that file, and opening a socket if a port must be chosen.
+ * --config-file, the data directory, defaults. As with etcd, a file in its format comes before ETCD_ variables. The only I/O
+ * is reading that file, and opening a socket if a port must be chosen.
  */
 public final class PeerConfigReader {
     private PeerConfigReader() {}
+
+    /** Reads the settings of a first start. */
+    public static PeerConfig read(String[] args, Map<String, String> env, Consumer<String> warnings)
+            throws ConfigException {
+        return read(args, env, warnings, directory -> Optional.empty());
+    }
 
     /**
      * Throws {@link ConfigException} with one line for the operator.
@@ -19,27 +27,51 @@ public final class PeerConfigReader {
      * @param args {@code --flag=value} or {@code --flag value}; the last of several wins
      * @param env as returned by {@link System#getenv()}
      * @param warnings receives one line per ignored setting
+     * @param directories looks into a data directory
      */
-    public static PeerConfig read(String[] args, Map<String, String> env, Consumer<String> warnings)
+    public static PeerConfig read(
+            String[] args,
+            Map<String, String> env,
+            Consumer<String> warnings,
+            Function<Path, Optional<EarlierStart>> directories)
             throws ConfigException {
+        Layers layers = layers(args, env);
+        try {
+            EtcdValues values = new EtcdValues(layers);
+            values.translateName();
+            Optional<EarlierStart> earlier =
+                    directories.apply(layers.get(Setting.DATA_DIR).path());
+            earlier.ifPresent(start -> start.complete(layers));
+            values.translate();
+            return new ConfigAssembly(
+                            layers, earlier.filter(EarlierStart::isMember).isPresent())
+                    .config();
+        } finally {
+            layers.warnings().forEach(warnings);
+        }
+    }
+
+    private static Layers layers(String[] args, Map<String, String> env) throws ConfigException {
         Layers layers = new Layers(env);
         SettingSources.etcdEnvironment(env, layers);
         SettingSources.environment(env, layers);
         SettingSources.flags(args, layers);
-        String file = layers.get(Setting.CONFIG_FILE).text();
-        if (!file.isEmpty()) {
-            layers = new Layers(env);
-            SettingSources.file(Path.of(file), layers);
+        Path path = layers.get(Setting.CONFIG_FILE).optionalPath();
+        if (path == null) {
+            return layers;
+        }
+        ConfigFile file = ConfigFile.read(path);
+        layers = new Layers(env);
+        if (file.isEtcds()) {
             SettingSources.etcdEnvironment(env, layers);
-            SettingSources.environment(env, layers);
-            SettingSources.flags(args, layers);
+            SettingSources.file(file, layers);
+        } else {
+            SettingSources.file(file, layers);
+            SettingSources.etcdEnvironment(env, layers);
         }
-        try {
-            new EtcdValues(layers).translate();
-            return new ConfigAssembly(layers).config();
-        } finally {
-            layers.warnings().forEach(warnings);
-        }
+        SettingSources.environment(env, layers);
+        SettingSources.flags(args, layers);
+        return layers;
     }
 
     /** What to print instead of starting a peer, if the arguments ask for {@code --help} or {@code --version}. */

@@ -22,6 +22,11 @@ enum Setting {
             "URL,...",
             "http://127.0.0.1:2379",
             "URLs to listen on for client requests (etcd v3 API)"),
+    LISTEN_CLIENT_HTTP_URLS(
+            "listen-client-http-urls",
+            "URL,...",
+            "",
+            "further ports on the hosts of listen-client-urls; unlike in etcd, each client URL serves both gRPC and HTTP"),
     ADVERTISE_CLIENT_URLS(
             "advertise-client-urls",
             "URL,...",

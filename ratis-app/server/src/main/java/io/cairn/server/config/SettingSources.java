@@ -1,11 +1,5 @@
 package io.cairn.server.config;
 
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -13,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -135,42 +128,17 @@ final class SettingSources {
                 || SERVICE_LINK.matcher(variable).matches();
     }
 
-    static void file(Path file, Layers into) throws ConfigException {
-        Map<String, String> texts = EtcdFile.isOne(file) ? EtcdFile.texts(file) : properties(file);
-        for (Map.Entry<String, String> entry : texts.entrySet()) {
+    static void file(ConfigFile file, Layers into) throws ConfigException {
+        for (Map.Entry<String, String> entry : file.texts().entrySet()) {
             String key = entry.getKey();
-            String origin = "from " + file;
+            String origin = "from " + file.path();
             Optional<Setting> setting = Setting.ofKey(key).filter(Setting::allowedInFile);
             if (setting.isPresent()) {
                 into.put(setting.get(), entry.getValue(), origin);
             } else if (!EtcdFlags.take(key, entry.getValue(), origin, into)) {
-                throw unknown("key in " + file, key, Setting::key, false);
+                throw unknown("key in " + file.path(), key, Setting::key, false);
             }
         }
-    }
-
-    private static Map<String, String> properties(Path file) throws ConfigException {
-        Properties properties = loaded(file);
-        Map<String, String> texts = new TreeMap<>();
-        properties.stringPropertyNames().forEach(key -> texts.put(key, properties.getProperty(key)));
-        return texts;
-    }
-
-    private static Properties loaded(Path file) throws ConfigException {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        } catch (IOException | IllegalArgumentException e) {
-            throw unreadable(file, e);
-        }
-        return properties;
-    }
-
-    static ConfigException unreadable(Path file, Exception cause) {
-        return new ConfigException(
-                cause instanceof NoSuchFileException
-                        ? "the file " + file + " named by --config-file does not exist"
-                        : "cannot read " + file + " named by --config-file: " + cause.getMessage());
     }
 
     private static ConfigException unknown(

@@ -2,9 +2,10 @@ package io.cairn.server.config;
 
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -17,6 +18,10 @@ public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
     private static final String TLS_1_2 = "TLS1.2";
     private static final String TLS_1_3 = "TLS1.3";
 
+    /** Suites that Go has and Java may not. Hardening guides still list those with an RSA key exchange. */
+    private static final Pattern WEAK = Pattern.compile(
+            "TLS_(ECDHE_RSA|ECDHE_ECDSA|RSA)_WITH_(RC4_128|3DES_EDE_CBC)_SHA|TLS_RSA_WITH_AES_(128|256)_(CBC|GCM)_SHA(256|384)?");
+
     /** The default. */
     public static final TlsProtocols ALL = new TlsProtocols(List.of("TLSv1.3", "TLSv1.2"), List.of());
 
@@ -25,7 +30,8 @@ public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
         cipherSuites = List.copyOf(cipherSuites);
     }
 
-    static TlsProtocols read(SettingValue oldest, SettingValue newest, SettingValue suites) throws ConfigException {
+    static TlsProtocols read(SettingValue oldest, SettingValue newest, SettingValue suites, Consumer<String> warnings)
+            throws ConfigException {
         boolean with12 = oldest.isFirst(TLS_1_2, TLS_1_3);
         boolean with13 = newest.isFirst(TLS_1_3, TLS_1_2);
         if (!with12 && !with13) {
@@ -38,21 +44,30 @@ public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
         if (with12) {
             versions.add("TLSv1.2");
         }
-        return new TlsProtocols(versions, suites.text().isEmpty() ? List.of() : suites(suites, with12));
+        return new TlsProtocols(versions, suites.text().isEmpty() ? List.of() : suites(suites, with12, warnings));
     }
 
-    private static List<String> suites(SettingValue given, boolean with12) throws ConfigException {
+    private static List<String> suites(SettingValue given, boolean with12, Consumer<String> warnings)
+            throws ConfigException {
         if (!with12) {
             throw given.wrong("cipher suites cannot be configured when only TLS1.3 is enabled");
         }
         Set<String> known = known();
-        List<String> suites =
-                Arrays.stream(given.text().split(",")).map(String::strip).toList();
-        for (String suite : suites) {
-            if (!known.contains(suite)) {
+        List<String> suites = new ArrayList<>();
+        for (String name : given.text().split(",")) {
+            // Go had names for these two before IANA did.
+            String suite = name.strip().replaceFirst("_CHACHA20_POLY1305$", "$0_SHA256");
+            if (known.contains(suite)) {
+                suites.add(suite);
+            } else if (WEAK.matcher(suite).matches()) {
+                warnings.accept(given.say(suite + " is left out: this Java has turned it off as too weak"));
+            } else {
                 throw given.wrong(
                         "unknown cipher suite " + suite + "; did you mean " + Spelling.to(suite, known) + "?");
             }
+        }
+        if (suites.isEmpty()) {
+            throw given.wrong("this Java has none of them; remove the setting to get all secure suites");
         }
         return suites;
     }

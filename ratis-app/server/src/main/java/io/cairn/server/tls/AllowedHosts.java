@@ -22,11 +22,15 @@ record AllowedHosts(Set<String> hosts) implements StricterTrust.Rule {
 
     @Override
     public void check(X509Certificate[] chain) throws CertificateException {
-        @Nullable Collection<List<?>> names = chain[0].getSubjectAlternativeNames();
-        if (names == null || names.stream().noneMatch(name -> hosts.stream().anyMatch(host -> isFor(name, host)))) {
+        if (!allow(chain[0])) {
             throw new CertificateException("the certificate of " + chain[0].getSubjectX500Principal()
                     + " is for no host that is allowed here");
         }
+    }
+
+    boolean allow(X509Certificate certificate) throws CertificateException {
+        @Nullable Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+        return names != null && names.stream().anyMatch(name -> hosts.stream().anyMatch(host -> isFor(name, host)));
     }
 
     private static boolean isFor(List<?> name, String host) {

@@ -111,7 +111,7 @@ record Credentials(
         if (revocations != null) {
             rules.add(revocations);
         }
-        return rules.isEmpty() ? authorities : new StricterTrust(authorities, rules);
+        return new StricterTrust(authorities, rules);
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {

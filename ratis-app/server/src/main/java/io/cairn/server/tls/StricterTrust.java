@@ -4,6 +4,7 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -33,6 +34,12 @@ final class StricterTrust extends X509ExtendedTrustManager {
         }
     }
 
+    private static void requireHost(X509Certificate[] chain, String host) throws CertificateException {
+        if (!new AllowedHosts(Set.of(host)).allow(chain[0])) {
+            throw new CertificateException("No subject alternative DNS name matching " + host + " found.");
+        }
+    }
+
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
@@ -43,7 +50,14 @@ final class StricterTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        authorities.checkServerTrusted(chain, authType, engine);
+        String host = engine.getPeerHost();
+        if (host != null && host.contains("_")) {
+            // The JDK finds no certificate valid for such a name, whereas etcd does.
+            authorities.checkServerTrusted(chain, authType);
+            requireHost(chain, host);
+        } else {
+            authorities.checkServerTrusted(chain, authType, engine);
+        }
         check(chain);
     }
 

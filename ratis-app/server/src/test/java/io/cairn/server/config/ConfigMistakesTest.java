@@ -75,9 +75,9 @@ final class ConfigMistakesTest {
                 "n2=http://h:1 | must include this peer, --name=n1",
                 "n1=http://h:1 | says http://h:1 for n1, but --initial-advertise-peer-urls is http://127.0.0.1:2380",
                 "n1 | 'n1' is not NAME=URL",
-                "n1=http://h:1,n1=http://i:1 | the name n1 is there twice",
+                "n1=http://h:1,n1=http://i:1 | the name n1 is there twice; a member has one name and one peer URL",
                 "n1=http://h:1,n2=http://h:1 | http://h:1 is there twice",
-                "n1=http://h:1, | '' is not NAME=URL",
+                "n1=http://h:1,,n2=http://i:1 | '' is not NAME=URL",
             })
     void shouldRefuseFoundersThatCannotMeet(String cluster, String why) {
         assertEquals(
@@ -88,7 +88,8 @@ final class ConfigMistakesTest {
     @Test
     void shouldRefuseToJoinNobody() {
         assertEquals(
-                "--initial-cluster=n1=http://127.0.0.1:2380 (default): must name a peer of the existing cluster",
+                "--initial-cluster=n1=http://127.0.0.1:2380 (default): must name a peer of the existing cluster,"
+                        + " since data/n1 holds no member of a Cairn cluster",
                 mistake(Map.of(), "--initial-cluster-state=existing"));
     }
 

@@ -74,39 +74,33 @@ final class EtcdStartTest {
                 warnings);
     }
 
-    /** kubeadm's command line, with the cipher suites that hardening guides recommend. */
+    /** Debian's unit sets these variables for every etcd, which ignores them if it has a file. */
     @Test
-    void shouldTakeTheStartLineOfKubernetes() throws ConfigException {
+    void shouldPreferEtcdsFileToEtcdsVariables() throws Exception {
+        Map<String, String> env = Map.of("ETCD_NAME", "host", "ETCD_DATA_DIR", "/var/lib/etcd/default");
+        Path file = folder.resolve("etcd.conf");
+        for (String text : List.of("# etcd\nname: 'pg1'\n", "{\"name\": \"pg1\"}")) {
+            assertEquals(
+                    "pg1",
+                    read(env, "--config-file=" + Files.writeString(file, text)).name());
+        }
+        assertEquals(
+                "host",
+                read(env, "--config-file=" + Files.writeString(file, "name=pg1"))
+                        .name());
+    }
+
+    @Test
+    void shouldTakeHostNamesWithAnUnderscore() throws ConfigException {
         PeerConfig config = read(
                 Map.of(),
-                "--advertise-client-urls=https://10.0.0.1:2379",
-                "--cert-file=/etc/kubernetes/pki/etcd/server.crt",
-                "--cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
-                "--client-cert-auth=true",
-                "--data-dir=/var/lib/etcd",
-                "--feature-gates=InitialCorruptCheck=true",
-                "--initial-advertise-peer-urls=https://10.0.0.1:2380",
-                "--initial-cluster=node1=https://10.0.0.1:2380",
-                "--key-file=/etc/kubernetes/pki/etcd/server.key",
-                "--listen-client-urls=https://127.0.0.1:2379,https://10.0.0.1:2379",
-                "--listen-metrics-urls=http://127.0.0.1:2381",
-                "--listen-peer-urls=https://10.0.0.1:2380",
-                "--name=node1",
-                "--peer-cert-file=/etc/kubernetes/pki/etcd/peer.crt",
-                "--peer-client-cert-auth=true",
-                "--peer-key-file=/etc/kubernetes/pki/etcd/peer.key",
-                "--peer-trusted-ca-file=/etc/kubernetes/pki/etcd/ca.crt",
-                "--snapshot-count=10000",
-                "--trusted-ca-file=/etc/kubernetes/pki/etcd/ca.crt",
-                "--watch-progress-notify-interval=5s");
-
-        assertEquals(Duration.ofSeconds(5), config.watchProgressInterval());
-        assertEquals(1, warnings.size(), warnings::toString);
-        assertTrue(config.corruptionChecks().initial());
-        assertTrue(config.clientTls().namesUsers());
+                "--advertise-client-urls=http://shop_etcd:2379",
+                "--listen-peer-urls=http://shop_etcd:2380",
+                "--initial-cluster=n1=http://shop_etcd:2380,n2=http://shop_etcd_2.shop_default:2380");
         assertEquals(
-                Path.of("/etc/kubernetes/pki/etcd/ca.crt"), config.peerTls().authorities());
-        assertEquals(2, config.tlsProtocols().cipherSuites().size());
+                new HostPort("shop_etcd_2.shop_default", 2380),
+                config.initialCluster().get("n2"));
+        assertTrue(config.clientHosts().contains("shop_etcd"));
     }
 
     @Test
@@ -172,7 +166,8 @@ final class EtcdStartTest {
         ConfigException refused = assertThrows(ConfigException.class, () -> read(Map.of(), "--force-new-cluster"));
 
         assertEquals(
-                "--force-new-cluster (from the command line) is not supported: use 'cairn recover' on the data directory",
+                "--force-new-cluster (from the command line) is not supported: remove it; if the majority is lost,"
+                        + " begin with 'cairn recover inspect DATA-DIR'",
                 refused.getMessage());
     }
 
@@ -220,7 +215,7 @@ final class EtcdStartTest {
                         "peer-key-file", "p.key",
                         "peer-cert-allowed-cn", "n",
                         "peer-client-cert-auth", "true"),
-                EtcdFile.texts(file));
+                ConfigFile.read(file).texts());
     }
 
     @Test

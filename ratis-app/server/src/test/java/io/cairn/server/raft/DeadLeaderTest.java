@@ -105,5 +105,6 @@ class DeadLeaderTest {
             assertFalse(DeadLeader.refusesConnections(address));
         }
         assertTrue(DeadLeader.refusesConnections(address));
+        assertFalse(DeadLeader.refusesConnections("shop_etcd.invalid:2380"));
     }
 }

@@ -4,14 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.config.TlsFiles.AllowedCertificates;
 import io.cairn.tls.Authority;
 import io.cairn.tls.Profile;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -48,6 +55,25 @@ class AllowedHostsTest {
         String why = assertThrows(CertificateException.class, () -> check(allowed, host))
                 .getMessage();
         assertTrue(why.contains("CN=n1"), why);
+    }
+
+    /** Peers compare such names themselves, and scripts/test/host-names.sh runs a cluster with them. */
+    @Test
+    void shouldVerifyAPeerWhoseNameHasAnUnderscore(@TempDir Path folder) throws Exception {
+        TestCertificates files = new TestCertificates(folder);
+        Profile profile = Profile.ofPeer("n1", List.of("shop_1"), VALID);
+        X509Certificate[] own = {files.authority().issue(profile).certificate()};
+        X509Certificate[] foreign = {AUTHORITY.issue(profile).certificate()};
+        X509ExtendedTrustManager trust = Credentials.of(
+                        TlsContents.of(files.withClientCertificates(false)), AllowedCertificates.ANY, null)
+                .trust();
+        trust.checkServerTrusted(own, "UNKNOWN", engine("shop_1"));
+        assertThrows(CertificateException.class, () -> trust.checkServerTrusted(own, "UNKNOWN", engine("shop_2")));
+        assertThrows(CertificateException.class, () -> trust.checkServerTrusted(foreign, "UNKNOWN", engine("shop_1")));
+    }
+
+    private static SSLEngine engine(String host) throws NoSuchAlgorithmException {
+        return SSLContext.getDefault().createSSLEngine(host, 2380);
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.cairn.server.raft.repair;
 
+import io.cairn.server.config.HostPort;
 import io.cairn.server.thread.DaemonThreads;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -94,10 +94,10 @@ public final class DeadLeader {
 
     /** Checks every address of the host, since a peer may listen on only one of them. */
     public static boolean refusesConnections(String address) {
-        URI uri = URI.create("//" + address);
+        HostPort peer = HostPort.parse(address, false);
         try {
-            for (InetAddress host : InetAddress.getAllByName(uri.getHost())) {
-                if (!refusesConnections(new InetSocketAddress(host, uri.getPort()))) {
+            for (InetAddress host : InetAddress.getAllByName(peer.host())) {
+                if (!refusesConnections(new InetSocketAddress(host, peer.port()))) {
                     return false;
                 }
             }
