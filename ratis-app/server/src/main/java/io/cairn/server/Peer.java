@@ -1,5 +1,6 @@
 package io.cairn.server;
 
+import io.cairn.server.boot.RestoredFounding;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.peer.PeerRequest.CallCase;
 import io.cairn.server.apply.Applier;
@@ -228,7 +229,7 @@ public final class Peer implements AutoCloseable {
                 applier.appliedIndex(),
                 fetcher::fetchedBytes,
                 () -> !fetcher.noRoom().isEmpty());
-        boot = new Boot(config, directory, log, calls, new Joining(directory, log, calls, catchUp, store));
+        boot = new Boot(config, directory, log, calls, new Joining(directory, log, calls, catchUp, store), new RestoredFounding(directory, state.checkpoints(), config.memory().store(), applier::startFrom));
         memberService = resources.push(
                 new MemberService(log, store, proposer, calls, config.maxLearners(), config.electionTimeoutMax()));
         leaseQuota = new LeaseQuota(config.memory().leases(), store::view, proposer);

@@ -1,5 +1,7 @@
 package io.cairn.statemachine.backup;
 
+import io.cairn.statemachine.Restore;
+import java.util.ArrayList;
 import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
 import java.util.HexFormat;
 import java.util.List;
@@ -11,21 +13,42 @@ import java.util.List;
  * @param revision of the files, which may be later than what their checkpoint claims
  * @param compactedRevision of the files; -1 before the first compaction
  * @param hash etcd's HashKV at the revision
+ * @param lineage the restores that led to the cluster, newest first
  */
-public record BackupState(String peer, long revision, long compactedRevision, int hash) {
+public record BackupState(String peer, long revision, long compactedRevision, int hash, List<Restore> lineage) {
     /** Name of the file beside the manifest. */
     public static final String NAME = "state";
 
     private static final String[] LINES = {"cairn backup ", "peer ", "revision ", "compacted ", "hash "};
     private static final String FORMAT = "1";
 
+    private static final String RESTORE = "restore ";
+
+    public BackupState {
+        lineage = List.copyOf(lineage);
+    }
+
     public byte[] encode() {
-        return CheckedText.encode(List.of(
+        List<String> lines = new ArrayList<>(List.of(
                 LINES[0] + FORMAT,
                 LINES[1] + peer,
                 LINES[2] + revision,
                 LINES[3] + compactedRevision,
                 LINES[4] + HexFormat.of().toHexDigits(hash)));
+        for (Restore restore : lineage) {
+            lines.add(RESTORE + HexFormat.of().toHexDigits(restore.sourceCluster()) + " " + restore.sourceRevision() + " "
+                    + restore.firstRevision() + " " + restore.millis());
+        }
+        return CheckedText.encode(lines);
+    }
+
+    private static Restore restore(String line) {
+        String[] fields = line.split(" ");
+        return new Restore(
+                HexFormat.fromHexDigitsToLong(fields[1]),
+                Long.parseLong(fields[2]),
+                Long.parseLong(fields[3]),
+                Long.parseLong(fields[4]));
     }
 
     static BackupState decode(byte[] bytes) throws CorruptCheckpointException {
@@ -38,8 +61,8 @@ public record BackupState(String peer, long revision, long compactedRevision, in
                     values.get(1),
                     Long.parseLong(values.get(2)),
                     Long.parseLong(values.get(3)),
-                    HexFormat.fromHexDigits(values.get(4)));
-        } catch (IllegalArgumentException e) {
+                    HexFormat.fromHexDigits(values.get(4)), values.stream().skip(LINES.length).filter(line -> line.startsWith(RESTORE)).map(BackupState::restore).toList());
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new CorruptCheckpointException(NAME, "is malformed: " + e.getMessage(), e);
         }
     }

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /** A small file of lines {@code name value}, the last of which is the checksum of those before. */
-final class CheckedText {
+public final class CheckedText {
     private static final String SUM = "crc32c ";
 
     /** Far above the size of any valid file. */
-    private static final int MAX_BYTES = 4096;
+    private static final int MAX_BYTES = 16 << 10;
 
     private CheckedText() {}
 
-    static byte[] encode(List<String> lines) {
+    public static byte[] encode(List<String> lines) {
         String body = String.join("\n", lines) + "\n";
         return (body + SUM + sum(body) + "\n").getBytes(StandardCharsets.UTF_8);
     }
@@ -28,9 +28,9 @@ final class CheckedText {
     /**
      * @param name of the file, for errors
      * @param prefixes what the lines begin with, in order
-     * @return the rest of each line
+     * @return the rest of each of these lines, then any further lines in full
      */
-    static List<String> decode(String name, byte[] bytes, String... prefixes) throws CorruptCheckpointException {
+    public static List<String> decode(String name, byte[] bytes, String... prefixes) throws CorruptCheckpointException {
         String text = new String(bytes, StandardCharsets.UTF_8);
         int end = text.lastIndexOf(SUM);
         if (end < 0 || !text.substring(end).equals(SUM + sum(text.substring(0, end)) + "\n")) {
@@ -44,10 +44,11 @@ final class CheckedText {
             }
             values.add(lines[i].substring(prefixes[i].length()));
         }
+        values.addAll(List.of(lines).subList(prefixes.length, lines.length));
         return values;
     }
 
-    static byte[] read(Path file) throws IOException {
+    public static byte[] read(Path file) throws IOException {
         String name = String.valueOf(file.getFileName());
         try {
             if (Files.size(file) > MAX_BYTES) {

@@ -26,6 +26,7 @@ import org.rocksdb.WriteBatch;
  * membership   see {@link MembershipCodec}
  * origin + id  fixed64 each: incarnation, nonce, sequence
  * collected    see {@link CollectorRow}
+ * lineage      see {@link LineageRow}
  * entry.limits see {@link EntryLimit}
  * auth.…       users and roles: see {@link AuthTable}
  * session.…    see {@link Sessions}

@@ -1,5 +1,6 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupNote;
 import io.cairn.statemachine.Bytes;
@@ -160,6 +161,11 @@ final class PinnedView implements View {
     @Override
     public BackupNote backups() {
         return metadata.membership().backups();
+    }
+
+    @Override
+    public List<Restore> lineage() {
+        return LineageRow.read(rows());
     }
 
     @Override

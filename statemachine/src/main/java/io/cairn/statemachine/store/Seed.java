@@ -1,5 +1,6 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.BackupNote;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
@@ -58,24 +59,12 @@ public final class Seed {
      * Parameters for starting a new cluster from existing data.
      *
      * @param members all voters, named, with their peer URLs
-     * @param bumpRevision added to the revision, so that clients never see a revision reused; at least 0
+     * @param restore gives the first revision, and is added to the lineage
      * @param compact whether to mark all earlier revisions as compacted, so that watches on them are notified
      */
-    public record Beginning(List<Member> members, Configuration configuration, long bumpRevision, boolean compact) {
+    public record Beginning(List<Member> members, Configuration configuration, Restore restore, boolean compact) {
         public Beginning {
             members = List.copyOf(members);
-            if (bumpRevision < 0) {
-                throw new IllegalArgumentException("revisions never go down: " + bumpRevision);
-            }
-        }
-
-        /** The voters at their addresses (host:port), in the order of the members. */
-        public static Configuration voters(List<Member> members, List<String> addresses) {
-            List<Participant> voters = new ArrayList<>();
-            for (int i = 0; i < members.size(); i++) {
-                voters.add(new Participant(members.get(i).id(), addresses.get(i), true));
-            }
-            return new Configuration(voters, List.of());
         }
     }
 
@@ -105,6 +94,7 @@ public final class Seed {
             StoreMetadata before = MetaRows.read(rows);
             StoreMetadata after = after(before, beginning);
             writer.write(database, null, before, after);
+            writer.writeMeta(database, LineageRow.KEY, LineageRow.encode(beginning.restore(), LineageRow.read(rows)));
             database.flush();
             return new StoredState(after.position(), after.revision(), after.compactedRevision());
         } catch (RocksDBException e) {
@@ -117,7 +107,7 @@ public final class Seed {
         BackupNote backups = before.membership().backups();
         Membership membership =
                 new Membership(beginning.configuration(), beginning.members(), List.of(), List.of(), backups);
-        long revision = Math.addExact(before.revision(), beginning.bumpRevision());
+        long revision = beginning.restore().firstRevision();
         return new StoreMetadata(
                 new Position(FIRST_TERM, Math.max(1, before.position().index())),
                 revision,

@@ -1,5 +1,6 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupNote;
 import io.cairn.statemachine.Bytes;
@@ -129,6 +130,9 @@ public interface View extends AutoCloseable {
 
     /** The status of scheduled backups. */
     BackupNote backups();
+
+    /** The most recent restores that led to this cluster, newest first; empty if it began without data. */
+    List<Restore> lineage();
 
     /** Returns null if there is no such lease. */
     @Nullable

@@ -90,6 +90,11 @@ final class Writer implements AutoCloseable {
         }
     }
 
+    /** Writes one row of the meta family, outside any entry. */
+    void writeMeta(Database database, byte[] key, byte[] value) throws RocksDBException {
+        database.rocks().put(database.handle(Family.META), options, key, value);
+    }
+
     /** Writes the current format version to a fresh database. */
     void writeFormat(Database database) {
         try {

@@ -1,5 +1,7 @@
 package io.cairn.statemachine.store;
 
+import java.util.ArrayList;
+import io.cairn.statemachine.Restore;
 import static io.cairn.statemachine.store.Fixture.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Seeding a new cluster with existing data. */
 class SeedTest {
-    private static final Seed.Beginning BEGINNING = new Seed.Beginning(List.of(), Fixture.configuration(7), 100, true);
+    private static final Restore RESTORE = new Restore(5, 2, 102, 1000);
+    private static final Seed.Beginning BEGINNING = new Seed.Beginning(List.of(), Fixture.configuration(7), RESTORE, true);
 
     /** More file numbers than RocksDB has allocated in a store this new. */
     private static final int TABLES = 100;
@@ -36,6 +39,21 @@ class SeedTest {
         StoredState state = Seed.begin(store, BEGINNING);
         assertEquals(new StoredState(new Position(1, 2), 102, 102), state);
         assertEquals(state, Store.readState(Inspection.live(store)));
+    }
+
+    @Test
+    void shouldRememberTheLatestRestoresNewestFirst() throws Exception {
+        Path store = store();
+        List<Restore> all = new ArrayList<>();
+        for (int i = 1; i <= 33; i++) {
+            all.add(0, new Restore(i, i, 100 + i, i));
+            Seed.begin(store, new Seed.Beginning(List.of(), Fixture.configuration(7), all.get(0), true));
+        }
+
+        try (Store opened = Store.open(store, StoreOptions.DEFAULTS);
+                View view = opened.view()) {
+            assertEquals(all.subList(0, 32), view.lineage());
+        }
     }
 
     /** RocksDB flushes on close at the latest, but does not report a failure then. */

@@ -15,13 +15,10 @@ import picocli.CommandLine.Option;
 
 /** Options for creating the data directories of a new cluster, of one member or of all. */
 final class NewClusterOptions {
-    /** As etcd recommends: more revisions than clients can have seen since the backup, with no risk of overflow. */
-    private static final String BUMP = "1000000000";
-
     @Option(names = "--all", paramLabel = "DATA-ROOT", description = "make DATA-ROOT/NAME for every member")
     private @Nullable Path all;
 
-    @Option(names = "--data-dir", paramLabel = "DIR", description = "data directory to be made")
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "an empty or missing directory; may be a mount point")
     private @Nullable Path dataDir;
 
     @Option(names = "--name", paramLabel = "NAME", description = "the member it is for")
@@ -44,15 +41,15 @@ final class NewClusterOptions {
             names = "--initial-cluster-token",
             defaultValue = "cairn",
             paramLabel = "token",
-            description = "start the peers with the same; another one for each restore of one backup member by member")
+            description = "start the peers with the same; default: cairn")
     private String token = "";
 
     @Option(
             names = "--bump-revision",
-            defaultValue = BUMP,
             paramLabel = "N",
-            description = "what the revision rises by, so that none comes twice; default: " + BUMP)
-    private long bump;
+            description = "raise the revision by exactly N, although revisions may then be used twice; default: to a"
+                    + " revision that no earlier cluster has reached")
+    private @Nullable Long bump;
 
     @Option(
             names = "--mark-compacted",
@@ -64,15 +61,16 @@ final class NewClusterOptions {
 
     /** Validates the options and translates them for {@code StoreProcess}. */
     List<String> args() {
-        if (bump < 0) {
+        if (bump != null && bump < 0) {
             throw new CliException(ExitCode.BAD_ARGS, "--bump-revision: revisions never go down");
         }
         Map<String, String> peers = peers();
-        List<String> args = new ArrayList<>(List.of("--token=" + token, "--bump=" + bump, "--compact=" + compact));
+        List<String> args = new ArrayList<>(List.of("--token=" + token, "--compact=" + compact));
         peers.forEach((member, address) -> args.add("--peer=" + member + "=" + address));
         directories(peers).forEach((member, directory) -> args.add("--member=" + member + "=" + directory));
-        // Separate commands for each member must arrive at the same ids. With --all nobody else needs to know them.
-        args.add("--salt=" + (all == null ? "" : Long.toHexString(new SecureRandom().nextLong())));
+        if (bump != null) {
+            args.add("--bump=" + bump);
+        }
         return args;
     }
 
@@ -130,14 +128,13 @@ final class NewClusterOptions {
 
     /** The data directories that were created. */
     static Table table(List<Map<String, String>> members) {
-        Table table = new Table("name", "data dir", "member id", "cluster id", "revision");
+        Table table = new Table("name", "data dir", "source revision", "state hash");
         for (Map<String, String> member : members) {
             table.row(
                     member.getOrDefault("name", ""),
                     member.getOrDefault("data_dir", ""),
-                    member.getOrDefault("member_id", ""),
-                    member.getOrDefault("cluster_id", ""),
-                    member.getOrDefault("revision", ""));
+                    member.getOrDefault("source_revision", ""),
+                    member.getOrDefault("state_hash", ""));
         }
         return table;
     }
@@ -148,10 +145,8 @@ final class NewClusterOptions {
             list.add(new Json()
                     .put("name", member.getOrDefault("name", ""))
                     .put("data_dir", member.getOrDefault("data_dir", ""))
-                    .put("member_id", member.getOrDefault("member_id", ""))
-                    .put("cluster_id", member.getOrDefault("cluster_id", ""))
-                    .put("revision", Long.parseLong(member.getOrDefault("revision", "0")))
-                    .put("compact_revision", Long.parseLong(member.getOrDefault("compact_revision", "0"))));
+                    .put("source_revision", Long.parseLong(member.getOrDefault("source_revision", "0")))
+                    .put("state_hash", member.getOrDefault("state_hash", "")));
         }
         return list;
     }

@@ -1,5 +1,6 @@
 package io.cairn.server.apply;
 
+import io.cairn.statemachine.checkpoint.Checkpoint;
 import io.cairn.server.contract.FailStop;
 import io.cairn.server.contract.FailStop.Removed;
 import io.cairn.server.raft.model.LogConsumer;
@@ -256,6 +257,14 @@ public final class Applier implements LogConsumer {
         paused = false;
         lastChange = store.position().index();
         listeners().own().installed(store.origin(identity.id()));
+        appliedIndex.publish(store.published().index());
+    }
+
+    /** Starts from a checkpoint instead of the empty store. Call before the log exists. */
+    public void startFrom(Checkpoint checkpoint) throws IOException {
+        store.install(checkpoint.files());
+        continueFrom(checkpoint.claim());
+        lastChange = store.position().index();
         appliedIndex.publish(store.published().index());
     }
 

@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * <pre>
  * verify --path=BACKUP
- * restore --path=BACKUP --check-hash=true|false --member=NAME=DATA-DIR … --peer=NAME=HOST:PORT … --token=… --salt=… --bump=N --compact=true|false
+ * restore --path=BACKUP --check-hash=true|false --member=NAME=DATA-DIR … --peer=NAME=HOST:PORT … --token=… [--bump=N] [--highest=N] --compact=true|false
  * </pre>
  */
 public final class BackupMain {
@@ -57,12 +57,10 @@ public final class BackupMain {
 
     /** Creates the data directories of a new cluster. */
     private static void restore(Path path, Flags flags, Report report) throws IOException, Failure {
-        Wanted wanted = flags.wanted();
-        wanted.refuseUsed();
         boolean checkHash = Boolean.parseBoolean(flags.one("check-hash"));
-        Path first = wanted.directories().values().iterator().next();
-        try (Source source = Source.open(path, first, checkHash, report)) {
-            new NewMembers(wanted, report).make(source);
+        try (NewMembers members = NewMembers.open(flags.wanted(), report);
+                Source source = Source.open(path, members.workspace(), checkHash, report)) {
+            members.make(source);
         }
     }
 }

@@ -38,6 +38,11 @@ record ImportedSnapshot(Path file, Path files, View.HashResult.Hash hash, Scratc
     }
 
     @Override
+    public long clusterId() {
+        return 0;
+    }
+
+    @Override
     public void prove(Path copies, Path store) throws IOException {
         if (!hashOf(store).equals(hash)) {
             throw new IOException("the copy in " + copies + " is not what " + file + " holds; is the disk damaged?");

@@ -35,6 +35,11 @@ record SavedBackup(Backup backup, Scratch scratch) implements Source {
     }
 
     @Override
+    public long clusterId() {
+        return backup.manifest().claim().clusterId();
+    }
+
+    @Override
     public void prove(Path copies, Path store) throws IOException {
         Verification.contents(copies, backup.manifest());
         Proof.ofStore(backup, store);

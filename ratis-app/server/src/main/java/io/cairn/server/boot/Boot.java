@@ -1,5 +1,6 @@
 package io.cairn.server.boot;
 
+import io.cairn.server.boot.Introductions.Round;
 import io.cairn.api.peer.Founder;
 import io.cairn.api.peer.HelloRequest;
 import io.cairn.api.peer.HelloResponse;
@@ -34,26 +35,23 @@ import org.slf4j.LoggerFactory;
  */
 public final class Boot {
     private static final Logger LOG = LoggerFactory.getLogger(Boot.class);
-    private static final Duration HELLO_WITHIN = Duration.ofSeconds(1);
-    private static final Duration ASK_EVERY = Duration.ofMillis(200);
-    private static final Duration SAY_FIRST_AFTER = Duration.ofSeconds(3);
-    private static final Duration SAY_EVERY = Duration.ofSeconds(10);
-
     private final PeerConfig config;
     private final DataDirectory directory;
     private final ConsensusLog log;
     private final PeerCalls calls;
     private final Joining joining;
+    private final RestoredFounding restored;
     private final Founder me;
     private volatile List<Founder> adopted = List.of();
     private volatile String waitingFor = "";
 
-    public Boot(PeerConfig config, DataDirectory directory, ConsensusLog log, PeerCalls calls, Joining joining) {
+    public Boot(PeerConfig config, DataDirectory directory, ConsensusLog log, PeerCalls calls, Joining joining, RestoredFounding restored) {
         this.config = config;
         this.directory = directory;
         this.log = log;
         this.calls = calls;
         this.joining = joining;
+        this.restored = restored;
         this.me = Founder.newBuilder()
                 .setName(config.name())
                 .setId(directory.identity().id())
@@ -62,7 +60,7 @@ public final class Boot {
     }
 
     public HelloService hello(io.cairn.statemachine.store.Store store) {
-        return new HelloService(directory, me, () -> adopted, log, store);
+        return new HelloService(directory, me, () -> adopted, restored, log, store);
     }
 
     /** A human-readable description of what bootstrap is waiting for; empty once it is done. Thread-safe. */
@@ -75,6 +73,11 @@ public final class Boot {
         Identity identity = directory.identity();
         switch (identity.phase()) {
             case NEW -> introduce();
+            case SEEDED -> {
+                restored.run(me, introductions(), obstacle -> waitingFor = obstacle);
+                calls.belongTo(directory.identity().clusterId());
+                begin();
+            }
             case ADOPTED, RESTORED -> begin();
             case JOINING, LISTED -> {
                 waitingFor = identity.claim() == 0
@@ -88,67 +91,43 @@ public final class Boot {
         waitingFor = "";
     }
 
+    private Introductions introductions() {
+        return new Introductions(calls, me, directory.identity().token());
+    }
+
     private void introduce() throws IOException, StartRefused, InterruptedException {
-        long nextSay = System.nanoTime() + SAY_FIRST_AFTER.toNanos();
+        Introductions introductions = introductions();
+        Map<String, String> members = new LinkedHashMap<>();
+        config.initialCluster().forEach((name, address) -> members.put(name, address.hostPort()));
         while (true) {
-            Map<String, HelloResponse> answers = askAll();
-            HelloResponse cluster = withCluster(answers);
+            Round round = introductions.ask(members);
+            HelloResponse cluster = withCluster(round.answers());
             if (cluster != null) {
                 comeBack(cluster);
                 return;
             }
-            List<Founder> list = config.joining() ? List.of() : list(answers);
+            List<Founder> list = config.joining() ? List.of() : list(round.answers());
             if (!list.isEmpty()) {
                 adopt(list);
                 begin();
                 return;
             }
-            if (System.nanoTime() - nextSay > 0) {
-                LOG.info("waiting for {}", waitingFor);
-                nextSay += SAY_EVERY.toNanos();
-            }
-            TimeUnit.NANOSECONDS.sleep(ASK_EVERY.toNanos());
+            waitingFor = obstacle(round);
+            introductions.pause(waitingFor);
         }
     }
 
-    /** Responses by peer name; omits peers that do not respond. */
-    private Map<String, HelloResponse> askAll() throws StartRefused, InterruptedException {
-        Map<String, HelloResponse> answers = new LinkedHashMap<>();
-        List<String> silent = new ArrayList<>();
-        for (Map.Entry<String, HostPort> founder : config.initialCluster().entrySet()) {
-            if (founder.getKey().equals(config.name())) {
-                continue;
-            }
-            HelloResponse answer = ask(founder.getValue().hostPort());
-            if (answer == null || !answer.getMe().getName().equals(founder.getKey())) {
-                silent.add(founder.getKey());
-            } else {
-                answers.put(founder.getKey(), answer);
-            }
+    private String obstacle(Round round) {
+        if (!round.silent().isEmpty()) {
+            return round.waitingForSilent();
         }
-        waitingFor = silent.isEmpty()
-                ? decider() + " to fix the list of founders"
-                : String.join(", ", silent) + " to answer: a first start needs all initial members once";
-        return answers;
+        return round.answers().values().stream().anyMatch(Boot::isRestored)
+                ? "the restored members to found the cluster; this directory is empty, and they must be a majority"
+                : decider() + " to fix the list of founders";
     }
 
-    private HelloResponse ask(String address) throws StartRefused, InterruptedException {
-        HelloRequest hello = HelloRequest.newBuilder()
-                .setMe(me)
-                .setToken(directory.identity().token())
-                .build();
-        try {
-            return calls.introduce(address, PeerRequest.newBuilder().setHello(hello), HELLO_WITHIN)
-                    .get(2 * HELLO_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
-                    .getHello();
-        } catch (ExecutionException | CompletionException e) {
-            if (e.getCause() instanceof PeerRefusal refusal && refusal.reason() == Refusal.Reason.INVALID) {
-                throw new StartRefused("refused by the peer at " + address + ": " + refusal.getMessage());
-            }
-            return null;
-        } catch (TimeoutException e) {
-            return null;
-        }
+    private static boolean isRestored(HelloResponse answer) {
+        return !answer.getRestoredData().isEmpty();
     }
 
     private String decider() {
@@ -170,7 +149,7 @@ public final class Boot {
             }
         }
         // A peer that has a cluster but is still catching up is not a founder; it will report that cluster later.
-        boolean allNew = answers.values().stream().allMatch(answer -> answer.getClusterId() == 0);
+        boolean allNew = answers.values().stream().allMatch(answer -> answer.getClusterId() == 0 && !isRestored(answer));
         if (!decider().equals(config.name())
                 || answers.size() < config.initialCluster().size() - 1
                 || !allNew) {

@@ -1,5 +1,6 @@
 package io.cairn.server.boot;
 
+import io.cairn.server.disk.FileTrees;
 import io.cairn.server.boot.Identity.Phase;
 import io.cairn.server.config.EarlierStart;
 import io.cairn.server.disk.OwnerOnly;
@@ -24,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Identity changes are durable on return. Not thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {
+    static final String LOCK = "lock";
+
     /** Harmless leftovers of an aborted first start, or files owned by the file system. */
-    private static final Set<String> IGNORED_WHEN_NEW = Set.of("lock", "identity.tmp", "lost+found");
+    private static final Set<String> IGNORED_WHEN_NEW = Set.of(LOCK, "identity.tmp", "lost+found");
 
     /** What k3s, RKE2 and Bitnami's image write into the data directory before they start the server. */
     private static final Set<String> OF_INSTALLERS = Set.of("config", "name", "member_id", "new_member_envs");
@@ -95,7 +98,7 @@ public final class DataDirectory implements AutoCloseable {
 
     static FileChannel lock(Path path) throws IOException, StartRefused {
         FileChannel channel =
-                FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         @Nullable FileLock lock;
         try {
             lock = channel.tryLock();
@@ -142,14 +145,21 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Runs before anything is created in the directory, which may be another program's. */
     private static void refuseOtherFiles(Path path) throws IOException, StartRefused {
-        List<String> others =
-                entries(path).stream().filter(name -> !isIgnoredWhenNew(name)).toList();
+        List<String> others = contents(path);
+        if (others.equals(List.of(RestoredStore.DIRECTORY))) {
+            throw new StartRefused("a restore into the data directory " + path + " has not finished; wait for it, or run it again");
+        }
         if (!others.isEmpty() && !new IdentityFile(path).exists()) {
             throw new StartRefused("the data directory " + path + " has no identity but holds " + others.get(0)
                     + (DirectoryReset.isOfPeer(path)
                             ? ": this peer must not vote with these files. " + Remedy.reset(path)
                             : ", which may be another program's; nothing was changed. Choose another --data-dir"));
         }
+    }
+
+    /** The names that keep a directory from counting as empty. */
+    static List<String> contents(Path path) throws IOException {
+        return entries(path).stream().filter(name -> !isIgnoredWhenNew(name)).toList();
     }
 
     static List<String> entries(Path path) throws IOException {
@@ -163,11 +173,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static Identity fresh(String name, String token) {
-        long id = 0;
-        while (id == 0) {
-            id = new SecureRandom().nextLong();
-        }
-        return new Identity(id, name, token, Phase.NEW, 0, List.of(), 0, 0);
+        return new Identity(Founding.randomId(), name, token, Phase.NEW, 0, List.of(), 0, 0);
     }
 
     public Identity identity() {
@@ -250,6 +256,25 @@ public final class DataDirectory implements AutoCloseable {
     /** Where a damaged store is kept until there is a good one. */
     Path damagedStore() {
         return path.resolve("store.damaged");
+    }
+
+    RestoredStore restored() {
+        return new RestoredStore(path);
+    }
+
+    /** The file with what the founders of a restored cluster agreed on. */
+    Path founding() {
+        return path.resolve("founding");
+    }
+
+    /** After a crash in a founding: deletes its results if it had not taken effect, or else its input. */
+    void discardInterruptedFounding() throws IOException {
+        if (identity.phase() == Phase.SEEDED) {
+            FileTrees.delete(checkpoints());
+            Files.deleteIfExists(founding());
+        } else if (identity.phase() == Phase.RESTORED) {
+            restored().delete();
+        }
     }
 
     public Path raft() {

@@ -1,5 +1,7 @@
 package io.cairn.server.boot;
 
+import io.cairn.api.peer.RestoredCluster;
+import java.security.SecureRandom;
 import io.cairn.api.peer.Founder;
 import io.cairn.statemachine.Configuration.Participant;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +17,17 @@ final class Founding {
 
     /** Equal for equal founder lists and different otherwise, so founders that disagree cannot form a cluster. */
     static long clusterId(List<Founder> founders, String token) {
-        StringBuilder text = new StringBuilder("cairn cluster\n").append(token).append('\n');
+        return clusterId(founders, token, "");
+    }
+
+    /** Also covers the data that the cluster began with. */
+    static long clusterId(RestoredCluster cluster, String token) {
+        return clusterId(cluster.getFoundersList(), token,
+                cluster.getData().toStringUtf8() + cluster.getFirstRevision() + " " + cluster.getBeganMillis() + "\n");
+    }
+
+    private static long clusterId(List<Founder> founders, String token, String data) {
+        StringBuilder text = new StringBuilder("cairn cluster\n").append(token).append('\n').append(data);
         founders.stream()
                 .sorted(Comparator.comparing(Founder::getName))
                 .forEach(f -> text.append(f.getName())
@@ -32,6 +44,11 @@ final class Founding {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }
+    }
+
+    /** A member id; never 0. */
+    static long randomId() {
+        return new SecureRandom().longs().filter(id -> id != 0).findFirst().orElseThrow();
     }
 
     static List<Participant> participants(List<Founder> founders) {

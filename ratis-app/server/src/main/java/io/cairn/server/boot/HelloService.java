@@ -24,14 +24,16 @@ public final class HelloService implements PeerService.Call {
     private final DataDirectory directory;
     private final Founder me;
     private final Supplier<List<Founder>> founders;
+    private final RestoredFounding restored;
     private final LogState log;
     private final Store store;
 
     /** @param founders the list this peer has adopted; empty before */
-    HelloService(DataDirectory directory, Founder me, Supplier<List<Founder>> founders, LogState log, Store store) {
+    HelloService(DataDirectory directory, Founder me, Supplier<List<Founder>> founders, RestoredFounding restored, LogState log, Store store) {
         this.directory = directory;
         this.me = me;
         this.founders = founders;
+        this.restored = restored;
         this.log = log;
         this.store = store;
     }
@@ -52,6 +54,7 @@ public final class HelloService implements PeerService.Call {
                 .setClusterId(identity.clusterId())
                 .addAllFounders(founders.get())
                 .setStarted(started);
+        restored.describe(hello);
         if (started) {
             try (View view = store.view()) {
                 hello.addAllMembers(members(view)).addAllInvited(invited(view));

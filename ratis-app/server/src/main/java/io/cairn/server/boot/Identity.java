@@ -31,7 +31,9 @@ public record Identity(
         NEW,
         /** Has adopted a founder list; no peer relies on its log yet. */
         ADOPTED,
-        /** Restored from a backup and assigned to a new cluster; no peer relies on its log yet. */
+        /** Has an id and restored data, with which it waits to found a cluster. */
+        SEEDED,
+        /** Like ADOPTED, with a checkpoint of the restored data that the log starts after. */
         RESTORED,
         /** A non-voter until it has caught up; either invited or replacing a lost identity. */
         JOINING,
@@ -57,7 +59,7 @@ public record Identity(
     }
 
     Identity adopted(long cluster, List<Participant> list) {
-        return new Identity(id, name, token, Phase.ADOPTED, cluster, list, incarnation, claim);
+        return new Identity(id, name, token, phase == Phase.SEEDED ? Phase.RESTORED : Phase.ADOPTED, cluster, list, incarnation, claim);
     }
 
     Identity joining(long cluster, List<Participant> members) {

@@ -22,12 +22,14 @@ import java.util.zip.CRC32C;
 
 /** Keeps an {@link Identity} on disk: properties with a checksum, replaced whole, durable when a method returns. */
 final class IdentityFile {
+    static final String NAME = "identity";
+
     private static final String FORMAT = "1";
 
     private final Path file;
 
     IdentityFile(Path dataDirectory) {
-        this.file = dataDirectory.resolve("identity");
+        this.file = dataDirectory.resolve(NAME);
     }
 
     boolean exists() {

@@ -31,6 +31,7 @@ public record OpenedState(Store store, Checkpoints checkpoints, Position from) {
     public static OpenedState open(DataDirectory directory, StoreOptions options, int keepCheckpoints, Supply others)
             throws StartRefused {
         try {
+            directory.discardInterruptedFounding();
             Checkpoints checkpoints = Checkpoints.open(directory.checkpoints(), keepCheckpoints);
             Checkpoint received = checkpoints.adoptIfFinished(directory.incoming());
             if (received != null) {
@@ -54,7 +55,7 @@ public record OpenedState(Store store, Checkpoints checkpoints, Position from) {
     private static OpenedState fit(DataDirectory directory, Store store, Checkpoints checkpoints, StoreRepair repair)
             throws IOException, StartRefused {
         Identity identity = directory.identity();
-        if (identity.phase() == Identity.Phase.NEW) {
+        if (identity.phase() == Identity.Phase.NEW || identity.phase() == Identity.Phase.SEEDED) {
             return new OpenedState(store, checkpoints, Position.START);
         }
         LogFiles files = ConsensusLog.files(directory.raft(), identity.clusterId());

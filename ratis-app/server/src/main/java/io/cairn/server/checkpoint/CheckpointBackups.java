@@ -1,5 +1,7 @@
 package io.cairn.server.checkpoint;
 
+import io.cairn.statemachine.Restore;
+import java.util.List;
 import io.cairn.server.contract.BackupSource;
 import io.cairn.server.contract.BackupSource.Kept;
 import io.cairn.server.contract.SnapshotControl;
@@ -85,6 +87,11 @@ public final class CheckpointBackups implements BackupSource {
         @Override
         public Manifest manifest() {
             return pin.checkpoint().manifest();
+        }
+
+        @Override
+        public List<Restore> lineage() {
+            return view.lineage();
         }
 
         @Override

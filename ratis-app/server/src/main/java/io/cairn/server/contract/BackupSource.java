@@ -1,5 +1,7 @@
 package io.cairn.server.contract;
 
+import io.cairn.statemachine.Restore;
+import java.util.List;
 import io.cairn.statemachine.checkpoint.Manifest;
 import io.cairn.statemachine.store.StoredState;
 import java.io.IOException;
@@ -24,6 +26,9 @@ public interface BackupSource {
 
         /** Reads all of the state, seconds to minutes: etcd's HashKV at the revision of the files. */
         int hash();
+
+        /** The restores that led to this cluster, newest first. */
+        List<Restore> lineage();
 
         /**
          * A part of a file.

@@ -1,5 +1,8 @@
 package io.cairn.server.offline;
 
+import io.cairn.server.boot.RestoredData;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import io.cairn.server.offline.NewMembers.Wanted;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,13 +41,13 @@ public final class Flags {
     public Wanted wanted() throws Failure {
         Map<String, Path> directories = new LinkedHashMap<>();
         pairs("member").forEach((name, directory) -> directories.put(name, Path.of(directory)));
-        return new Wanted(
-                directories,
-                pairs("peer"),
-                one("token"),
-                one("salt"),
-                Long.parseLong(one("bump")),
-                Boolean.parseBoolean(one("compact")));
+        RestoredData.Options options =
+                new RestoredData.Options(new TreeMap<>(pairs("peer")), number("bump"), Boolean.parseBoolean(one("compact")));
+        return new Wanted(directories, one("token"), options, number("highest").orElse(0));
+    }
+
+    private OptionalLong number(String name) {
+        return all(name).stream().mapToLong(Long::parseLong).findFirst();
     }
 
     private Map<String, String> pairs(String name) throws Failure {

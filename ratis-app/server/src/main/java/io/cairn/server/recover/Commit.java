@@ -1,7 +1,7 @@
 package io.cairn.server.recover;
 
 import io.cairn.server.offline.Failure;
-import io.cairn.server.offline.FileTrees;
+import io.cairn.server.disk.FileTrees;
 import io.cairn.server.offline.NewMembers;
 import io.cairn.server.offline.NewMembers.Wanted;
 import io.cairn.server.offline.Report;
@@ -12,8 +12,6 @@ import java.util.Optional;
 
 /** Creates a new cluster from the most advanced surviving directory, or from the one the operator chose. */
 final class Commit {
-    private static final String SCRATCH = ".cairn-recover-";
-
     private final Survivors survivors;
     private final Order order;
     private final Report report;
@@ -112,17 +110,12 @@ final class Commit {
         }
     }
 
-    private void make(Survivor chosen) throws IOException {
-        Path first = order.wanted().directories().values().iterator().next();
-        Path scratch = FileTrees.parent(first)
-                .resolve(SCRATCH + ProcessHandle.current().pid());
-        try {
+    private void make(Survivor chosen) throws IOException, Failure {
+        try (NewMembers members = NewMembers.open(order.wanted(), report)) {
+            Path scratch = members.workspace().resolveSibling("replay");
             Recovered recovered = Recovered.make(chosen, scratch, report);
             report.put("old_revision", recovered.revision());
-            String apart = " recovered from "
-                    + Long.toHexString(chosen.directory().identity().clusterId());
-            new NewMembers(order.wanted().apart(apart), report).make(recovered);
-        } finally {
+            members.make(recovered);
             FileTrees.delete(scratch);
         }
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * inspect --dir=DIR …
  * reset   --dir=DIR --cluster=ID
  * commit  --dir=DIR … [--from=DIR] [--lose-entries=N] --plan=true|false
- *         --member=NAME=DATA-DIR … --peer=NAME=HOST:PORT … --token=… --salt=… --bump=N --compact=true|false
+ *         --member=NAME=DATA-DIR … --peer=NAME=HOST:PORT … --token=… [--bump=N] --compact=true|false
  * </pre>
  */
 public final class RecoverMain {

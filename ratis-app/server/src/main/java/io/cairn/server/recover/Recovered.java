@@ -101,6 +101,11 @@ final class Recovered implements NewMembers.Source {
     }
 
     @Override
+    public long clusterId() {
+        return checkpoint.manifest().claim().clusterId();
+    }
+
+    @Override
     public void prove(Path copies, Path store) throws IOException {
         Verification.contents(copies, checkpoint.manifest());
     }

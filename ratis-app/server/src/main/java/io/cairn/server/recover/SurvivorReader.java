@@ -2,7 +2,7 @@ package io.cairn.server.recover;
 
 import io.cairn.server.boot.Identity;
 import io.cairn.server.boot.SurvivingDirectory;
-import io.cairn.server.offline.FileTrees;
+import io.cairn.server.disk.FileTrees;
 import io.cairn.server.offline.Report;
 import io.cairn.server.raft.model.EntryConsumer;
 import io.cairn.server.raft.storage.LogContents;

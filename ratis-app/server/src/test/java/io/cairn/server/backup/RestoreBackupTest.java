@@ -1,5 +1,9 @@
 package io.cairn.server.backup;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import java.util.stream.Stream;
+import io.cairn.server.boot.StartRefused;
+import java.nio.file.attribute.FileTime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -48,52 +52,66 @@ class RestoreBackupTest {
                 "--peer=n1=127.0.0.1:1",
                 "--peer=n2=127.0.0.1:2",
                 "--token=" + token,
-                "--salt=",
                 "--bump=" + BUMP,
                 "--compact=true");
     }
 
     @Test
-    void shouldMakeADirectoryThatAPeerStartsFrom() throws Exception {
-        restore("a", "n1", "t");
+    void shouldMakeADirectoryThatWaitsForItsCluster() throws Exception {
+        String report = restore("a", "n1", "t");
+
+        assertTrue(report.contains("source_revision\t" + (SampleBackup.KEYS + 1)), report);
         try (DataDirectory directory = DataDirectory.open(folder.resolve("a/n1"), "n1", "t")) {
-            assertEquals(Identity.Phase.RESTORED, directory.identity().phase());
-            OpenedState state = OpenedState.open(directory, StoreOptions.DEFAULTS, 2, (index, lenders, folder) -> {});
-            try (View view = state.store().view()) {
-                assertEquals(SampleBackup.KEYS + 1 + BUMP, view.revision());
-                assertEquals(view.revision(), view.compactedRevision());
-                assertEquals(
-                        directory.identity().founders(), view.configuration().current(), "only the new members count");
-                assertEquals(
-                        List.of("n1", "n2"),
-                        view.members().stream().map(m -> m.name()).sorted().toList());
-                Outcome.Range all = (Outcome.Range) view.range(Range.of(KeyRange.all()));
-                assertEquals(SampleBackup.KEYS, all.count());
-                assertEquals(
-                        2,
-                        ((Outcome.Range) view.range(Range.of(KeyRange.single(Bytes.utf8("key0")))))
-                                .kvs()
-                                .get(0)
-                                .modRevision(),
-                        "keys keep their revisions");
-            }
-            assertEquals(state.store().position(), state.from(), "the log begins right after the state");
-            state.store().close();
+            assertEquals(Identity.Phase.SEEDED, directory.identity().phase());
+            assertEquals(0, directory.identity().clusterId());
         }
     }
 
+    /** A mount point can be neither replaced nor renamed, and its parent may be read-only. */
     @Test
-    void shouldAgreeMemberByMemberAndDifferByToken() throws Exception {
+    void shouldWriteOnlyInsideADirectoryThatExists() throws Exception {
+        Path volume = Files.createDirectories(folder.resolve("a/n1/lost+found")).getParent();
+        Object inode = Files.getAttribute(volume, "unix:ino");
+        Files.setLastModifiedTime(folder.resolve("a"), FileTime.fromMillis(0));
+
         restore("a", "n1", "t");
-        restore("a", "n2", "t");
-        restore("b", "n1", "other");
-        try (DataDirectory one = DataDirectory.open(folder.resolve("a/n1"), "n1", "t");
-                DataDirectory two = DataDirectory.open(folder.resolve("a/n2"), "n2", "t");
-                DataDirectory other = DataDirectory.open(folder.resolve("b/n1"), "n1", "other")) {
-            assertEquals(one.identity().clusterId(), two.identity().clusterId());
-            assertEquals(one.identity().founders(), two.identity().founders());
-            assertNotEquals(one.identity().clusterId(), other.identity().clusterId());
-            assertNotEquals(one.identity().id(), other.identity().id());
+
+        assertEquals(inode, Files.getAttribute(volume, "unix:ino"));
+        assertEquals(FileTime.fromMillis(0), Files.getLastModifiedTime(folder.resolve("a")));
+        assertTrue(Files.exists(volume.resolve("lost+found")));
+    }
+
+    @Test
+    void shouldStartNoPeerOnAnInterruptedRestoreAndRepeatIt() throws Exception {
+        restore("a", "n1", "t");
+        Files.delete(folder.resolve("a/n1/identity"));
+
+        StartRefused refused = assertThrows(StartRefused.class, () -> DataDirectory.open(folder.resolve("a/n1"), "n1", "t"));
+        assertTrue(String.valueOf(refused.getMessage()).endsWith("run it again"), refused.getMessage());
+        restore("a", "n1", "t");
+        DataDirectory.open(folder.resolve("a/n1"), "n1", "t").close();
+    }
+
+    @Test
+    void shouldNotRestoreOverAFinishedRestore() throws Exception {
+        restore("a", "n1", "t");
+
+        assertThrows(Failure.class, () -> restore("a", "n1", "t"));
+        DataDirectory.open(folder.resolve("a/n1"), "n1", "t").close();
+    }
+
+    @Test
+    void shouldGiveWhatRootRestoresToTheOwnerOfTheDirectory() throws Exception {
+        Path directory = Files.createDirectories(folder.resolve("a/n1"));
+        assumeTrue(Files.getAttribute(directory, "unix:uid").equals(0), "needs root");
+        Files.setAttribute(directory, "unix:uid", 65532);
+
+        restore("a", "n1", "t");
+
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                assertEquals(65532, Files.getAttribute(file, "unix:uid"), file.toString());
+            }
         }
     }
 
@@ -121,7 +139,6 @@ class RestoreBackupTest {
                         "--peer=n1=127.0.0.1:1",
                         "--peer=n2=127.0.0.1:2",
                         "--token=t",
-                        "--salt=",
                         "--bump=0",
                         "--compact=false"));
         assertTrue(Files.notExists(folder.resolve("a/n1")));
@@ -130,7 +147,7 @@ class RestoreBackupTest {
     /** Checksums cannot detect that the files hold a different state; opening them does. */
     @Test
     void shouldRefuseAnotherStateThanThePeerHad() throws Exception {
-        Files.write(backup.resolve("state"), new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345).encode());
+        Files.write(backup.resolve("state"), new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of()).encode());
         assertThrows(CorruptCheckpointException.class, () -> SampleBackup.run("verify", "--path=" + backup));
         assertThrows(CorruptCheckpointException.class, () -> restore("a", "n1", "t"));
         assertTrue(Files.notExists(folder.resolve("a/n1")));

@@ -25,14 +25,18 @@ final class SampleBackup {
     private SampleBackup() {}
 
     static Path make(Path folder) throws IOException {
+        return make(folder, KEYS);
+    }
+
+    static Path make(Path folder, int keys) throws IOException {
         try (AppliedEntries entries = new AppliedEntries(Files.createDirectory(folder.resolve("source")))) {
             entries.configuration(List.of(new Participant(1, "h:1", true), new Participant(2, "h:2", true)));
-            for (int i = 0; i < KEYS; i++) {
+            for (int i = 0; i < keys; i++) {
                 entries.put("key" + i);
             }
             Checkpoint checkpoint = Objects.requireNonNull(Checkpoints.open(folder.resolve("checkpoints"), 1)
                     .create(
-                            new Claim(entries.store().position(), KEYS + 1, 1_700_000_000_000L, 5),
+                            new Claim(entries.store().position(), keys + 1, 1_700_000_000_000L, 5),
                             entries.store()::writeCheckpoint,
                             () -> false));
             Path backup = Files.createDirectories(folder.resolve("backups").resolve("one"));
@@ -40,7 +44,7 @@ final class SampleBackup {
             Files.move(checkpoint.files(), backup.resolve("files"));
             try (View view = entries.store().view()) {
                 View.HashResult.Hash hash = (View.HashResult.Hash) view.hash(0);
-                BackupState state = new BackupState("n1", hash.revision(), hash.compactedRevision(), hash.hash());
+                BackupState state = new BackupState("n1", hash.revision(), hash.compactedRevision(), hash.hash(), List.of());
                 Files.write(backup.resolve("state"), state.encode());
             }
             return backup;

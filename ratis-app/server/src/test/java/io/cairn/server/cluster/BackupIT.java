@@ -71,11 +71,9 @@ class BackupIT {
         cluster.peers().forEach(PeerProcess::kill);
 
         restore(cluster, backups);
+        cluster.start();
+        cluster.peer(3).kill();
         Path oldThird = keepForLater(cluster.peer(3));
-        cluster.peer(1).start();
-        cluster.peer(2).start();
-        cluster.peer(1).awaitReady();
-        cluster.peer(2).awaitReady();
 
         assertEquals(saved, cluster.peer(1).client().all("key-"), "every key with its value, revisions and version");
         assertTrue(cluster.peer(1).client().revision() > lastOld, "revisions only go forward");
@@ -140,7 +138,6 @@ class BackupIT {
                 "--check-hash=true",
                 "--path=" + backups,
                 "--token=cairn",
-                "--salt=x",
                 "--bump=" + BUMP,
                 "--compact=true"));
         for (PeerProcess peer : cluster.peers()) {

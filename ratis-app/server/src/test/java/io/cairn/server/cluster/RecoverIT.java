@@ -89,7 +89,7 @@ class RecoverIT {
     }
 
     private void recover(Path from) throws Exception {
-        List<String> args = new ArrayList<>(List.of("commit", "--dir=" + from, "--token=cairn", "--salt=x"));
+        List<String> args = new ArrayList<>(List.of("commit", "--dir=" + from, "--token=cairn"));
         args.addAll(List.of("--bump=" + BUMP, "--compact=true", "--plan=false"));
         for (PeerProcess peer : cluster.peers()) {
             args.add("--member=" + peer.name() + "=" + peer.data());

@@ -1,5 +1,6 @@
 package io.cairn.server.contract;
 
+import io.cairn.statemachine.Restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.api.admin.PeerStatusResponse;
@@ -411,6 +412,11 @@ public final class FakePeer
         @Override
         public List<Alarm> alarms() {
             return alarms;
+        }
+
+        @Override
+        public List<Restore> lineage() {
+            return List.of();
         }
 
         @Override

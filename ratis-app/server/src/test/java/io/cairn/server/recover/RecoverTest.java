@@ -1,5 +1,6 @@
 package io.cairn.server.recover;
 
+import io.cairn.statemachine.store.Store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -11,7 +12,7 @@ import io.cairn.server.boot.Identity;
 import io.cairn.server.boot.OpenedState;
 import io.cairn.server.boot.StartedDirectory;
 import io.cairn.server.offline.Failure;
-import io.cairn.server.offline.FileTrees;
+import io.cairn.server.disk.FileTrees;
 import io.cairn.server.offline.Report;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Operation.Range;
@@ -59,7 +60,7 @@ class RecoverTest {
     }
 
     private String commit(String... more) throws IOException, Failure {
-        List<String> args = new ArrayList<>(List.of("commit", "--token=" + TOKEN, "--salt=x", "--bump=" + BUMP));
+        List<String> args = new ArrayList<>(List.of("commit", "--token=" + TOKEN, "--bump=" + BUMP));
         args.addAll(List.of("--compact=true", "--peer=m1=127.0.0.1:11", "--member=m1=" + folder.resolve("new/m1")));
         List<String> given = List.of(more);
         if (!given.contains("--plan=true")) {
@@ -123,20 +124,16 @@ class RecoverTest {
         assertEquals(before, contents(n1), "the old directory stays as it is");
         assertEquals("4", value(report, "from\t", "replayed"));
         assertEquals("9", value(report, "from\t", "old_revision"));
-        assertNotEquals(Long.toHexString(sample.identities.clusterId()), value(report, "data_dir\t", "cluster_id"));
         Path made = folder.resolve("new/m1");
         try (DataDirectory directory = DataDirectory.open(made, "m1", TOKEN)) {
-            assertEquals(Identity.Phase.RESTORED, directory.identity().phase());
-            OpenedState state = OpenedState.open(directory, StoreOptions.DEFAULTS, 2, (index, lenders, folder) -> {});
-            try (View view = state.store().view()) {
-                assertEquals(8, ((Outcome.Range) view.range(Range.of(KeyRange.all()))).count(), "k2 to k9");
-                assertEquals(9 + BUMP, view.revision());
-                assertEquals(1, view.configuration().current().size());
-            }
-            state.store().close();
+            assertEquals(Identity.Phase.SEEDED, directory.identity().phase());
         }
-        try (Stream<Path> left = Files.list(folder.resolve("new"))) {
-            assertEquals(List.of(made), left.toList(), "no scratch is left");
+        try (Store store = Store.open(made.resolve("cairn-restore/store"), StoreOptions.DEFAULTS);
+                View view = store.view()) {
+            assertEquals(8, ((Outcome.Range) view.range(Range.of(KeyRange.all()))).count(), "k2 to k9");
+        }
+        try (Stream<Path> left = Files.list(made.resolve("cairn-restore"))) {
+            assertEquals(List.of("description", "store"), left.map(p -> p.getFileName().toString()).sorted().toList(), "no scratch is left");
         }
     }
 
@@ -153,7 +150,7 @@ class RecoverTest {
             }
         };
         Report report = new Report(new PrintStream(out, false, StandardCharsets.UTF_8));
-        String[] args = {"commit", "--token=" + TOKEN, "--salt=x", "--bump=1", "--compact=true", "--plan=false"};
+        String[] args = {"commit", "--token=" + TOKEN, "--bump=1", "--compact=true", "--plan=false"};
         List<String> all = new ArrayList<>(List.of(args));
         all.addAll(List.of("--peer=m1=127.0.0.1:11", "--member=m1=" + folder.resolve("new/m1"), "--dir=" + n1));
         assertThrows(IOException.class, () -> RecoverMain.run(all.toArray(String[]::new), report));
@@ -297,7 +294,7 @@ class RecoverTest {
     @Test
     void shouldNeverWriteOverOrIntoWhatIsThere() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
-        assertTrue(refusal("--dir=" + n1, "--member=m2=" + n1).contains("exists and is not empty"));
+        assertTrue(refusal("--dir=" + n1, "--member=m2=" + n1).contains("is not empty"));
         assertTrue(refusal("--dir=" + n1, "--member=m2=" + n1.resolve("m2")).contains("is inside " + n1));
     }
 

@@ -1,7 +1,7 @@
 package io.cairn.server.recover;
 
 import io.cairn.server.boot.DataDirectory;
-import io.cairn.server.boot.RestoredIdentity;
+import io.cairn.server.boot.SampleIdentities;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Report;
 import io.cairn.server.raft.storage.WrittenLog;
@@ -26,13 +26,13 @@ import java.util.Map;
 final class Sample {
     static final Map<String, String> MEMBERS = Map.of("n1", "127.0.0.1:1", "n2", "127.0.0.1:2", "n3", "127.0.0.1:3");
 
-    final RestoredIdentity identities;
+    final SampleIdentities identities;
     final List<Participant> voters = new ArrayList<>();
     private final Path folder;
 
     Sample(Path folder, String token) {
         this.folder = folder;
-        this.identities = new RestoredIdentity(MEMBERS, token, "");
+        this.identities = new SampleIdentities(MEMBERS, token);
         MEMBERS.forEach((name, address) -> voters.add(new Participant(identities.id(name), address, true)));
     }
 

@@ -1,4 +1,4 @@
-package io.cairn.server.offline;
+package io.cairn.server.disk;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;

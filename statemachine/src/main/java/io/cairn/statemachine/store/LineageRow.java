@@ -1,0 +1,44 @@
+package io.cairn.statemachine.store;
+
+import io.cairn.statemachine.ByteReader;
+import io.cairn.statemachine.ByteWriter;
+import io.cairn.statemachine.Bytes;
+import io.cairn.statemachine.Restore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The restores that led to this cluster, newest first: a varint count, then the fields of each as fixed64. */
+final class LineageRow {
+    static final byte[] KEY = Bytes.utf8("lineage").array();
+
+    /** Older ones are forgotten, so that the lineage fits into the small {@code state} file of a backup. */
+    private static final int RESTORES_MAX = 32;
+
+    private LineageRow() {}
+
+    static List<Restore> read(Rows rows) {
+        byte[] row = rows.read(Family.META, KEY);
+        return row == null ? List.of() : MetaRows.parse(row, LineageRow::decode);
+    }
+
+    private static List<Restore> decode(ByteReader in) {
+        List<Restore> lineage = new ArrayList<>();
+        for (long left = in.readVarint(); left > 0; left--) {
+            lineage.add(new Restore(in.readFixed64(), in.readFixed64(), in.readFixed64(), in.readFixed64()));
+        }
+        return List.copyOf(lineage);
+    }
+
+    static byte[] encode(Restore newest, List<Restore> earlier) {
+        List<Restore> lineage = Stream.concat(Stream.of(newest), earlier.stream()).limit(RESTORES_MAX).toList();
+        ByteWriter out = new ByteWriter().writeVarint(lineage.size());
+        for (Restore restore : lineage) {
+            out.writeFixed64(restore.sourceCluster())
+                    .writeFixed64(restore.sourceRevision())
+                    .writeFixed64(restore.firstRevision())
+                    .writeFixed64(restore.millis());
+        }
+        return out.toArray();
+    }
+}
