@@ -1,6 +1,5 @@
 package io.cairn.server;
 
-import io.cairn.server.boot.RestoredFounding;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.peer.PeerRequest.CallCase;
 import io.cairn.server.apply.Applier;
@@ -14,6 +13,7 @@ import io.cairn.server.boot.JoinProgress;
 import io.cairn.server.boot.JoinService;
 import io.cairn.server.boot.Joining;
 import io.cairn.server.boot.OpenedState;
+import io.cairn.server.boot.RestoredFounding;
 import io.cairn.server.boot.StartBarrier;
 import io.cairn.server.boot.StartRefused;
 import io.cairn.server.checkpoint.CheckpointFetcher;
@@ -229,7 +229,14 @@ public final class Peer implements AutoCloseable {
                 applier.appliedIndex(),
                 fetcher::fetchedBytes,
                 () -> !fetcher.noRoom().isEmpty());
-        boot = new Boot(config, directory, log, calls, new Joining(directory, log, calls, catchUp, store), new RestoredFounding(directory, state.checkpoints(), config.memory().store(), applier::startFrom));
+        boot = new Boot(
+                config,
+                directory,
+                log,
+                calls,
+                new Joining(directory, log, calls, catchUp, store),
+                new RestoredFounding(
+                        directory, state.checkpoints(), config.memory().store(), applier::startFrom));
         memberService = resources.push(
                 new MemberService(log, store, proposer, calls, config.maxLearners(), config.electionTimeoutMax()));
         leaseQuota = new LeaseQuota(config.memory().leases(), store::view, proposer);

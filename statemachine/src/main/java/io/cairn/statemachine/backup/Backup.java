@@ -15,7 +15,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * A backup directory: a checkpoint ({@code manifest} and {@code files/}), {@code state}, and {@code verified} once it
@@ -59,17 +58,6 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
             return Long.parseLong(at);
         } catch (NumberFormatException e) {
             throw new CorruptCheckpointException(VERIFIED, "is malformed: " + e.getMessage(), e);
-        }
-    }
-
-    /** The folders in {@code root} that may be backups, by name: the highest revision comes last. */
-    public static List<Path> in(Path root) throws IOException {
-        try (Stream<Path> entries = Files.list(root)) {
-            return entries.filter(p -> Files.isDirectory(p)
-                            && !String.valueOf(p.getFileName()).startsWith("."))
-                    .filter(p -> Files.exists(p.resolve(Manifest.NAME)) || Files.exists(p.resolve(BackupState.NAME)))
-                    .sorted()
-                    .toList();
         }
     }
 

@@ -1,8 +1,8 @@
 package io.cairn.statemachine.backup;
 
 import io.cairn.statemachine.Restore;
-import java.util.ArrayList;
 import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -36,8 +36,8 @@ public record BackupState(String peer, long revision, long compactedRevision, in
                 LINES[3] + compactedRevision,
                 LINES[4] + HexFormat.of().toHexDigits(hash)));
         for (Restore restore : lineage) {
-            lines.add(RESTORE + HexFormat.of().toHexDigits(restore.sourceCluster()) + " " + restore.sourceRevision() + " "
-                    + restore.firstRevision() + " " + restore.millis());
+            lines.add(RESTORE + HexFormat.of().toHexDigits(restore.sourceCluster()) + " " + restore.sourceRevision()
+                    + " " + restore.firstRevision() + " " + restore.millis());
         }
         return CheckedText.encode(lines);
     }
@@ -61,7 +61,12 @@ public record BackupState(String peer, long revision, long compactedRevision, in
                     values.get(1),
                     Long.parseLong(values.get(2)),
                     Long.parseLong(values.get(3)),
-                    HexFormat.fromHexDigits(values.get(4)), values.stream().skip(LINES.length).filter(line -> line.startsWith(RESTORE)).map(BackupState::restore).toList());
+                    HexFormat.fromHexDigits(values.get(4)),
+                    values.stream()
+                            .skip(LINES.length)
+                            .filter(line -> line.startsWith(RESTORE))
+                            .map(BackupState::restore)
+                            .toList());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new CorruptCheckpointException(NAME, "is malformed: " + e.getMessage(), e);
         }

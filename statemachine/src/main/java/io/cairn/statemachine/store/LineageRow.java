@@ -31,7 +31,9 @@ final class LineageRow {
     }
 
     static byte[] encode(Restore newest, List<Restore> earlier) {
-        List<Restore> lineage = Stream.concat(Stream.of(newest), earlier.stream()).limit(RESTORES_MAX).toList();
+        List<Restore> lineage = Stream.concat(Stream.of(newest), earlier.stream())
+                .limit(RESTORES_MAX)
+                .toList();
         ByteWriter out = new ByteWriter().writeVarint(lineage.size());
         for (Restore restore : lineage) {
             out.writeFixed64(restore.sourceCluster())

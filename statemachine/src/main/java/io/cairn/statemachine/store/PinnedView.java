@@ -1,6 +1,5 @@
 package io.cairn.statemachine.store;
 
-import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupNote;
 import io.cairn.statemachine.Bytes;
@@ -12,6 +11,7 @@ import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.Principal;
+import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;

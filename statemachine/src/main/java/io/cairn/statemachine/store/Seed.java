@@ -1,15 +1,13 @@
 package io.cairn.statemachine.store;
 
-import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.BackupNote;
 import io.cairn.statemachine.Configuration;
-import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Position;
+import io.cairn.statemachine.Restore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;

@@ -1,15 +1,15 @@
 package io.cairn.statemachine.store;
 
-import java.util.ArrayList;
-import io.cairn.statemachine.Restore;
 import static io.cairn.statemachine.store.Fixture.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.statemachine.Position;
+import io.cairn.statemachine.Restore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Seeding a new cluster with existing data. */
 class SeedTest {
     private static final Restore RESTORE = new Restore(5, 2, 102, 1000);
-    private static final Seed.Beginning BEGINNING = new Seed.Beginning(List.of(), Fixture.configuration(7), RESTORE, true);
+    private static final Seed.Beginning BEGINNING =
+            new Seed.Beginning(List.of(), Fixture.configuration(7), RESTORE, true);
 
     /** More file numbers than RocksDB has allocated in a store this new. */
     private static final int TABLES = 100;

@@ -10,6 +10,7 @@ import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,7 +102,7 @@ public final class BackupCommand extends CommandGroup {
         protected int run() {
             Map<String, String> proof = staging.local(
                     source,
-                    path -> StoreProcess.backup(console(), List.of("verify", "--path=" + path))
+                    found -> StoreProcess.backup(console(), List.of("verify", "--path=" + found.path()))
                             .get(0));
             String path = BackupStaging.named(source, proof);
             boolean compared = Boolean.parseBoolean(proof.get("compared"));
@@ -155,9 +156,14 @@ public final class BackupCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            List<String> newCluster = cluster.args();
-            List<Map<String, String>> members =
-                    staging.local(source, path -> StoreProcess.restore(console(), path, !skipHashCheck, newCluster));
+            List<String> newCluster = new ArrayList<>(cluster.args());
+            List<Map<String, String>> members = staging.local(source, found -> {
+                newCluster.add("--highest=" + found.highestRevision());
+                if (!wantsJson()) {
+                    console().line("restoring " + found.path().getFileName());
+                }
+                return StoreProcess.restore(console(), found.path(), !skipHashCheck, newCluster);
+            });
             if (wantsJson()) {
                 print(NewClusterOptions.json(members));
             } else {

@@ -34,7 +34,7 @@ final class BackupListCommand extends CliCommand {
     }
 
     private static Table table(List<StoredBackup> backups) {
-        Table table = new Table("name", "cluster", "revision", "age", "size", "verified");
+        Table table = new Table("name", "cluster", "revision", "age", "size", "restored from", "verified");
         for (StoredBackup backup : backups) {
             table.row(
                     backup.name(),
@@ -44,6 +44,7 @@ final class BackupListCommand extends CliCommand {
                     backup.manifest()
                             .map(manifest -> ByteSize.format(manifest.bytes()))
                             .orElse(""),
+                    Lineage.of(backup).last().map(Lineage.Restore::toString).orElse(""),
                     backup.problem()
                             .map(problem -> "CORRUPT " + problem)
                             .or(() -> backup.verified().map(time -> age(time) + " ago"))
@@ -70,6 +71,11 @@ final class BackupListCommand extends CliCommand {
                 .putUnlessEmpty("peer", backup.state().value("peer").orElse(""))
                 .putUnlessEmpty(
                         "cluster_id", backup.clusterId().map(Long::toHexString).orElse(""))
+                .put(
+                        "lineage",
+                        Lineage.of(backup).restores().stream()
+                                .map(Lineage.Restore::json)
+                                .toList())
                 .putUnlessEmpty("problem", backup.problem().orElse(""));
     }
 }

@@ -44,20 +44,23 @@ final class BackupStaging {
     }
 
     /** Calls the function with the backup's local path, downloading it first if needed. */
-    <T> T local(String source, Function<Path, T> work) {
-        if (!S3Address.is(source)) {
-            return work.apply(Path.of(source));
+    <T> T local(String source, Function<RestoreSource, T> work) {
+        try {
+            return S3Address.is(source) ? fetched(source, work) : work.apply(RestoreSource.local(Path.of(source)));
+        } catch (IOException e) {
+            throw failure(e);
         }
+    }
+
+    private <T> T fetched(String source, Function<RestoreSource, T> work) throws IOException {
         S3Address address = address(source);
         try (BucketBackups store = BucketBackups.open(address);
                 StagingFolder fetched = StagingFolder.toFetch(folder(), address)) {
             try {
-                return work.apply(store.fetch(fetched.path()));
+                return work.apply(RestoreSource.fetch(store, address, fetched.path()));
             } finally {
                 fetched.clear();
             }
-        } catch (IOException e) {
-            throw failure(e);
         }
     }
 

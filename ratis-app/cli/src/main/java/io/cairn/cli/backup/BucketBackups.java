@@ -161,16 +161,14 @@ final class BucketBackups implements BackupStore {
     }
 
     /**
-     * Downloads the backup named by the address, or the newest. Does not verify it against its manifest.
+     * Downloads a backup. Does not verify it against its manifest.
      *
      * @param into the parent folder for the download
      * @return the backup's folder, in the local layout
      */
-    Path fetch(Path into) throws IOException {
-        List<BackupName> good = good();
-        BackupName backup = address.backup().orElse(good.isEmpty() ? null : good.get(good.size() - 1));
-        if (backup == null || !good.contains(backup)) {
-            throw new IOException("there is no backup " + (backup == null ? "" : backup + " ") + "in " + address);
+    Path fetch(BackupName backup, Path into) throws IOException {
+        if (!good().contains(backup)) {
+            throw new IOException("there is no backup " + backup + " in " + address);
         }
         Path folder = into.resolve(backup.text());
         Path files = Files.createDirectories(folder.resolve("files"));

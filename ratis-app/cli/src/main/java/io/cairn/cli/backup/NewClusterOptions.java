@@ -5,7 +5,6 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +17,10 @@ final class NewClusterOptions {
     @Option(names = "--all", paramLabel = "DATA-ROOT", description = "make DATA-ROOT/NAME for every member")
     private @Nullable Path all;
 
-    @Option(names = "--data-dir", paramLabel = "DIR", description = "an empty or missing directory; may be a mount point")
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "an empty or missing directory; may be a mount point")
     private @Nullable Path dataDir;
 
     @Option(names = "--name", paramLabel = "NAME", description = "the member it is for")

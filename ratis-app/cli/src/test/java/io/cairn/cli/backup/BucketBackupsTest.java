@@ -122,20 +122,22 @@ class BucketBackupsTest {
 
     @Test
     void shouldFetchTheNewestOrTheOneThatIsNamed() throws IOException {
-        assertThrows(IOException.class, () -> backups.fetch(folder));
+        assertThrows(IOException.class, () -> RestoreSource.fetch(backups, ADDRESS, folder));
         Path first = backup(1, "a", "b");
         backups.upload(first);
         Path second = backup(2, "b");
         backups.upload(second);
-        Path fetched = backups.fetch(folder.resolve("fetched"));
+        Path fetched =
+                RestoreSource.fetch(backups, ADDRESS, folder.resolve("fetched")).path();
         assertEquals(second.getFileName(), fetched.getFileName());
         for (String file : List.of("manifest", "state", "verified", "files/b")) {
             assertArrayEquals(Files.readAllBytes(second.resolve(file)), Files.readAllBytes(fetched.resolve(file)));
         }
         S3Address named = S3Address.parse("s3://bucket/cairn/" + first.getFileName());
-        Path other = new BucketBackups(named, bucket).fetch(folder.resolve("fetched"));
-        assertEquals("a", Files.readString(other.resolve("files/a")));
+        RestoreSource other = RestoreSource.fetch(backups, named, folder.resolve("fetched"));
+        assertEquals(2, other.highestRevision());
+        assertEquals("a", Files.readString(other.path().resolve("files/a")));
         S3Address missing = S3Address.parse("s3://bucket/cairn/" + BackupNames.of(9, "2026-01-01T00:00:00Z"));
-        assertThrows(IOException.class, () -> new BucketBackups(missing, bucket).fetch(folder));
+        assertThrows(IOException.class, () -> RestoreSource.fetch(backups, missing, folder));
     }
 }

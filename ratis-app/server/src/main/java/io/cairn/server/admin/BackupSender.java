@@ -154,7 +154,8 @@ final class BackupSender implements Streaming {
 
     private ByteString proof(Kept kept) {
         StoredState state = kept.state();
-        BackupState proof = new BackupState(peerName.get(), state.revision(), state.compactedRevision(), kept.hash(), kept.lineage());
+        BackupState proof = new BackupState(
+                peerName.get(), state.revision(), state.compactedRevision(), kept.hash(), kept.lineage());
         return UnsafeByteOperations.unsafeWrap(proof.encode());
     }
 

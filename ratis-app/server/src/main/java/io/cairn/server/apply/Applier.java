@@ -1,6 +1,5 @@
 package io.cairn.server.apply;
 
-import io.cairn.statemachine.checkpoint.Checkpoint;
 import io.cairn.server.contract.FailStop;
 import io.cairn.server.contract.FailStop.Removed;
 import io.cairn.server.raft.model.LogConsumer;
@@ -8,6 +7,7 @@ import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
+import io.cairn.statemachine.checkpoint.Checkpoint;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.store.Applied;
 import io.cairn.statemachine.store.OriginRow;

@@ -3,7 +3,6 @@ package io.cairn.server.backup;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Flags;
 import io.cairn.server.offline.NewMembers;
-import io.cairn.server.offline.NewMembers.Wanted;
 import io.cairn.server.offline.Report;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.checkpoint.CorruptCheckpointException;

@@ -4,29 +4,21 @@ import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Report;
 import io.cairn.statemachine.backup.Backup;
 import io.cairn.statemachine.backup.Proof;
+import io.cairn.statemachine.checkpoint.Checkpoint;
 import io.cairn.statemachine.checkpoint.Manifest;
 import io.cairn.statemachine.checkpoint.Verification;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.List;
 
 /** A backup from {@code cairn backup save}, verified against its file checksums and the source peer's state hash. */
 record SavedBackup(Backup backup, Scratch scratch) implements Source {
     static SavedBackup of(Path path) throws IOException, Failure {
-        return new SavedBackup(Backup.open(chosen(path)), new Scratch(path));
-    }
-
-    private static Path chosen(Path path) throws IOException, Failure {
-        if (Files.exists(path.resolve(Manifest.NAME)) || Files.isDirectory(path.resolve("files"))) {
-            return path;
+        if (Files.notExists(path.resolve(Manifest.NAME)) && Files.notExists(path.resolve(Checkpoint.FILES))) {
+            throw new Failure(path + " is neither a backup nor an etcd data directory");
         }
-        List<Path> backups = Backup.in(path);
-        if (backups.isEmpty()) {
-            throw new Failure("there is no backup in " + path);
-        }
-        return backups.get(backups.size() - 1);
+        return new SavedBackup(Backup.open(path), new Scratch(path));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.cairn.server.backup;
 
-import io.cairn.server.disk.OwnerOnly;
 import io.cairn.server.disk.FileTrees;
+import io.cairn.server.disk.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

@@ -8,10 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * The input of a verify or restore: a backup, a directory of backups (the newest is used), a Cairn or etcd snapshot
- * file, or an etcd data directory.
- */
+/** The input of a verify or restore: a backup, a Cairn or etcd snapshot file, or an etcd data directory. */
 sealed interface Source extends NewMembers.Source, AutoCloseable permits SavedBackup, ImportedSnapshot {
     /**
      * @param beside temporary files go next to this path, since the backup may be on read-only storage
@@ -22,7 +19,7 @@ sealed interface Source extends NewMembers.Source, AutoCloseable permits SavedBa
             return ImportedSnapshot.of(path, beside, checkHash, report);
         }
         if (!Files.isDirectory(path)) {
-            throw new Failure(path + " is neither a backup nor a folder of backups nor a snapshot file");
+            throw new Failure(path + " does not exist");
         }
         EtcdDataDirectory etcd = new EtcdDataDirectory(path);
         return etcd.exists()

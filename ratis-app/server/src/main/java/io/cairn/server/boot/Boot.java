@@ -1,30 +1,20 @@
 package io.cairn.server.boot;
 
-import io.cairn.server.boot.Introductions.Round;
 import io.cairn.api.peer.Founder;
-import io.cairn.api.peer.HelloRequest;
 import io.cairn.api.peer.HelloResponse;
 import io.cairn.api.peer.PeerMember;
-import io.cairn.api.peer.PeerRequest;
-import io.cairn.api.peer.Refusal;
-import io.cairn.server.config.HostPort;
+import io.cairn.server.boot.Introductions.Round;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.peer.PeerCalls;
-import io.cairn.server.peer.PeerCalls.PeerRefusal;
 import io.cairn.server.raft.ConsensusLog;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.CrashPoint;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +35,13 @@ public final class Boot {
     private volatile List<Founder> adopted = List.of();
     private volatile String waitingFor = "";
 
-    public Boot(PeerConfig config, DataDirectory directory, ConsensusLog log, PeerCalls calls, Joining joining, RestoredFounding restored) {
+    public Boot(
+            PeerConfig config,
+            DataDirectory directory,
+            ConsensusLog log,
+            PeerCalls calls,
+            Joining joining,
+            RestoredFounding restored) {
         this.config = config;
         this.directory = directory;
         this.log = log;
@@ -149,7 +145,8 @@ public final class Boot {
             }
         }
         // A peer that has a cluster but is still catching up is not a founder; it will report that cluster later.
-        boolean allNew = answers.values().stream().allMatch(answer -> answer.getClusterId() == 0 && !isRestored(answer));
+        boolean allNew =
+                answers.values().stream().allMatch(answer -> answer.getClusterId() == 0 && !isRestored(answer));
         if (!decider().equals(config.name())
                 || answers.size() < config.initialCluster().size() - 1
                 || !allNew) {

@@ -1,8 +1,8 @@
 package io.cairn.server.boot;
 
-import io.cairn.server.disk.FileTrees;
 import io.cairn.server.boot.Identity.Phase;
 import io.cairn.server.config.EarlierStart;
+import io.cairn.server.disk.FileTrees;
 import io.cairn.server.disk.OwnerOnly;
 import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;
@@ -13,7 +13,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,8 +96,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     static FileChannel lock(Path path) throws IOException, StartRefused {
-        FileChannel channel =
-                FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         @Nullable FileLock lock;
         try {
             lock = channel.tryLock();
@@ -147,7 +145,8 @@ public final class DataDirectory implements AutoCloseable {
     private static void refuseOtherFiles(Path path) throws IOException, StartRefused {
         List<String> others = contents(path);
         if (others.equals(List.of(RestoredStore.DIRECTORY))) {
-            throw new StartRefused("a restore into the data directory " + path + " has not finished; wait for it, or run it again");
+            throw new StartRefused(
+                    "a restore into the data directory " + path + " has not finished; wait for it, or run it again");
         }
         if (!others.isEmpty() && !new IdentityFile(path).exists()) {
             throw new StartRefused("the data directory " + path + " has no identity but holds " + others.get(0)
@@ -256,6 +255,10 @@ public final class DataDirectory implements AutoCloseable {
     /** Where a damaged store is kept until there is a good one. */
     Path damagedStore() {
         return path.resolve("store.damaged");
+    }
+
+    Path path() {
+        return path;
     }
 
     RestoredStore restored() {

@@ -9,7 +9,8 @@ import java.time.Instant;
  */
 final class FirstRevision {
     /** No cluster began by the clock before. A late epoch keeps revisions short. */
-    private static final long EPOCH_MILLIS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
+    private static final long EPOCH_MILLIS =
+            Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     /**
      * More than a cluster sustains over its life. Revisions stay below 10^14, which Lua's and other JSON encoders print

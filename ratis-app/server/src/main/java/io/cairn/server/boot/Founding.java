@@ -1,12 +1,12 @@
 package io.cairn.server.boot;
 
-import io.cairn.api.peer.RestoredCluster;
-import java.security.SecureRandom;
 import io.cairn.api.peer.Founder;
+import io.cairn.api.peer.RestoredCluster;
 import io.cairn.statemachine.Configuration.Participant;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,12 +22,15 @@ final class Founding {
 
     /** Also covers the data that the cluster began with. */
     static long clusterId(RestoredCluster cluster, String token) {
-        return clusterId(cluster.getFoundersList(), token,
+        return clusterId(
+                cluster.getFoundersList(),
+                token,
                 cluster.getData().toStringUtf8() + cluster.getFirstRevision() + " " + cluster.getBeganMillis() + "\n");
     }
 
     private static long clusterId(List<Founder> founders, String token, String data) {
-        StringBuilder text = new StringBuilder("cairn cluster\n").append(token).append('\n').append(data);
+        StringBuilder text =
+                new StringBuilder("cairn cluster\n").append(token).append('\n').append(data);
         founders.stream()
                 .sorted(Comparator.comparing(Founder::getName))
                 .forEach(f -> text.append(f.getName())

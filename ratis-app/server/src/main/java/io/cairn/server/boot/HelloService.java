@@ -29,7 +29,13 @@ public final class HelloService implements PeerService.Call {
     private final Store store;
 
     /** @param founders the list this peer has adopted; empty before */
-    HelloService(DataDirectory directory, Founder me, Supplier<List<Founder>> founders, RestoredFounding restored, LogState log, Store store) {
+    HelloService(
+            DataDirectory directory,
+            Founder me,
+            Supplier<List<Founder>> founders,
+            RestoredFounding restored,
+            LogState log,
+            Store store) {
         this.directory = directory;
         this.me = me;
         this.founders = founders;

@@ -59,7 +59,15 @@ public record Identity(
     }
 
     Identity adopted(long cluster, List<Participant> list) {
-        return new Identity(id, name, token, phase == Phase.SEEDED ? Phase.RESTORED : Phase.ADOPTED, cluster, list, incarnation, claim);
+        return new Identity(
+                id,
+                name,
+                token,
+                phase == Phase.SEEDED ? Phase.RESTORED : Phase.ADOPTED,
+                cluster,
+                list,
+                incarnation,
+                claim);
     }
 
     Identity joining(long cluster, List<Participant> members) {

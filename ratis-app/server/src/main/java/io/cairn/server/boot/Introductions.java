@@ -50,14 +50,18 @@ final class Introductions {
     /** @param members the host:port of each peer port, by name; this peer is skipped */
     Round ask(Map<String, String> members) throws StartRefused, InterruptedException {
         Map<String, HelloResponse> answers = new LinkedHashMap<>();
-        List<String> others = members.keySet().stream().filter(name -> !name.equals(hello.getMe().getName())).toList();
+        List<String> others = members.keySet().stream()
+                .filter(name -> !name.equals(hello.getMe().getName()))
+                .toList();
         for (String name : others) {
             HelloResponse answer = ask(members.get(name));
             if (answer != null && answer.getMe().getName().equals(name)) {
                 answers.put(name, answer);
             }
         }
-        return new Round(answers, others.stream().filter(name -> !answers.containsKey(name)).toList());
+        return new Round(
+                answers,
+                others.stream().filter(name -> !answers.containsKey(name)).toList());
     }
 
     private @Nullable HelloResponse ask(String address) throws StartRefused, InterruptedException {

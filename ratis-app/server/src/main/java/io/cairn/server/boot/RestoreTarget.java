@@ -89,7 +89,8 @@ public final class RestoreTarget implements AutoCloseable {
     /** Root restores into the directory of a service account, which could not read root's files. */
     private void passToOwner() throws IOException {
         PosixFileAttributes owner = Files.readAttributes(path, PosixFileAttributes.class);
-        if (!Files.getAttribute(restored.path(), "unix:uid").equals(0) || Files.getAttribute(path, "unix:uid").equals(0)) {
+        if (!Files.getAttribute(restored.path(), "unix:uid").equals(0)
+                || Files.getAttribute(path, "unix:uid").equals(0)) {
             return;
         }
         for (Path entry : List.of(restored.path(), path.resolve(IdentityFile.NAME), path.resolve(DataDirectory.LOCK))) {

@@ -105,8 +105,11 @@ public record RestoredData(Contents contents, Options options, long highestRevis
             String[] parts = member.split("=", 2);
             members.put(parts[0], parts[1]);
         }
-        OptionalLong bump = values.get(5).equals(BY_CLOCK) ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(values.get(5)));
+        OptionalLong bump =
+                values.get(5).equals(BY_CLOCK) ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(values.get(5)));
         return new RestoredData(
-                contents, new Options(members, bump, Boolean.parseBoolean(values.get(6))), Long.parseLong(values.get(7)));
+                contents,
+                new Options(members, bump, Boolean.parseBoolean(values.get(6))),
+                Long.parseLong(values.get(7)));
     }
 }

@@ -1,8 +1,8 @@
 package io.cairn.server.boot;
 
+import com.google.protobuf.ByteString;
 import io.cairn.api.peer.Founder;
 import io.cairn.api.peer.RestoredCluster;
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,7 +79,8 @@ final class RestoredFounders {
 
     private long highestRevision() {
         return all.stream()
-                .mapToLong(candidate -> candidate.data() == null ? 0 : candidate.data().highestRevision())
+                .mapToLong(candidate ->
+                        candidate.data() == null ? 0 : candidate.data().highestRevision())
                 .reduce(own.contents().revision(), Math::max);
     }
 
@@ -90,7 +91,9 @@ final class RestoredFounders {
                 .filter(data -> data != null && !data.matches(own))
                 .findFirst()
                 .orElse(null);
-        return all.stream().map(c -> c.name() + " has " + describe(c.data(), other)).collect(Collectors.joining("; "));
+        return all.stream()
+                .map(c -> c.name() + " has " + describe(c.data(), other))
+                .collect(Collectors.joining("; "));
     }
 
     private String describe(@Nullable RestoredData data, @Nullable RestoredData other) {

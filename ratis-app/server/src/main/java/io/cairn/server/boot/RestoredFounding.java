@@ -1,6 +1,5 @@
 package io.cairn.server.boot;
 
-import java.util.Comparator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cairn.api.peer.Founder;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -155,8 +155,9 @@ public final class RestoredFounding {
             throw new StartRefused("this directory was restored and can only found a new cluster, but "
                     + answer.getMe().getName() + " already runs cluster " + Long.toHexString(answer.getClusterId())
                     + difference(own, answer)
-                    + ". To join that cluster, start this peer with an empty data directory. To replace it, stop all"
-                    + " its members, then restore the same backup on each");
+                    + ". To join that cluster, run `" + Remedy.resetCommand(directory.path())
+                    + "` with its --endpoints and start this peer again. To replace it, stop all its members, then"
+                    + " restore the same backup into an empty directory on each");
         }
     }
 
@@ -164,7 +165,8 @@ public final class RestoredFounding {
         if (answer.getClusterId() != clusterId(answer.getRestoredCluster())) {
             return "";
         }
-        RestoredData theirs = RestoredData.decode(answer.getRestoredCluster().getData().toByteArray());
+        RestoredData theirs =
+                RestoredData.decode(answer.getRestoredCluster().getData().toByteArray());
         return theirs.matches(own)
                 ? ", from an earlier restore of the same data"
                 : ", which began with " + theirs.contrast(own) + "; this directory has " + own.contrast(theirs);
@@ -173,9 +175,10 @@ public final class RestoredFounding {
     private static List<Candidate> candidates(Founder me, RestoredData own, Round round) throws IOException {
         List<Candidate> all = new ArrayList<>();
         for (String name : own.options().members().keySet()) {
-            all.add(name.equals(me.getName())
-                    ? new Candidate(name, me.getId(), own, System.currentTimeMillis())
-                    : candidate(round.answers().get(name)));
+            all.add(
+                    name.equals(me.getName())
+                            ? new Candidate(name, me.getId(), own, System.currentTimeMillis())
+                            : candidate(round.answers().get(name)));
         }
         return all;
     }
@@ -193,8 +196,9 @@ public final class RestoredFounding {
 
     private static RestoredCluster propose(RestoredFounders founders) {
         if (founders.clockIsBehind()) {
-            LOG.warn("the members' clocks are behind the revisions in the backups. If another restore was made since the"
-                    + " newest backup, its revisions may be used again");
+            LOG.warn(
+                    "the members' clocks are behind the revisions in the backups. If another restore was made since the"
+                            + " newest backup, its revisions may be used again");
         }
         return founders.propose(Founding::randomId);
     }
@@ -203,7 +207,8 @@ public final class RestoredFounding {
     private void adopt(RestoredCluster cluster) throws IOException {
         long clusterId = clusterId(cluster);
         Checkpoint checkpoint = directory.restored().checkpoint(cluster, clusterId, checkpoints, options);
-        Files.write(directory.founding(), cluster.toByteArray(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+        Files.write(
+                directory.founding(), cluster.toByteArray(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
         directory.adopt(clusterId, Founding.participants(cluster.getFoundersList()));
         CrashPoint.FOUNDERS_ADOPTED.reached();
         adopted = cluster;

@@ -3,13 +3,13 @@ package io.cairn.server.boot;
 import io.cairn.api.peer.Founder;
 import io.cairn.api.peer.RestoredCluster;
 import io.cairn.server.disk.FileTrees;
+import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Restore;
-import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.backup.CheckedText;
 import io.cairn.statemachine.checkpoint.Checkpoint;
-import io.cairn.statemachine.checkpoint.Checkpoints;
 import io.cairn.statemachine.checkpoint.Checkpoint.Claim;
+import io.cairn.statemachine.checkpoint.Checkpoints;
 import io.cairn.statemachine.store.Inspection;
 import io.cairn.statemachine.store.Seed;
 import io.cairn.statemachine.store.Store;
@@ -45,7 +45,8 @@ final class RestoredStore {
     }
 
     void describe(RestoredData data) throws IOException {
-        Files.write(path.resolve(RestoredData.FILE), data.encode(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+        Files.write(
+                path.resolve(RestoredData.FILE), data.encode(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
         FileTrees.sync(store());
         FileTrees.sync(path);
     }
@@ -72,7 +73,8 @@ final class RestoredStore {
         List<Founder> founders = cluster.getFoundersList();
         return new Seed.Beginning(
                 founders.stream()
-                        .map(f -> new Member(f.getId(), f.getName(), List.of("http://" + f.getPeerUrl()), List.of(), true))
+                        .map(f -> new Member(
+                                f.getId(), f.getName(), List.of("http://" + f.getPeerUrl()), List.of(), true))
                         .toList(),
                 new Configuration(Founding.participants(founders), List.of()),
                 new Restore(

@@ -1,12 +1,11 @@
 package io.cairn.server.checkpoint;
 
-import io.cairn.statemachine.Restore;
-import java.util.List;
 import io.cairn.server.contract.BackupSource;
 import io.cairn.server.contract.BackupSource.Kept;
 import io.cairn.server.contract.SnapshotControl;
 import io.cairn.server.contract.Unavailable;
 import io.cairn.server.snapshotfile.SnapshotFile;
+import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.checkpoint.Checkpoint;
 import io.cairn.statemachine.checkpoint.Checkpoints;
 import io.cairn.statemachine.checkpoint.Checkpoints.Pin;
@@ -15,6 +14,7 @@ import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoredState;
 import io.cairn.statemachine.store.View;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.cairn.server.contract;
 
 import io.cairn.statemachine.Restore;
-import java.util.List;
 import io.cairn.statemachine.checkpoint.Manifest;
 import io.cairn.statemachine.store.StoredState;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 

@@ -1,14 +1,14 @@
 package io.cairn.server.offline;
 
 import io.cairn.server.boot.RestoredData;
-import java.util.OptionalLong;
-import java.util.TreeMap;
 import io.cairn.server.offline.NewMembers.Wanted;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /** Arguments from the CLI, which has already validated them: {@code --name=value}, some repeatable. */
 public final class Flags {
@@ -41,8 +41,8 @@ public final class Flags {
     public Wanted wanted() throws Failure {
         Map<String, Path> directories = new LinkedHashMap<>();
         pairs("member").forEach((name, directory) -> directories.put(name, Path.of(directory)));
-        RestoredData.Options options =
-                new RestoredData.Options(new TreeMap<>(pairs("peer")), number("bump"), Boolean.parseBoolean(one("compact")));
+        RestoredData.Options options = new RestoredData.Options(
+                new TreeMap<>(pairs("peer")), number("bump"), Boolean.parseBoolean(one("compact")));
         return new Wanted(directories, one("token"), options, number("highest").orElse(0));
     }
 

@@ -1,6 +1,5 @@
 package io.cairn.server.offline;
 
-import java.util.HexFormat;
 import io.cairn.server.boot.RestoreTarget;
 import io.cairn.server.boot.RestoredData;
 import io.cairn.server.boot.RestoredData.Contents;
@@ -12,6 +11,7 @@ import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -30,7 +30,8 @@ public final class NewMembers implements AutoCloseable {
      * @param directories name to the data directory to be filled; one member, or all of them
      * @param highestRevision of the backups beside the source; 0 if there are none
      */
-    public record Wanted(Map<String, Path> directories, String token, RestoredData.Options options, long highestRevision) {
+    public record Wanted(
+            Map<String, Path> directories, String token, RestoredData.Options options, long highestRevision) {
         public Wanted {
             directories = new LinkedHashMap<>(directories);
         }

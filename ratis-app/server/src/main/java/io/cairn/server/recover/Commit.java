@@ -1,7 +1,7 @@
 package io.cairn.server.recover;
 
-import io.cairn.server.offline.Failure;
 import io.cairn.server.disk.FileTrees;
+import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.NewMembers;
 import io.cairn.server.offline.NewMembers.Wanted;
 import io.cairn.server.offline.Report;

@@ -1,31 +1,23 @@
 package io.cairn.server.backup;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import java.util.stream.Stream;
-import io.cairn.server.boot.StartRefused;
-import java.nio.file.attribute.FileTime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cairn.server.boot.DataDirectory;
 import io.cairn.server.boot.Identity;
-import io.cairn.server.boot.OpenedState;
+import io.cairn.server.boot.StartRefused;
 import io.cairn.server.offline.Failure;
-import io.cairn.statemachine.Bytes;
-import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.backup.BackupState;
 import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
-import io.cairn.statemachine.command.Operation.Range;
-import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.StoreOptions;
-import io.cairn.statemachine.store.View;
 import io.cairn.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +39,7 @@ class RestoreBackupTest {
         return SampleBackup.run(
                 "restore",
                 "--check-hash=true",
-                "--path=" + backup.getParent(),
+                "--path=" + backup,
                 "--member=" + name + "=" + folder.resolve(root).resolve(name),
                 "--peer=n1=127.0.0.1:1",
                 "--peer=n2=127.0.0.1:2",
@@ -86,7 +78,8 @@ class RestoreBackupTest {
         restore("a", "n1", "t");
         Files.delete(folder.resolve("a/n1/identity"));
 
-        StartRefused refused = assertThrows(StartRefused.class, () -> DataDirectory.open(folder.resolve("a/n1"), "n1", "t"));
+        StartRefused refused =
+                assertThrows(StartRefused.class, () -> DataDirectory.open(folder.resolve("a/n1"), "n1", "t"));
         assertTrue(String.valueOf(refused.getMessage()).endsWith("run it again"), refused.getMessage());
         restore("a", "n1", "t");
         DataDirectory.open(folder.resolve("a/n1"), "n1", "t").close();
@@ -147,7 +140,8 @@ class RestoreBackupTest {
     /** Checksums cannot detect that the files hold a different state; opening them does. */
     @Test
     void shouldRefuseAnotherStateThanThePeerHad() throws Exception {
-        Files.write(backup.resolve("state"), new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of()).encode());
+        Files.write(
+                backup.resolve("state"), new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of()).encode());
         assertThrows(CorruptCheckpointException.class, () -> SampleBackup.run("verify", "--path=" + backup));
         assertThrows(CorruptCheckpointException.class, () -> restore("a", "n1", "t"));
         assertTrue(Files.notExists(folder.resolve("a/n1")));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
+import io.cairn.server.boot.DirectoryReset;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.backup.Backup;
@@ -55,8 +56,9 @@ class RestoreIT {
         cluster.peers().forEach(PeerProcess::start);
 
         assertRefused(odd, "which began with revision 51 of cluster 5", "this directory has revision 52 of cluster 5");
-        assertRefused(odd, "To join that cluster, start this peer with an empty data directory");
-        odd.wipe();
+        assertRefused(odd, "To join that cluster, run `cairn member reset " + odd.data());
+        cluster.peer(2).awaitReady();
+        DirectoryReset.run(odd.data(), clusterId(cluster.peer(2)));
         cluster.start().assertSameState();
         assertEquals(SampleBackup.KEYS, odd.client().all("key").size());
         assertEquals(3, odd.client().members().size());
@@ -84,9 +86,15 @@ class RestoreIT {
         restore(cluster, saved, peer);
         cluster.start();
         List<Restore> lineage = Backup.open(save(peer)).state().lineage();
-        assertEquals(List.of(secondCluster, 5L), lineage.stream().map(Restore::sourceCluster).toList());
-        assertEquals(List.of(second, 51L), lineage.stream().map(Restore::sourceRevision).toList());
-        assertEquals(List.of(peer.client().revision(), second), lineage.stream().map(Restore::firstRevision).toList());
+        assertEquals(
+                List.of(secondCluster, 5L),
+                lineage.stream().map(Restore::sourceCluster).toList());
+        assertEquals(
+                List.of(second, 51L),
+                lineage.stream().map(Restore::sourceRevision).toList());
+        assertEquals(
+                List.of(peer.client().revision(), second),
+                lineage.stream().map(Restore::firstRevision).toList());
     }
 
     @Test
@@ -104,7 +112,11 @@ class RestoreIT {
         destroy(cluster.peer(3));
         restore(cluster, backup, cluster.peer(3));
         cluster.start().assertSameState();
-        long seen = cluster.peer(1).client().put("lost", "by the next restore").getHeader().getRevision();
+        long seen = cluster.peer(1)
+                .client()
+                .put("lost", "by the next restore")
+                .getHeader()
+                .getRevision();
 
         destroy(cluster.peer(2));
         restore(cluster, backup, cluster.peer(2));
@@ -157,7 +169,9 @@ class RestoreIT {
         for (PeerProcess peer : peers) {
             List<String> args = new ArrayList<>(List.of("restore", "--check-hash=true", "--path=" + from));
             args.addAll(List.of("--token=cairn", "--compact=true", "--member=" + peer.name() + "=" + peer.data()));
-            cluster.peers().forEach(p -> args.add("--peer=" + p.name() + "=" + p.peerUrl().replace("http://", "")));
+            cluster.peers()
+                    .forEach(p ->
+                            args.add("--peer=" + p.name() + "=" + p.peerUrl().replace("http://", "")));
             SampleBackup.run(args.toArray(String[]::new));
         }
     }
@@ -170,12 +184,18 @@ class RestoreIT {
     private Path save(PeerProcess peer) throws IOException {
         String endpoint = "127.0.0.1:" + peer.place().clientPort();
         try (CairnClient client = CairnClient.connect(endpoint)) {
-            return client.backups().save(endpoint, folder.resolve("saved"), Await.LONG, (done, all) -> {}).directory();
+            return client.backups()
+                    .save(endpoint, folder.resolve("saved"), Await.LONG, (done, all) -> {})
+                    .directory();
         }
     }
 
     private static long clusterId(PeerProcess peer) {
-        return peer.client().kv().range(EtcdClient.range("key", false)).getHeader().getClusterId();
+        return peer.client()
+                .kv()
+                .range(EtcdClient.range("key", false))
+                .getHeader()
+                .getClusterId();
     }
 
     private static void assertRefused(PeerProcess peer, String... reasons) {

@@ -44,7 +44,8 @@ final class SampleBackup {
             Files.move(checkpoint.files(), backup.resolve("files"));
             try (View view = entries.store().view()) {
                 View.HashResult.Hash hash = (View.HashResult.Hash) view.hash(0);
-                BackupState state = new BackupState("n1", hash.revision(), hash.compactedRevision(), hash.hash(), List.of());
+                BackupState state =
+                        new BackupState("n1", hash.revision(), hash.compactedRevision(), hash.hash(), List.of());
                 Files.write(backup.resolve("state"), state.encode());
             }
             return backup;

@@ -40,12 +40,20 @@ class RestoredFoundersTest {
     private static RestoredFounders seenBy(
             RestoredData own, @Nullable RestoredData n1, @Nullable RestoredData n2, @Nullable RestoredData n3) {
         return new RestoredFounders(
-                own, List.of(new Candidate("n1", 1, n1, NOW), new Candidate("n2", 2, n2, NOW), new Candidate("n3", 3, n3, NOW)));
+                own,
+                List.of(
+                        new Candidate("n1", 1, n1, NOW),
+                        new Candidate("n2", 2, n2, NOW),
+                        new Candidate("n3", 3, n3, NOW)));
     }
 
     private static RestoredFounders withClocks(long n1, long n2, long n3) {
         return new RestoredFounders(
-                DATA, List.of(new Candidate("n1", 1, DATA, n1), new Candidate("n2", 2, DATA, n2), new Candidate("n3", 3, DATA, n3)));
+                DATA,
+                List.of(
+                        new Candidate("n1", 1, DATA, n1),
+                        new Candidate("n2", 2, DATA, n2),
+                        new Candidate("n3", 3, DATA, n3)));
     }
 
     private static long firstRevision(RestoredFounders founders) {
@@ -59,9 +67,12 @@ class RestoredFoundersTest {
             assertEquals(Optional.of("n2"), founders.decider());
             assertEquals(
                     List.of(UNUSED_ID, 2L, 3L),
-                    founders.propose(() -> UNUSED_ID).getFoundersList().stream().map(Founder::getId).toList());
+                    founders.propose(() -> UNUSED_ID).getFoundersList().stream()
+                            .map(Founder::getId)
+                            .toList());
         }
-        assertEquals(Optional.empty(), seenBy(OTHER_HASH, OTHER_HASH, DATA, DATA).decider());
+        assertEquals(
+                Optional.empty(), seenBy(OTHER_HASH, OTHER_HASH, DATA, DATA).decider());
     }
 
     @Test
@@ -107,7 +118,9 @@ class RestoredFoundersTest {
     @Test
     void shouldDeriveTheClusterIdFromTheDataToo() {
         RestoredCluster cluster = seenBy(DATA, DATA, DATA, DATA).propose(() -> UNUSED_ID);
-        RestoredCluster other = cluster.toBuilder().setData(ByteString.copyFrom(OTHER_HASH.encode())).build();
+        RestoredCluster other = cluster.toBuilder()
+                .setData(ByteString.copyFrom(OTHER_HASH.encode()))
+                .build();
 
         assertNotEquals(Founding.clusterId(cluster, "t"), Founding.clusterId(other, "t"));
     }

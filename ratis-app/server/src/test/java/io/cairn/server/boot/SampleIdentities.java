@@ -16,7 +16,12 @@ public final class SampleIdentities {
     public SampleIdentities(Map<String, String> members, String token) {
         this.token = token;
         members.forEach((name, address) -> founders.put(
-                name, Founder.newBuilder().setName(name).setId(Founding.randomId()).setPeerUrl(address).build()));
+                name,
+                Founder.newBuilder()
+                        .setName(name)
+                        .setId(Founding.randomId())
+                        .setPeerUrl(address)
+                        .build()));
     }
 
     public long clusterId() {
@@ -28,7 +33,15 @@ public final class SampleIdentities {
     }
 
     public void writeTo(Path directory, String name) throws IOException {
-        new IdentityFile(directory).write(new Identity(id(name), name, token, Identity.Phase.RESTORED, clusterId(),
-                Founding.participants(List.copyOf(founders.values())), 0, 0));
+        new IdentityFile(directory)
+                .write(new Identity(
+                        id(name),
+                        name,
+                        token,
+                        Identity.Phase.RESTORED,
+                        clusterId(),
+                        Founding.participants(List.copyOf(founders.values())),
+                        0,
+                        0));
     }
 }

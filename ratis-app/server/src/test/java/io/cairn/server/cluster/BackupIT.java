@@ -64,13 +64,13 @@ class BackupIT {
         assertOnlyNewFilesMoved(full, more);
         List<KeyValue> saved = first.client().all("key-");
         int hash = first.client().hash(more.revision()).getHash();
-        assertTrue(verb("verify", "--path=" + backups).contains("hash\t" + String.format("%08x", hash)));
+        assertTrue(verb("verify", "--path=" + more.directory()).contains("hash\t" + String.format("%08x", hash)));
         first.client().put("after", "the backup");
         long lastOld = first.client().revision();
         Set<Long> oldMembers = ids(first);
         cluster.peers().forEach(PeerProcess::kill);
 
-        restore(cluster, backups);
+        restore(cluster, more.directory());
         cluster.start();
         cluster.peer(3).kill();
         Path oldThird = keepForLater(cluster.peer(3));
@@ -132,11 +132,11 @@ class BackupIT {
     }
 
     /** Restores all three directories to their original locations with one command. */
-    private void restore(Cluster cluster, Path backups) throws Exception {
+    private void restore(Cluster cluster, Path backup) throws Exception {
         List<String> args = new ArrayList<>(List.of(
                 "restore",
                 "--check-hash=true",
-                "--path=" + backups,
+                "--path=" + backup,
                 "--token=cairn",
                 "--bump=" + BUMP,
                 "--compact=true"));

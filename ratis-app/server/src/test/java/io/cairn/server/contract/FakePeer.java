@@ -1,6 +1,5 @@
 package io.cairn.server.contract;
 
-import io.cairn.statemachine.Restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.api.admin.PeerStatusResponse;
@@ -21,6 +20,7 @@ import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.Principal;
+import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Operation.Range;

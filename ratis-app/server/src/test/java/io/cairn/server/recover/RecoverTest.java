@@ -1,22 +1,20 @@
 package io.cairn.server.recover;
 
-import io.cairn.statemachine.store.Store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.server.boot.DataDirectory;
 import io.cairn.server.boot.Identity;
-import io.cairn.server.boot.OpenedState;
 import io.cairn.server.boot.StartedDirectory;
-import io.cairn.server.offline.Failure;
 import io.cairn.server.disk.FileTrees;
+import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Report;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
 import java.io.ByteArrayOutputStream;
@@ -133,7 +131,10 @@ class RecoverTest {
             assertEquals(8, ((Outcome.Range) view.range(Range.of(KeyRange.all()))).count(), "k2 to k9");
         }
         try (Stream<Path> left = Files.list(made.resolve("cairn-restore"))) {
-            assertEquals(List.of("description", "store"), left.map(p -> p.getFileName().toString()).sorted().toList(), "no scratch is left");
+            assertEquals(
+                    List.of("description", "store"),
+                    left.map(p -> p.getFileName().toString()).sorted().toList(),
+                    "no scratch is left");
         }
     }
 

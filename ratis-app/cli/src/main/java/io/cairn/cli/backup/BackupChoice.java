@@ -1,0 +1,87 @@
+package io.cairn.cli.backup;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Which backup of a location is meant if the operator names none. Refuses to guess. */
+final class BackupChoice {
+    private final String location;
+    private final List<StoredBackup> backups;
+
+    /** @param location as the operator names it */
+    BackupChoice(String location, List<StoredBackup> backups) {
+        this.location = location.endsWith("/") ? location : location + "/";
+        this.backups = backups.stream()
+                .sorted(Comparator.comparingLong(BackupChoice::revision))
+                .toList();
+    }
+
+    /** 0 if there are no backups. Damaged ones count, since their revisions were given out. */
+    long highestRevision() {
+        return backups.stream().mapToLong(BackupChoice::revision).max().orElse(0);
+    }
+
+    /**
+     * The one with the highest revision, provided that its cluster has replaced all others in the location.
+     *
+     * @throws IOException if there is none, it is damaged, or another cluster's may be meant
+     */
+    StoredBackup newest() throws IOException {
+        if (backups.isEmpty()) {
+            throw new IOException("there is no backup in " + location);
+        }
+        StoredBackup newest = backups.get(backups.size() - 1);
+        if (newest.problem().isPresent()) {
+            throw new IOException("the newest backup, " + newest.name() + ", is corrupt ("
+                    + newest.problem().get() + ")"
+                    + alternatives(". Name another one; the newest that are not known to be corrupt:"));
+        }
+        if (!backups.stream().filter(other -> other.problem().isEmpty()).allMatch(other -> supersedes(newest, other))) {
+            throw new IOException(location + " has backups of clusters that are unrelated or ran at the same time"
+                    + alternatives(". Name a backup; the newest of each cluster:"));
+        }
+        return newest;
+    }
+
+    private static boolean supersedes(StoredBackup newest, StoredBackup other) {
+        Lineage lineage = Lineage.of(newest);
+        return newest.clusterId().equals(other.clusterId())
+                || lineage.isRelatedTo(Lineage.of(other))
+                        && lineage.last()
+                                .filter(restore -> restore.time().isAfter(time(other)))
+                                .isPresent();
+    }
+
+    private String alternatives(String heading) {
+        Map<Long, StoredBackup> newest = new LinkedHashMap<>();
+        backups.stream()
+                .filter(backup -> backup.problem().isEmpty())
+                .forEach(backup -> newest.put(backup.clusterId().orElse(0L), backup));
+        return newest.isEmpty()
+                ? ""
+                : newest.entrySet().stream()
+                        .map(each -> "\n  " + location + each.getValue().name() + "  (cluster "
+                                + Long.toHexString(each.getKey()) + ")")
+                        .collect(Collectors.joining("", heading, ""));
+    }
+
+    private static long revision(StoredBackup backup) {
+        return BackupName.parse(backup.name())
+                .map(BackupName::revision)
+                .or(() -> backup.state().value("revision").map(Long::parseLong))
+                .orElse(0L);
+    }
+
+    /** The manifest of an idle cluster may be older than its backup. */
+    private static Instant time(StoredBackup backup) {
+        return BackupName.parse(backup.name())
+                .map(BackupName::time)
+                .or(() -> backup.manifest().map(BackupManifest::created))
+                .orElse(Instant.EPOCH);
+    }
+}
