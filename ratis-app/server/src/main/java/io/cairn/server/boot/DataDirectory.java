@@ -78,7 +78,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             Identity identity = new IdentityFile(path).read();
             String address = identity.founders().stream()
-                    .filter(member -> identity.clusterId() != 0 && member.id() == identity.id())
+                    .filter(member -> member.id() == identity.id())
                     .map(Participant::address)
                     .findFirst()
                     .orElse(null);

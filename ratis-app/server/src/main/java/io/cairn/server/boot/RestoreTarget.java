@@ -3,6 +3,7 @@ package io.cairn.server.boot;
 import io.cairn.server.boot.Identity.Phase;
 import io.cairn.server.disk.FileTrees;
 import io.cairn.server.disk.OwnerOnly;
+import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -81,7 +82,9 @@ public final class RestoreTarget implements AutoCloseable {
     public void finish(String name, String token, RestoredData data) throws IOException {
         restored.describe(data);
         FileTrees.sync(path);
-        new IdentityFile(path).write(new Identity(Founding.randomId(), name, token, Phase.SEEDED, 0, List.of(), 0, 0));
+        long id = Founding.randomId();
+        Participant own = new Participant(id, data.options().members().get(name), true);
+        new IdentityFile(path).write(new Identity(id, name, token, Phase.SEEDED, 0, List.of(own), 0, 0));
         OwnerOnly.restrict(path);
         passToOwner();
     }

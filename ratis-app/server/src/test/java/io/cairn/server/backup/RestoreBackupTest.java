@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.cairn.server.boot.DataDirectory;
 import io.cairn.server.boot.Identity;
 import io.cairn.server.boot.StartRefused;
+import io.cairn.server.config.EarlierStart;
 import io.cairn.server.offline.Failure;
 import io.cairn.statemachine.backup.BackupState;
 import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,9 @@ class RestoreBackupTest {
     void shouldMakeADirectoryThatWaitsForItsCluster() throws Exception {
         String report = restore("a", "n1", "t");
 
+        assertEquals(
+                Optional.of(new EarlierStart("n1", "t", "127.0.0.1:1")),
+                DataDirectory.earlierStart(folder.resolve("a/n1")));
         assertTrue(report.contains("source_revision\t" + (SampleBackup.KEYS + 1)), report);
         try (DataDirectory directory = DataDirectory.open(folder.resolve("a/n1"), "n1", "t")) {
             assertEquals(Identity.Phase.SEEDED, directory.identity().phase());
