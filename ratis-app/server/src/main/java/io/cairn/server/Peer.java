@@ -235,8 +235,8 @@ public final class Peer implements AutoCloseable {
                 log,
                 calls,
                 new Joining(directory, log, calls, catchUp, store),
-                new RestoredFounding(
-                        directory, state.checkpoints(), config.memory().store(), applier::startFrom));
+                resources.push(new RestoredFounding(
+                        directory, state.checkpoints(), config.memory().store(), applier::startFrom)));
         memberService = resources.push(
                 new MemberService(log, store, proposer, calls, config.maxLearners(), config.electionTimeoutMax()));
         leaseQuota = new LeaseQuota(config.memory().leases(), store::view, proposer);

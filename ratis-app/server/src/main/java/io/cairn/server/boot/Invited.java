@@ -61,7 +61,7 @@ public final class Invited {
         long firstAnswer = 0;
         while (true) {
             HelloResponse answer = askAll();
-            if (answer != null && (follow(answer) || isLost(answer))) {
+            if (answer != null && (!answer.getStarted() || follow(answer) || isLost(answer))) {
                 return;
             }
             long now = System.nanoTime();
@@ -98,7 +98,7 @@ public final class Invited {
         }
     }
 
-    /** A response with this peer's invitation, or else any member's response; null if no peer has a cluster. */
+    /** A response with this peer's invitation, or else that of any member or restored peer; null if there is none. */
     private @Nullable HelloResponse askAll() throws IOException {
         HelloResponse some = null;
         for (HostPort other : config.initialCluster().values()) {
@@ -107,6 +107,12 @@ public final class Invited {
                 if (place(answer) != 0) {
                     return answer;
                 }
+                some = answer;
+            } else if (some == null
+                    && answer != null
+                    && answer.getClusterId() == 0
+                    && !answer.getRestoredData().isEmpty()) {
+                // It cannot found its cluster before this peer has opened its port and answered.
                 some = answer;
             }
         }

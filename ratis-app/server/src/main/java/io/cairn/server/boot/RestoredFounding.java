@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Founds a cluster from restored directories. Its ids and its first revision are decided here rather than by the
  * restore: members that are restored on separate machines must agree on them, yet no two restores may share them.
  */
-public final class RestoredFounding {
+public final class RestoredFounding implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestoredFounding.class);
 
     private final DataDirectory directory;
@@ -41,6 +41,8 @@ public final class RestoredFounding {
 
     /** Null unless this directory has founded a cluster from restored data. */
     private volatile @Nullable RestoredCluster adopted;
+
+    private boolean closed;
 
     /** Makes a checkpoint the state of this peer, before its log exists. */
     @FunctionalInterface
@@ -85,12 +87,13 @@ public final class RestoredFounding {
 
     /** Adds what other founders need to know. Thread-safe. */
     void describe(HelloResponse.Builder hello) {
+        hello.setClockMillis(System.currentTimeMillis());
         RestoredCluster cluster = adopted;
         if (cluster != null) {
             hello.setRestoredCluster(cluster);
         }
         if (data != null) {
-            hello.setRestoredData(ByteString.copyFrom(data.encode())).setClockMillis(System.currentTimeMillis());
+            hello.setRestoredData(ByteString.copyFrom(data.encode()));
         }
     }
 
@@ -110,17 +113,18 @@ public final class RestoredFounding {
                 return;
             }
             refuseRunningCluster(me, own, round);
-            String obstacle = round.waitingForSilent();
-            if (round.silent().isEmpty()) {
+            String obstacle = absence(round).orElse(null);
+            if (obstacle == null) {
                 RestoredFounders founders = new RestoredFounders(own, candidates(me, own, round));
-                if (founders.decider().equals(Optional.of(me.getName())) && noneHasCluster(round)) {
+                if (founders.decider().equals(Optional.of(me.getName()))) {
                     adopt(propose(founders));
                     return;
                 }
                 obstacle = founders.decider()
                         .map(decider -> decider + " to found the cluster")
-                        .orElse("a majority with this peer's data: " + founders.differences()
-                                + ". Restore the same backup, by its name, on all members");
+                        .orElse(
+                                "a majority with this peer's data: " + founders.differences()
+                                        + ". Stop all members, then restore one backup, by its name and with the same flags, on each");
             }
             waitingFor.accept(obstacle);
             introductions.pause(obstacle);
@@ -139,8 +143,16 @@ public final class RestoredFounding {
         return Founding.clusterId(cluster, directory.identity().token());
     }
 
-    private static boolean noneHasCluster(Round round) {
-        return round.answers().values().stream().allMatch(answer -> answer.getClusterId() == 0);
+    /** Why not all members are there to found a cluster; empty if they are. */
+    private static Optional<String> absence(Round round) {
+        if (!round.silent().isEmpty()) {
+            return Optional.of(round.waitingForSilent() + ". To do without a member, repeat the restore without it");
+        }
+        return round.answers().values().stream()
+                .filter(answer -> answer.getClusterId() != 0)
+                .findFirst()
+                .map(answer -> answer.getMe().getName() + ", which belongs to cluster "
+                        + Long.toHexString(answer.getClusterId()));
     }
 
     /** Joining instead would undo a restore without a word, if its members were replaced one at a time. */
@@ -156,7 +168,7 @@ public final class RestoredFounding {
                     + answer.getMe().getName() + " already runs cluster " + Long.toHexString(answer.getClusterId())
                     + difference(own, answer)
                     + ". To join that cluster, run `" + Remedy.resetCommand(directory.path())
-                    + "` with its --endpoints and start this peer again. To replace it, stop all its members, then"
+                    + "` with its --endpoints, and start this peer with its --initial-cluster and token. To replace it, stop all its members, then"
                     + " restore the same backup into an empty directory on each");
         }
     }
@@ -184,14 +196,12 @@ public final class RestoredFounding {
     }
 
     private static Candidate candidate(HelloResponse answer) throws IOException {
-        Founder founder = answer.getMe();
-        return answer.getRestoredData().isEmpty()
-                ? new Candidate(founder.getName(), founder.getId(), null, System.currentTimeMillis())
-                : new Candidate(
-                        founder.getName(),
-                        founder.getId(),
-                        RestoredData.decode(answer.getRestoredData().toByteArray()),
-                        answer.getClockMillis());
+        ByteString data = answer.getRestoredData();
+        return new Candidate(
+                answer.getMe().getName(),
+                answer.getMe().getId(),
+                data.isEmpty() ? null : RestoredData.decode(data.toByteArray()),
+                answer.getClockMillis());
     }
 
     private static RestoredCluster propose(RestoredFounders founders) {
@@ -204,7 +214,10 @@ public final class RestoredFounding {
     }
 
     /** The identity is the commit point; what precedes it is discarded at the next start. */
-    private void adopt(RestoredCluster cluster) throws IOException {
+    private synchronized void adopt(RestoredCluster cluster) throws IOException, InterruptedException {
+        if (closed) {
+            throw new InterruptedException();
+        }
         long clusterId = clusterId(cluster);
         Checkpoint checkpoint = directory.restored().checkpoint(cluster, clusterId, checkpoints, options);
         Files.write(
@@ -219,5 +232,11 @@ public final class RestoredFounding {
                 Long.toHexString(clusterId),
                 cluster.getFirstRevision(),
                 RestoredData.decode(cluster.getData().toByteArray()).contents());
+    }
+
+    /** Waits for a founding in progress, which uses the store and the directory. Interrupt its thread first. */
+    @Override
+    public synchronized void close() {
+        closed = true;
     }
 }

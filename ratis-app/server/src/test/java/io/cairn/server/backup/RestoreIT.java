@@ -106,11 +106,12 @@ class RestoreIT {
         cluster.peers().forEach(PeerProcess::start);
         awaitLogged(cluster.peer(1), "this directory is empty, and they must be a majority");
         awaitLogged(cluster.peer(2), "n1 has an empty data directory; n2 has revision 51");
-        awaitLogged(cluster.peer(2), "Restore the same backup, by its name, on all members");
+        awaitLogged(cluster.peer(2), "Stop all members, then restore one backup");
         assertFalse(cluster.peer(1).status().getReady());
 
-        destroy(cluster.peer(3));
-        restore(cluster, backup, cluster.peer(3));
+        cluster.peers().forEach(RestoreIT::destroy);
+        restore(cluster, backup, cluster.peer(2), cluster.peer(3));
+        cluster.peer(1).start("--initial-cluster-state=existing");
         cluster.start().assertSameState();
         long seen = cluster.peer(1)
                 .client()
