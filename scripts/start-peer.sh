@@ -107,13 +107,13 @@ run_supervised() {
       exit "$code"
     fi
     if ((code == EXIT_WRONG_SETTINGS)); then
-      die "the peer cannot run with these settings; not starting it again" "$code"
+      die "the peer refuses its settings or its data, see above; not starting it again" "$code"
     fi
     if ((code == EXIT_REMOVED)); then
       die "the peer was removed from its cluster; not starting it again" "$code"
     fi
     if [[ $EXITS_KILLED == *" $code "* ]]; then
-      die "somebody killed the peer (exit $code); not starting it again" "$code"
+      die "the peer was killed (exit $code), by somebody or for lack of memory (see dmesg); not starting it again" "$code"
     fi
     ((SECONDS - started < HEALTHY_SECONDS)) || backoff=$BACKOFF_MIN_SECONDS
     if ((code != EXIT_NO_ROOM)); then

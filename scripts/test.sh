@@ -61,7 +61,7 @@ case $tier in
   --all)
     chaos=(--minutes "${CHAOS_MINUTES:-45}")
     scripts_beside=(secure disk host-names etcd-snapshot image)
-    scripts_after=(debian page backup memory)
+    scripts_after=(debian page outage backup memory)
     ;;
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
   *) die "unknown argument $tier; $USAGE" 2 ;;

@@ -41,6 +41,7 @@ import io.cairn.cli.traffic.TopCommand;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.PrintWriter;
+import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,6 +108,9 @@ import picocli.CommandLine.TypeConversionException;
             Cairn.Completion.class
         })
 public final class Cairn extends CommandGroup implements CliCommand.Root {
+    /** Shorter than a peer's restart. */
+    private static final String NAME_CACHE_SECONDS = "1";
+
     @Mixin
     private final GlobalOptions globals = new GlobalOptions();
 
@@ -121,6 +125,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
      * can finish, for example releasing a lock.
      */
     public static void main(String[] args) {
+        shortenNameCache();
         quiet();
         int exitCode = run(Console.ofProcess(), args);
         System.exit(exitCode);
@@ -168,6 +173,13 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     @Override
     public Console console() {
         return console;
+    }
+
+    /** Lets commands that run for long follow a peer to a new address. The JVM and gRPC would each keep it for 30 s. */
+    private static void shortenNameCache() {
+        Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
+        Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
+        System.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
     }
 
     private static Duration duration(String text) {

@@ -15,8 +15,11 @@ import io.cairn.api.admin.LogExtent;
 import io.cairn.api.admin.LogPart;
 import io.cairn.api.admin.NoteBackupRequest;
 import io.cairn.api.admin.NoteBackupResponse;
+import io.cairn.api.admin.PeerProbe;
 import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.ProbePeersRequest;
+import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.admin.Role;
 import io.cairn.api.admin.Snapshot;
 import io.cairn.api.admin.Standing;
@@ -61,6 +64,10 @@ final class FakeCairn implements AutoCloseable {
     private final long[] revisions;
     private final int[] hashes;
     private volatile boolean withUnstarted;
+    private volatile boolean led = true;
+    private volatile boolean moved;
+    private volatile boolean atOneEntry;
+    private volatile long clusterId;
     private volatile NoteBackupRequest backups = NoteBackupRequest.getDefaultInstance();
 
     FakeCairn(long[] revisions, int... hashes) throws IOException {
@@ -69,7 +76,7 @@ final class FakeCairn implements AutoCloseable {
         for (int i = 0; i < revisions.length; i++) {
             Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                     .addService(new Admin(i))
-                    .addService(new Cluster())
+                    .addService(new Cluster(i))
                     .addService(new Maintenance(i))
                     .build()
                     .start();
@@ -103,6 +110,24 @@ final class FakeCairn implements AutoCloseable {
                 .setGoodMs(System.currentTimeMillis() - age.toMillis())
                 .setIntervalMs(interval.toMillis())
                 .build();
+    }
+
+    void loseLeader() {
+        led = false;
+    }
+
+    /** All peers now run at other client and peer addresses than the member list says. */
+    void move() {
+        moved = true;
+    }
+
+    /** All peers report the same applied index, whatever their revisions. */
+    void restAtOneEntry() {
+        atOneEntry = true;
+    }
+
+    void clusterId(long id) {
+        clusterId = id;
     }
 
     void stop(int peer) {
@@ -150,17 +175,18 @@ final class FakeCairn implements AutoCloseable {
 
         @Override
         public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> reply) {
-            boolean leader = FIRST_ID + peer == LEADER;
+            boolean leader = led && FIRST_ID + peer == LEADER;
             answer(
                     reply,
                     PeerStatusResponse.newBuilder()
                             .setName(name(peer))
                             .setId(FIRST_ID + peer)
                             .setRole(leader ? Role.LEADER : Role.FOLLOWER)
-                            .setLeaderId(LEADER)
+                            .setClusterId(clusterId)
+                            .setLeaderId(led ? LEADER : 0)
                             .setTerm(3)
                             .setIndex(50)
-                            .setApplied(49)
+                            .setApplied(atOneEntry ? 49 : 18 + revisions[peer])
                             .setLag(1)
                             .setRevision(revisions[peer])
                             .setSnapshotIndex(40)
@@ -177,6 +203,19 @@ final class FakeCairn implements AutoCloseable {
                             .setBackupIntervalMs(backups.getIntervalMs())
                             .addAllTransfers(leader ? List.of(TO_N3) : List.of())
                             .build());
+        }
+
+        @Override
+        public void probePeers(ProbePeersRequest request, StreamObserver<ProbePeersResponse> reply) {
+            ProbePeersResponse.Builder found = ProbePeersResponse.newBuilder()
+                    .setAdvertisedUrl("http://" + (moved ? "new-" : "") + name(peer) + ":2380");
+            for (int i = 0; i < servers.size(); i++) {
+                found.addProbes(PeerProbe.newBuilder()
+                        .setId(FIRST_ID + i)
+                        .setAddress(name(i) + ":2380")
+                        .setError(moved || servers.get(i).isShutdown() ? "Connection refused" : ""));
+            }
+            answer(reply, found.build());
         }
 
         @Override
@@ -248,14 +287,27 @@ final class FakeCairn implements AutoCloseable {
     }
 
     private final class Cluster extends ClusterGrpc.ClusterImplBase {
+        private final int peer;
+
+        Cluster(int peer) {
+            this.peer = peer;
+        }
+
         @Override
         public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> reply) {
-            MemberListResponse.Builder list = MemberListResponse.newBuilder();
+            if (request.getLinearizable() && !led) {
+                reply.onError(Status.UNAVAILABLE
+                        .withDescription("etcdserver: request timed out")
+                        .asRuntimeException());
+                return;
+            }
+            MemberListResponse.Builder list = MemberListResponse.newBuilder()
+                    .setHeader(ResponseHeader.newBuilder().setMemberId(FIRST_ID + peer));
             for (int i = 0; i < endpoints.size(); i++) {
                 list.addMembers(Member.newBuilder()
                         .setID(FIRST_ID + i)
                         .setName(name(i))
-                        .addClientURLs("http://" + endpoints.get(i)));
+                        .addClientURLs("http://" + (moved ? "127.0.0.1:1" : endpoints.get(i))));
             }
             list.addMembers(Member.newBuilder().setID(UNSTARTED).addPeerURLs("http://127.0.0.1:1"));
             answer(reply, (withUnstarted ? list : list.removeMembers(endpoints.size())).build());

@@ -1,6 +1,7 @@
 package io.cairn.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.api.etcd.AuthGrpc;
@@ -26,7 +27,9 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,6 +123,19 @@ class LoginTest {
             });
             assertEquals("events", told.get(60, TimeUnit.SECONDS));
             assertEquals(2, logins.get());
+        }
+    }
+
+    @Test
+    void shouldNotWaitForALoginAtAnotherPeer() throws IOException {
+        String living = "127.0.0.1:" + server.getPort();
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                CairnClient client = client("secret")) {
+            CompletableFuture<?> stuck = client.status().async().etcd("127.0.0.1:" + silent.getLocalPort());
+            CairnException answer =
+                    assertThrows(CairnException.class, () -> client.status().etcd(living));
+            assertEquals(CairnException.Kind.UNIMPLEMENTED, answer.kind(), "only a server says this");
+            assertFalse(stuck.isDone());
         }
     }
 

@@ -40,7 +40,9 @@ import io.cairn.server.members.MemberService;
 import io.cairn.server.members.Removal;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.metrics.PeerMeters;
+import io.cairn.server.overview.ConnectivityWarnings;
 import io.cairn.server.overview.Neighbours;
+import io.cairn.server.overview.Reachability;
 import io.cairn.server.peer.MemberFeatures;
 import io.cairn.server.peer.PeerCalls;
 import io.cairn.server.peer.PeerService;
@@ -357,6 +359,9 @@ public final class Peer implements AutoCloseable {
         watches.start();
         credentials.register(metrics);
         startTraces();
+        Reachability reachability =
+                new Reachability(neighbours, config.advertisePeer().url());
+        resources.push(new ConnectivityWarnings(config.name(), reachability, () -> log.leader() != 0));
         services = Services.start(
                 config,
                 new Services.Parts(
@@ -375,6 +380,7 @@ public final class Peer implements AutoCloseable {
                         housekeeping.served(status, reads),
                         slow,
                         neighbours,
+                        reachability,
                         traces),
                 metrics,
                 failStop,

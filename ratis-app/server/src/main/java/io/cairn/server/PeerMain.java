@@ -9,6 +9,7 @@ import io.cairn.server.config.PeerConfigReader;
 import io.cairn.server.contract.FailStop.Removed;
 import io.cairn.server.disk.StartRoom;
 import java.io.IOException;
+import java.security.Security;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -33,11 +34,15 @@ public final class PeerMain {
     /** Out of disk space; a restart succeeds once space has been freed. */
     private static final int EXIT_NO_ROOM = 5;
 
+    /** Shorter than a restart, and still spares the name service most reconnection attempts. */
+    private static final String NAME_CACHE_SECONDS = "1";
+
     private static final AtomicBoolean STOPPED = new AtomicBoolean();
 
     private PeerMain() {}
 
     public static void main(String[] args) {
+        shortenNameCache();
         routeJavaLogging();
         Optional<String> answer = PeerConfigReader.answer(args);
         if (answer.isPresent()) {
@@ -49,6 +54,15 @@ public final class PeerMain {
         } catch (ConfigException | StartRefused e) {
             refuse(e.getMessage(), EXIT_REFUSED);
         }
+    }
+
+    /**
+     * The JVM would keep a restarted peer's former address for 30 s, and a failed lookup for 10 s. It reads these settings
+     * at its first lookup.
+     */
+    private static void shortenNameCache() {
+        Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
+        Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
     }
 
     /** gRPC uses java.util.logging, which defaults to stderr. We reserve stderr for our own messages. */

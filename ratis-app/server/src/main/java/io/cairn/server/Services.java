@@ -54,6 +54,7 @@ import io.cairn.server.metrics.ProcessGauges;
 import io.cairn.server.metrics.WatchGauges;
 import io.cairn.server.overview.Neighbours;
 import io.cairn.server.overview.OwnOverview;
+import io.cairn.server.overview.Reachability;
 import io.cairn.server.overview.Survey;
 import io.cairn.server.peer.SessionSupport;
 import io.cairn.server.raft.metrics.RatisRegistries;
@@ -102,6 +103,7 @@ final class Services implements AutoCloseable {
             MaintenanceService.Parts maintenance,
             SlowRequests slow,
             Neighbours neighbours,
+            Reachability reachability,
             @Nullable Traces traces) {}
 
     private final Workers workers;
@@ -297,6 +299,7 @@ final class Services implements AutoCloseable {
                 parts.maintenance().backups(),
                 parts.size(),
                 members(parts, replies),
+                parts.reachability(),
                 Version.current(),
                 replies);
     }

@@ -9,7 +9,10 @@ import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberList;
 import io.cairn.client.admin.Status.EtcdStatus;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -24,10 +27,41 @@ public final class Peers {
 
     /** All members, ordered by name; just the endpoints if no peer responds. */
     public static List<Peer> all(CairnClient client) {
-        List<Peer> members = members(client);
-        return members.isEmpty()
-                ? client.endpoints().stream().map(e -> new Peer("", 0, e)).toList()
-                : members;
+        Map<String, MemberList> lists = lists(client);
+        if (lists.isEmpty()) {
+            return client.endpoints().stream().map(e -> new Peer("", 0, e)).toList();
+        }
+        List<CompletableFuture<Peer>> located =
+                members(lists).stream().map(peer -> locate(client, peer, lists)).toList();
+        return located.stream().map(CompletableFuture::join).toList();
+    }
+
+    /**
+     * A member cannot publish a new client URL without a majority. So if it does not respond at the listed one, an
+     * endpoint at which it has responded takes that one's place.
+     */
+    private static CompletableFuture<Peer> locate(CairnClient client, Peer listed, Map<String, MemberList> lists) {
+        List<String> responded = lists.keySet().stream()
+                .filter(endpoint -> lists.get(endpoint).header().memberId() == listed.id())
+                .toList();
+        if (responded.isEmpty() || responded.contains(listed.endpoint())) {
+            return CompletableFuture.completedFuture(listed);
+        }
+        Peer found = new Peer(listed.name(), listed.id(), responded.get(0));
+        try {
+            return client.members()
+                    .async()
+                    .listAt(listed.endpoint())
+                    .thenApply(list -> list.header().memberId() == listed.id() ? listed : found)
+                    .exceptionally(silent -> found);
+        } catch (IllegalArgumentException unusable) {
+            return CompletableFuture.completedFuture(found);
+        }
+    }
+
+    /** The newest member list that an endpoint has, which may be out of date; empty if none responds. */
+    public static Optional<MemberList> lastKnownMembers(CairnClient client) {
+        return newest(lists(client));
     }
 
     /** The first endpoint that responds. */
@@ -37,7 +71,7 @@ public final class Peers {
             Response<EtcdStatus> answer = Response.of(client.status().async().etcd(endpoint));
             if (answer instanceof Response.Success<EtcdStatus> given) {
                 long id = given.value().header().memberId();
-                return new Peer(name(members(client), id), id, endpoint);
+                return new Peer(name(members(lists(client)), id), id, endpoint);
             }
             failures = answer.error();
         }
@@ -97,10 +131,26 @@ public final class Peers {
                 .orElse("");
     }
 
-    private static List<Peer> members(CairnClient client) {
-        return ask(client.endpoints(), client.members().async()::listAt).stream()
-                .flatMap(answer -> answer.either(Stream::of, error -> Stream.<MemberList>of()))
-                .max(Comparator.comparingLong(list -> list.header().term()))
+    /** By endpoint; lacks those that do not respond. */
+    private static Map<String, MemberList> lists(CairnClient client) {
+        List<String> endpoints = client.endpoints();
+        List<Response<MemberList>> answers = ask(endpoints, client.members().async()::listAt);
+        Map<String, MemberList> lists = new LinkedHashMap<>();
+        for (int i = 0; i < endpoints.size(); i++) {
+            if (answers.get(i) instanceof Response.Success<MemberList> given) {
+                lists.put(endpoints.get(i), given.value());
+            }
+        }
+        return lists;
+    }
+
+    private static Optional<MemberList> newest(Map<String, MemberList> lists) {
+        return lists.values().stream()
+                .max(Comparator.comparingLong(list -> list.header().term()));
+    }
+
+    private static List<Peer> members(Map<String, MemberList> lists) {
+        return newest(lists)
                 .map(list -> list.members().stream().map(Peers::peer).toList())
                 .orElse(List.of())
                 .stream()
@@ -181,6 +231,11 @@ public final class Peers {
                 }
                 throw e;
             }
+        }
+
+        /** Whether the peer was reached, and itself gave the error. */
+        default boolean isRefusal() {
+            return error().startsWith("etcdserver: ") || error().startsWith("cairn: ");
         }
 
         default boolean isSuccess() {

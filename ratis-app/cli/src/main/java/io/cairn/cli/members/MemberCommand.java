@@ -46,7 +46,22 @@ public final class MemberCommand extends CommandGroup {
     static final class ListMembers extends ClientCommand {
         @Override
         protected int run(CairnClient client) {
-            MemberList list = client.members().list();
+            try {
+                show(client.members().list());
+                return ExitCode.OK;
+            } catch (CairnException failure) {
+                if (failure.kind() != Kind.TIMEOUT
+                        && failure.kind() != Kind.NO_LEADER
+                        && failure.kind() != Kind.UNAVAILABLE) {
+                    throw failure;
+                }
+                show(Peers.lastKnownMembers(client).orElseThrow(() -> failure));
+                throw new CliException(
+                        ExitCode.ERROR, "no majority confirmed this list, so it may be out of date; see cairn doctor");
+            }
+        }
+
+        private void show(MemberList list) {
             if (wantsJson()) {
                 print(json(list));
             } else {
@@ -54,7 +69,6 @@ public final class MemberCommand extends CommandGroup {
                 list.members().forEach(member -> addRow(table, member));
                 print(table);
             }
-            return ExitCode.OK;
         }
 
         private static void addRow(Table table, Member member) {

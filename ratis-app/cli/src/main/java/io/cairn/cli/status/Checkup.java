@@ -16,11 +16,16 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -29,10 +34,17 @@ import java.util.stream.Stream;
  *
  * @param peers all members
  * @param statuses in the same order as {@code peers}
- * @param stores their etcd statuses, in the same order
+ * @param stores the etcd statuses of those that answered
+ * @param clusters the endpoints that answered, by cluster id
  */
 record Checkup(
-        List<Peer> peers, List<Response<PeerStatus>> statuses, List<Response<EtcdStatus>> stores, List<Alarm> alarms) {
+        List<Peer> peers,
+        List<Response<PeerStatus>> statuses,
+        Map<Peer, Response<EtcdStatus>> stores,
+        List<Alarm> alarms,
+        Map<Long, Set<String>> clusters,
+        Connectivity connectivity,
+        DataComparison data) {
     /** Warning threshold as a fraction of a limit: avoids false alarms but leaves time to react. */
     private static final double ALMOST = 0.9;
 
@@ -56,23 +68,66 @@ record Checkup(
     /** @throws CliException if a reachable member rejects the request: it is not Cairn, or requires a login */
     static Checkup of(CairnClient client) {
         List<Peer> peers = Peers.all(client);
-        List<String> endpoints = peers.stream().map(Peer::endpoint).toList();
-        Checkup checkup = new Checkup(
-                peers,
-                Peers.ask(endpoints, client.status().async()::peer),
-                Peers.ask(endpoints, client.status().async()::etcd),
-                alarms(client));
+        List<String> endpoints = Stream.concat(peers.stream().map(Peer::endpoint), client.endpoints().stream())
+                .toList();
+        List<Response<PeerStatus>> answers =
+                Peers.ask(endpoints, client.status().async()::peer);
+        List<Response<PeerStatus>> statuses = answers.subList(0, peers.size());
+        requireAccess(client, peers, statuses);
+        Map<Peer, PeerStatus> running = new LinkedHashMap<>();
         for (int i = 0; i < peers.size(); i++) {
-            String refusal = checkup.statuses().get(i).error();
-            if (refusal.startsWith("etcdserver: ")
-                    || !refusal.isEmpty() && checkup.stores().get(i).isSuccess()) {
-                throw new CliException(ExitCode.ERROR, refusal);
+            if (statuses.get(i) instanceof Response.Success<PeerStatus> given) {
+                running.put(peers.get(i), given.value());
             }
         }
-        return checkup;
+        List<Peer> asked = List.copyOf(running.keySet());
+        boolean led = running.values().stream().anyMatch(status -> status.leaderId() != 0);
+        return new Checkup(
+                peers,
+                statuses,
+                stores(client, asked),
+                led ? alarms(client) : List.of(),
+                clusters(endpoints, answers),
+                Connectivity.of(client, asked),
+                DataComparison.of(client, running));
     }
 
-    /** Empty if there is no leader, which is the bigger problem. */
+    private static void requireAccess(CairnClient client, List<Peer> peers, List<Response<PeerStatus>> statuses) {
+        if (statuses.stream().anyMatch(Response::isSuccess)) {
+            return;
+        }
+        List<Response<EtcdStatus>> stores = Peers.ask(
+                peers.stream().map(Peer::endpoint).toList(), client.status().async()::etcd);
+        for (int i = 0; i < peers.size(); i++) {
+            if (statuses.get(i).isRefusal() || stores.get(i).isSuccess()) {
+                String refusal = statuses.get(i).error();
+                throw new CliException(
+                        ExitCode.ERROR,
+                        refusal.endsWith("user name is empty") ? refusal + "; log in with --user" : refusal);
+            }
+        }
+    }
+
+    private static Map<Peer, Response<EtcdStatus>> stores(CairnClient client, List<Peer> running) {
+        List<Response<EtcdStatus>> answers = Peers.ask(
+                running.stream().map(Peer::endpoint).toList(), client.status().async()::etcd);
+        return IntStream.range(0, running.size())
+                .boxed()
+                .collect(Collectors.toMap(running::get, answers::get, (first, same) -> first));
+    }
+
+    private static Map<Long, Set<String>> clusters(List<String> endpoints, List<Response<PeerStatus>> answers) {
+        Map<Long, Set<String>> clusters = new LinkedHashMap<>();
+        for (int i = 0; i < endpoints.size(); i++) {
+            if (answers.get(i) instanceof Response.Success<PeerStatus> given) {
+                clusters.computeIfAbsent(given.value().clusterId(), id -> new TreeSet<>())
+                        .add(endpoints.get(i));
+            }
+        }
+        return clusters;
+    }
+
+    /** Empty if the leader cannot be asked, which is the bigger problem. */
     private static List<Alarm> alarms(CairnClient client) {
         try {
             return client.maintenance().alarms().alarms();
@@ -82,26 +137,45 @@ record Checkup(
     }
 
     List<Finding> findings() {
+        if (clusters.size() > 1) {
+            // All other findings assume one cluster.
+            return List.of(severalClusters());
+        }
         List<Finding> findings = new ArrayList<>();
         leader(findings);
         for (int i = 0; i < peers.size(); i++) {
             if (statuses.get(i) instanceof Response.Success<PeerStatus> given) {
                 running(given.value(), isLed(), findings);
-                quota(peers.get(i), stores.get(i), findings);
+                quota(peers.get(i), stores.get(peers.get(i)), findings);
             } else {
                 findings.add(missing(peers.get(i), statuses.get(i).error()));
             }
         }
+        findings.addAll(connectivity.findings(isLed()));
+        findings.addAll(data.findings(peers.size()));
         alarms.forEach(alarm -> findings.add(alarm(alarm)));
         backups(findings);
         versions(findings);
         return findings;
     }
 
+    private Finding severalClusters() {
+        return new Finding(
+                "",
+                "the endpoints belong to different clusters: "
+                        + clusters.entrySet().stream()
+                                .map(cluster -> cluster.getValue() + " to " + Long.toHexString(cluster.getKey()))
+                                .collect(Collectors.joining(", ")),
+                "correct --endpoints, also that of your clients. If they should be one cluster, save a backup of each,"
+                        + " then start the peers of one on new, empty data directories with"
+                        + " --initial-cluster-state=existing and the other's members in --initial-cluster");
+    }
+
     /** For a cluster without findings. */
     String summary() {
         String leader = leading().map(PeerStatus::name).orElse("somebody");
-        return peers.size() + " members, " + leader + " leads, " + tolerated().orElse(0) + " may fail";
+        return peers.size() + " members, " + leader + " leads, " + tolerated().orElse(0) + " may fail"
+                + (data.equal().isEmpty() ? "" : "; equal data on " + String.join(", ", data.equal()));
     }
 
     /** How many members may fail before writes stop, if the leader could be asked. */
@@ -130,31 +204,60 @@ record Checkup(
         int answering = answered().size();
         if (!isLed()) {
             findings.add(
-                    new Finding(
-                            "",
-                            "nobody leads, so nothing can be written; " + answering + " of " + peers.size()
-                                    + " members answer",
-                            "start those that are missing; if a majority is lost for good: scripts/cairn recover inspect --help"));
+                    answering == 0
+                            ? new Finding(
+                                    "",
+                                    "no member answers",
+                                    "check --endpoints and the TLS flags. A peer opens its client port only after it has"
+                                            + " joined its cluster; until then its log says what it waits for")
+                            : new Finding(
+                                    "",
+                                    "nobody leads, so nothing can be written; " + answering + " of " + peers.size()
+                                            + " members answer",
+                                    withoutLeader()));
         } else if (peers.size() > 1 && tolerated().orElse(1) == 0) {
             findings.add(new Finding(
                     "",
                     "writes stop when one more member fails",
                     peers.size() == 2
-                            ? "add a third member: scripts/cairn member add NAME --peer-urls=URL"
+                            ? "if both run, add a third member: cairn member add NAME --peer-urls=URL"
                             : "start those that are missing, or connect those again that the leader cannot reach"));
         }
     }
 
-    private static Finding missing(Peer peer, String why) {
-        return peer.endpoint().isEmpty()
-                ? new Finding(
-                        peer.label(),
-                        "was added and has never started",
-                        "start its peer, or take it back: scripts/cairn member remove " + peer.label())
-                : new Finding(
-                        peer.label(),
-                        "does not answer: " + why,
-                        "start its peer; if its disk is lost, with an empty data directory: it comes back by itself");
+    private String withoutLeader() {
+        if (connectivity.hasMovedMembers()) {
+            return "addresses have changed. Start a majority at its former addresses; or stop all peers and make a"
+                    + " cluster at the new ones from all their data directories: `cairn recover commit DATA-DIR... --all"
+                    + " NEW-ROOT --initial-cluster=NAME=PEER-URL,...`";
+        }
+        return answered().size() == peers.size()
+                ? "all members run: connect those named below, or else wait for the election"
+                : "bring back the members named below. If a majority is lost for good: cairn recover inspect --help";
+    }
+
+    private Finding missing(Peer peer, String why) {
+        if (peer.endpoint().isEmpty()) {
+            return new Finding(
+                    peer.label(),
+                    "has never started in this cluster" + connectivity.failureToReach(peer),
+                    "start its peer, or read its log if it runs; or take it back: cairn member remove " + peer.label());
+        }
+        if (connectivity.isReached(peer)) {
+            return new Finding(
+                    peer.label(),
+                    "runs, but does not answer clients: " + why,
+                    "its log says whether it is still catching up; otherwise check its --advertise-client-urls");
+        }
+        return new Finding(
+                peer.label(),
+                "does not answer: " + why + connectivity.failureToReach(peer),
+                isLed()
+                        ? "start its peer; if its disk is lost, with an empty data directory and"
+                                + " --initial-cluster-state=existing. If it runs at a new address: cairn member update "
+                                + peer.label() + " --peer-urls=URL"
+                        : "start its peer on its own data directory: an empty one cannot join without a majority. If it"
+                                + " runs, read its log, and add its client URL to --endpoints if that has changed");
     }
 
     /** @param led whether there is a leader; without one, no peer can be ready */
@@ -183,7 +286,7 @@ record Checkup(
                     status.name(),
                     "has a log of " + ByteSize.format(status.log().bytes()) + ", at most "
                             + ByteSize.format(status.logMaxBytes()) + " are allowed",
-                    "see what keeps it: scripts/cairn log explain"));
+                    "see what keeps it: cairn log explain"));
         }
     }
 
@@ -191,11 +294,12 @@ record Checkup(
         if (answer instanceof Response.Success<EtcdStatus> given) {
             EtcdStatus store = given.value();
             if (store.dbSizeQuota() > 0 && store.dbSizeInUse() > ALMOST * store.dbSizeQuota()) {
-                findings.add(new Finding(
-                        peer.label(),
-                        "has " + ByteSize.format(store.dbSizeInUse()) + " of data, its quota is "
-                                + ByteSize.format(store.dbSizeQuota()),
-                        "delete keys and compact, or restart the peers with a larger --quota-backend-bytes"));
+                findings.add(
+                        new Finding(
+                                peer.label(),
+                                "has " + ByteSize.format(store.dbSizeInUse()) + " of data, its quota is "
+                                        + ByteSize.format(store.dbSizeQuota()),
+                                "delete keys and compact, or restart the peers one at a time with a larger --quota-backend-bytes"));
             }
         }
     }
@@ -204,10 +308,9 @@ record Checkup(
         String member = Peers.name(peers, alarm.memberId());
         return alarm.type().equals("CORRUPT")
                 ? new Finding(
-                        member,
-                        "has other data than the others",
-                        "see who differs: scripts/cairn hash; then stop that peer, and start it with an empty data directory, and:"
-                                + " scripts/cairn alarm disarm")
+                        "",
+                        "the alarm CORRUPT is raised" + (member.isEmpty() ? "" : " for " + member),
+                        "repair each member that is reported to have other data. Once all are compared and none is: `cairn alarm disarm`")
                 : new Finding(
                         member,
                         "has raised the alarm " + alarm.type() + ": writes are refused",
@@ -230,7 +333,7 @@ record Checkup(
                                         .orElse("there is no good backup yet")
                                 + ", and one is to be made every " + seconds(status.backupInterval()),
                         "see what 'cairn backup schedule' says where it runs; if it is not to run any more:"
-                                + " scripts/cairn backup unschedule")));
+                                + " cairn backup unschedule")));
     }
 
     private static String seconds(Duration duration) {

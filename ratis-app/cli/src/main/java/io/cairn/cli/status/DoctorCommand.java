@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
         name = "doctor",
         description = {
             "Says what is wrong with the cluster, and what to do about it.",
-            "Asks every member for its own state, so it works without a majority. Exits with 1 when it found something."
+            "Asks every member for its own state, so it works without a majority. Exits with 1 when it found something.",
+            "Also compares the members' data, which needs the root role and reads all of it within --command-timeout."
         })
 public final class DoctorCommand extends CliCommand {
     @Parameters(
@@ -32,6 +33,7 @@ public final class DoctorCommand extends CliCommand {
         }
         try (CairnClient client = globals().connect()) {
             Checkup checkup = Checkup.of(client);
+            checkup.data().notCompared().forEach(why -> console().error("could not compare the data of " + why));
             return report(checkup.findings(), checkup.summary());
         }
     }

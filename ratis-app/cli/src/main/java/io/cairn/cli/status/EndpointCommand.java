@@ -38,7 +38,9 @@ public final class EndpointCommand extends CommandGroup {
         if (!cluster) {
             return client.endpoints();
         }
-        List<Member> members = client.members().list().members();
+        List<Member> members = Peers.lastKnownMembers(client)
+                .orElseGet(() -> client.members().list())
+                .members();
         return members.stream().flatMap(member -> member.clientUrls().stream()).toList();
     }
 

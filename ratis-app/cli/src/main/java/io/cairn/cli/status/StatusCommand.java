@@ -45,11 +45,17 @@ public final class StatusCommand extends ClientCommand {
                 complainIfNotReady(given.value());
             } else {
                 String why = answers.get(i).error();
-                table.row(unreachableCells(peer));
-                list.add(unreachableJson(peer, why));
+                String role = answers.get(i).isRefusal() ? UNKNOWN : UNREACHABLE;
+                table.row(unreachableCells(peer, role));
+                list.add(unreachableJson(peer, role, why));
                 console().error(peer.label() + ": " + why);
                 well = false;
             }
+        }
+        if (answers.stream().anyMatch(Response::isSuccess)
+                && answers.stream()
+                        .noneMatch(answer -> answer.either(status -> status.leaderId() != 0, error -> false))) {
+            console().error("nobody leads; cairn doctor says what to do");
         }
         if (wantsJson()) {
             print(list);
@@ -66,6 +72,10 @@ public final class StatusCommand extends ClientCommand {
     }
 
     private static final String UNREACHABLE = "unreachable";
+
+    /** The role of a peer that runs but refuses the call, for example without a login. */
+    private static final String UNKNOWN = "unknown";
+
     private static final String[] HEADINGS = {
         "name",
         "endpoint",
@@ -110,13 +120,13 @@ public final class StatusCommand extends ClientCommand {
         };
     }
 
-    private static String[] unreachableCells(Peer peer) {
+    private static String[] unreachableCells(Peer peer, String role) {
         String[] cells = new String[HEADINGS.length];
         Arrays.fill(cells, "");
         cells[0] = peer.name();
         cells[1] = peer.endpoint();
         cells[2] = peer.id() == 0 ? "" : Long.toHexString(peer.id());
-        cells[ROLE_COLUMN] = UNREACHABLE;
+        cells[ROLE_COLUMN] = role;
         return cells;
     }
 
@@ -159,12 +169,12 @@ public final class StatusCommand extends ClientCommand {
                         status.transfers().stream().map(StatusCommand::json).toList());
     }
 
-    private static Json unreachableJson(Peer peer, String why) {
+    private static Json unreachableJson(Peer peer, String role, String why) {
         return new Json()
                 .put("name", peer.name())
                 .put("endpoint", peer.endpoint())
                 .put("id", Long.toHexString(peer.id()))
-                .put("role", UNREACHABLE)
+                .put("role", role)
                 .put("term", 0)
                 .put("index", 0)
                 .put("applied", 0)

@@ -5,6 +5,8 @@ import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.ExplainLogRequest;
 import io.cairn.api.admin.ExplainLogResponse;
 import io.cairn.api.admin.PeerStatusRequest;
+import io.cairn.api.admin.ProbePeersRequest;
+import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.etcd.HashKVRequest;
 import io.cairn.api.etcd.HashKVResponse;
 import io.cairn.api.etcd.KVGrpc;
@@ -137,6 +139,38 @@ public final class Status {
      */
     public record LogPart(LogExtent extent, String heldBy, String why) {}
 
+    /**
+     * What a peer found when it called every member's peer port, its own included.
+     *
+     * @param advertisedUrl its peer URL according to its settings, which the cluster may not know
+     */
+    public record Probes(String advertisedUrl, List<Probe> members) {
+        public Probes {
+            members = List.copyOf(members);
+        }
+
+        static Probes of(ProbePeersResponse wire) {
+            return new Probes(
+                    wire.getAdvertisedUrl(),
+                    wire.getProbesList().stream()
+                            .map(probe -> new Probe(probe.getId(), probe.getAddress(), probe.getError()))
+                            .toList());
+        }
+    }
+
+    /**
+     * One call to a member's peer port.
+     *
+     * @param address the {@code host:port} that the cluster knows for the member
+     * @param error empty if the member answered
+     */
+    public record Probe(long id, String address, String error) {
+        /** Whether the member answered. */
+        public boolean isSuccess() {
+            return error.isEmpty();
+        }
+    }
+
     /** The same calls, returning futures. */
     public Async async() {
         return async;
@@ -170,6 +204,11 @@ public final class Status {
     /** Explains why the peer keeps each part of its log. Fails with UNIMPLEMENTED against etcd. */
     public LogExplanation explainLog(String endpoint) {
         return Calls.await(async.explainLog(endpoint));
+    }
+
+    /** Has the peer call every member. Needs no leader. Fails with UNIMPLEMENTED against etcd. */
+    public Probes probePeers(String endpoint) {
+        return Calls.await(async.probePeers(endpoint));
     }
 
     /** The calls of {@link Status} without blocking. Futures behave like those of {@link io.cairn.client.Kv.Async}. */
@@ -216,6 +255,12 @@ public final class Status {
             HashKVRequest request =
                     HashKVRequest.newBuilder().setRevision(revision).build();
             return calls.at(endpoint, MaintenanceGrpc.getHashKVMethod(), request, false, timeout, KvHash::of);
+        }
+
+        /** See {@link Status#probePeers(String)}. */
+        public CompletableFuture<Probes> probePeers(String endpoint) {
+            return calls.at(
+                    endpoint, AdminGrpc.getProbePeersMethod(), ProbePeersRequest.getDefaultInstance(), Probes::of);
         }
 
         /** See {@link Status#explainLog(String)}. */

@@ -14,15 +14,17 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attaches the user's token to each call. Logs in if there is no token; concurrent calls share that login. Discards a
- * token that a server rejects, so that the next call logs in again.
+ * Attaches the user's token to each call. Logs in if there is no token; concurrent calls to the same peer share that
+ * login, and calls to other peers do not depend on it. Discards a token that a server rejects, so that the next call logs in again.
  */
 public final class Login implements ClientInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -36,7 +38,10 @@ public final class Login implements ClientInterceptor {
 
     private final AuthenticateRequest request;
     private final Duration timeout;
-    private final AtomicReference<@Nullable CompletableFuture<String>> token = new AtomicReference<>();
+    private final AtomicReference<@Nullable String> token = new AtomicReference<>();
+
+    /** Logins in progress, by the peer's authority. */
+    private final Map<String, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
 
     public Login(String user, String password, Duration timeout) {
         this.request = AuthenticateRequest.newBuilder()
@@ -72,7 +77,7 @@ public final class Login implements ClientInterceptor {
                             @Override
                             public void onClose(Status status, Metadata trailers) {
                                 if (isLoggedOut(status)) {
-                                    token.compareAndSet(shown, null);
+                                    shown.thenAccept(rejected -> token.compareAndSet(rejected, null));
                                 }
                                 super.onClose(status, trailers);
                             }
@@ -83,16 +88,22 @@ public final class Login implements ClientInterceptor {
     }
 
     private CompletableFuture<String> token(Channel channel) {
-        CompletableFuture<String> known = token.get();
+        String known = token.get();
         if (known != null) {
-            return known;
+            return CompletableFuture.completedFuture(known);
         }
         CompletableFuture<String> mine = new CompletableFuture<>();
-        CompletableFuture<String> first = token.compareAndExchange(null, mine);
+        CompletableFuture<String> first = pending.putIfAbsent(channel.authority(), mine);
         if (first != null) {
             return first;
         }
-        logIn(channel, mine);
+        // Another login may have ended since the first look.
+        known = token.get();
+        if (known == null) {
+            logIn(channel, mine);
+        } else {
+            succeed(channel, mine, known);
+        }
         return mine;
     }
 
@@ -101,15 +112,21 @@ public final class Login implements ClientInterceptor {
                         channel, AuthGrpc.getAuthenticateMethod(), timeout.toNanos(), (done, status) -> {
                             AuthenticateResponse answer = done.answer();
                             if (status.isOk() && answer != null) {
-                                result.complete(answer.getToken());
+                                succeed(channel, result, answer.getToken());
                             } else if (NOT_ENABLED.equals(status.getDescription())) {
-                                result.complete("");
+                                succeed(channel, result, "");
                             } else {
-                                token.compareAndSet(result, null);
+                                pending.remove(channel.authority(), result);
                                 result.completeExceptionally(Calls.lost(status).asRuntimeException());
                             }
                         })
                 .send(request, new Metadata());
+    }
+
+    private void succeed(Channel channel, CompletableFuture<String> login, String text) {
+        token.set(text);
+        pending.remove(channel.authority(), login);
+        login.complete(text);
     }
 
     /** Supplies the token once it is available. An empty token means that authentication is disabled. */

@@ -13,6 +13,8 @@ import io.cairn.api.admin.NoteBackupRequest;
 import io.cairn.api.admin.NoteBackupResponse;
 import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.ProbePeersRequest;
+import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.admin.ReplaceMemberResponse;
 import io.cairn.api.admin.SaveBackupRequest;
@@ -34,7 +36,9 @@ import io.cairn.statemachine.BackupNote;
 import io.cairn.statemachine.command.ClusterCommand.NoteBackup;
 import io.cairn.statemachine.store.View;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** cairn.v1.Admin: this peer's status, checkpoints and log. */
 public final class AdminService extends AdminGrpc.AdminImplBase implements Streaming {
@@ -49,6 +53,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private final SnapshotControl snapshots;
     private final StoreSize size;
     private final MemberControl members;
+    private final Supplier<CompletableFuture<ProbePeersResponse>> probes;
     private final String cairnVersion;
     private final Replies replies;
     private final BackupSender backups;
@@ -61,6 +66,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             BackupSource backups,
             StoreSize size,
             MemberControl members,
+            Supplier<CompletableFuture<ProbePeersResponse>> probes,
             String cairnVersion,
             Replies replies) {
         this.peer = peer;
@@ -69,6 +75,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         this.snapshots = snapshots;
         this.size = size;
         this.members = members;
+        this.probes = probes;
         this.cairnVersion = cairnVersion;
         this.replies = replies;
         this.backups = new BackupSender(backups, () -> peer.status().getName(), replies);
@@ -114,6 +121,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         replies.soon(
                 call,
                 () -> AdminMessages.standings(members.standings(), peer.status().getCommit()));
+    }
+
+    @Override
+    public void probePeers(ProbePeersRequest request, StreamObserver<ProbePeersResponse> call) {
+        replies.later(probes.get(), call, found -> found);
     }
 
     @Override

@@ -51,7 +51,8 @@ public final class DirectoryReset {
         long own = clusterOf(new IdentityFile(directory));
         if (own != 0 && own != clusterId) {
             throw new StartRefused(directory + " belongs to cluster " + Long.toHexString(own)
-                    + ", but --endpoints reach cluster " + Long.toHexString(clusterId) + "; nothing was changed");
+                    + ", but --endpoints reach cluster " + Long.toHexString(clusterId)
+                    + "; nothing was changed. Correct --endpoints, or give the peer another, empty directory");
         }
     }
 

@@ -121,9 +121,14 @@ public final class Replies {
 
     /** Queries a view that includes every write acknowledged so far; completes on a read thread. */
     public <T> CompletableFuture<T> found(Reads reads, Function<View, T> question) {
+        return found(reads.linearizable(), question);
+    }
+
+    /** Queries the view that the future yields; completes on a read thread. */
+    public <T> CompletableFuture<T> found(CompletableFuture<View> future, Function<View, T> question) {
         CompletableFuture<T> found = new CompletableFuture<>();
         Executor reader = reader();
-        reads.linearizable().whenComplete((view, error) -> {
+        future.whenComplete((view, error) -> {
             if (error != null) {
                 found.completeExceptionally(error);
                 return;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.admin.Role;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.KVGrpc;
@@ -134,6 +135,7 @@ public final class TestServer implements AutoCloseable {
                         peer,
                         peer,
                         new AuthorizedMembers(peer, peer, replies),
+                        () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
                         "0.1.0",
                         replies));
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -96,7 +96,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         this.proposals = proposals;
         this.reads = reads;
         this.passwords = passwords;
-        this.logins = new PasswordLogin(reads, replies, passwords, tokens);
+        this.logins = new PasswordLogin(peer, reads, replies, passwords, tokens);
         this.headers = new Headers(peer);
         this.limits = limits;
         this.replies = replies;

@@ -162,6 +162,7 @@ final class MethodRules {
                 entry(AdminGrpc.getListSnapshotsMethod(), USER),
                 entry(AdminGrpc.getExplainLogMethod(), USER),
                 entry(AdminGrpc.getListStandingsMethod(), USER),
+                entry(AdminGrpc.getProbePeersMethod(), USER),
                 entry(AdminGrpc.getCreateSnapshotMethod(), ADMIN),
                 entry(AdminGrpc.getReplaceMemberMethod(), ADMIN),
                 entry(AdminGrpc.getSaveBackupMethod(), ADMIN),

@@ -16,6 +16,8 @@ import com.google.protobuf.ByteString;
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.CreateSnapshotRequest;
 import io.cairn.api.admin.ListSnapshotsRequest;
+import io.cairn.api.admin.PeerStatusRequest;
+import io.cairn.api.admin.ProbePeersRequest;
 import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.etcd.AlarmRequest;
@@ -45,6 +47,8 @@ import io.cairn.api.etcd.UserAddOptions;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.WatchResponse;
+import io.cairn.server.contract.FakePeer;
+import io.cairn.server.contract.Reads;
 import io.cairn.server.etcd.Audit;
 import io.cairn.server.etcd.EtcdError;
 import io.cairn.server.etcd.StoreServer;
@@ -54,13 +58,17 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -194,6 +202,57 @@ class AuthorizationTest {
             assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(() -> get(channel, "e")));
             assertEquals(wire(EtcdError.PERMISSION_DENIED), error(() -> get(with(channel, "token", token), "a")));
         }
+    }
+
+    private void loseLeader() {
+        run.server.peer.leader = 0;
+        run.server.peer.barrier = CompletableFuture.failedFuture(new Reads.TooStale(null, Duration.ZERO));
+    }
+
+    @Test
+    void shouldLogInAgainstItsOwnStateWithoutALeader() {
+        enable();
+        loseLeader();
+        AdminGrpc.AdminBlockingStub eve = patient(AdminGrpc.newBlockingStub(as("eve")));
+        eve.status(PeerStatusRequest.getDefaultInstance());
+        eve.probePeers(ProbePeersRequest.getDefaultInstance());
+        assertEquals(
+                wire(EtcdError.PERMISSION_DENIED),
+                error(() ->
+                        eve.saveBackup(SaveBackupRequest.getDefaultInstance()).next()));
+        assertEquals(
+                wire(EtcdError.USER_NAME_EMPTY),
+                error(() -> patient(AdminGrpc.newBlockingStub(run.server.channel))
+                        .probePeers(ProbePeersRequest.getDefaultInstance())));
+        for (String user : List.of("eve", "unknown")) {
+            Status refusal = assertThrows(StatusRuntimeException.class, () -> token(user, "wrong"))
+                    .getStatus();
+            assertEquals(Status.Code.UNAVAILABLE, refusal.getCode(), "another peer may know a newer password");
+            assertTrue(refusal.getDescription().contains("user ID or password is invalid"), refusal::toString);
+        }
+    }
+
+    @Test
+    void shouldEndALoginWithoutALeaderWhenItLearnsOfANewPassword() {
+        enable();
+        loseLeader();
+        Channel eve = as("eve");
+        run.server.peer.barrier = CompletableFuture.completedFuture(null);
+        auth(as("root"))
+                .userChangePassword(AuthUserChangePasswordRequest.newBuilder()
+                        .setName("eve")
+                        .setPassword("new")
+                        .build());
+        assertThrows(StatusRuntimeException.class, () -> get(eve, "e"));
+        assertThrows(StatusRuntimeException.class, () -> put(eve, "e"));
+    }
+
+    @Test
+    void shouldNotLogInAgainstItsOwnStateWhileThereIsALeader() {
+        enable();
+        loseLeader();
+        run.server.peer.leader = FakePeer.MEMBER;
+        assertThrows(StatusRuntimeException.class, () -> as("eve"));
     }
 
     @Test

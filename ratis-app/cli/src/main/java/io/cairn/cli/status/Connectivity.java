@@ -1,0 +1,109 @@
+package io.cairn.cli.status;
+
+import io.cairn.cli.command.Peers;
+import io.cairn.cli.command.Peers.Peer;
+import io.cairn.cli.command.Peers.Response;
+import io.cairn.cli.status.Checkup.Finding;
+import io.cairn.client.CairnClient;
+import io.cairn.client.admin.Status.Probe;
+import io.cairn.client.admin.Status.Probes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Which members reach each other's peer ports.
+ *
+ * @param probes by the member that made them; lacks members that do not answer or are too old to probe
+ */
+record Connectivity(Map<Peer, Probes> probes) {
+    static Connectivity of(CairnClient client, List<Peer> running) {
+        List<Response<Probes>> answers = Peers.ask(
+                running.stream().map(Peer::endpoint).toList(), client.status().async()::probePeers);
+        Map<Peer, Probes> probes = new LinkedHashMap<>();
+        for (int i = 0; i < running.size(); i++) {
+            if (answers.get(i) instanceof Response.Success<Probes> given) {
+                probes.put(running.get(i), given.value());
+            }
+        }
+        return new Connectivity(probes);
+    }
+
+    /** Whether another member reaches its peer port. */
+    boolean isReached(Peer member) {
+        return probes.keySet().stream()
+                .filter(other -> !other.equals(member))
+                .flatMap(other -> probe(other, member).stream())
+                .anyMatch(Probe::isSuccess);
+    }
+
+    /** Why the first member that tried did not reach its peer port, as a clause to append; empty if none failed. */
+    String failureToReach(Peer member) {
+        return failures(member).stream()
+                .findFirst()
+                .map(failure -> "; not reached by " + failure)
+                .orElse("");
+    }
+
+    boolean hasMovedMembers() {
+        return probes.keySet().stream().anyMatch(member -> formerAddress(member).isPresent());
+    }
+
+    /** @param led whether there is a leader, without which members cannot be changed */
+    List<Finding> findings(boolean led) {
+        List<Finding> findings = new ArrayList<>();
+        for (Peer member : probes.keySet()) {
+            formerAddress(member)
+                    .map(address -> moved(member, address, led))
+                    .or(() -> cutOff(member))
+                    .ifPresent(findings::add);
+        }
+        return findings;
+    }
+
+    private Optional<Probe> probe(Peer from, Peer to) {
+        return probes.get(from).members().stream()
+                .filter(probe -> probe.id() == to.id())
+                .findFirst();
+    }
+
+    /** The address that the cluster knows, if the member has another one and nobody reaches it at the known one. */
+    private Optional<String> formerAddress(Peer member) {
+        return probe(member, member)
+                .filter(own -> !own.isSuccess() && !isReached(member))
+                .map(Probe::address)
+                .filter(address -> !probes.get(member).advertisedUrl().endsWith("//" + address));
+    }
+
+    private Finding moved(Peer member, String formerAddress, boolean led) {
+        String url = probes.get(member).advertisedUrl();
+        return new Finding(
+                member.label(),
+                "runs at " + url + ", but the cluster calls it at " + formerAddress,
+                (led ? "run" : "once a member leads, run") + " `cairn member update " + member.label() + " --peer-urls="
+                        + url + "` against the leader; if several have moved, update the leader last");
+    }
+
+    private List<String> failures(Peer member) {
+        return probes.keySet().stream()
+                .filter(other -> !other.equals(member))
+                .flatMap(other -> probe(other, member)
+                        .filter(probe -> !probe.isSuccess())
+                        .map(probe -> other.label() + " at " + probe.address() + " (" + probe.error() + ")")
+                        .stream())
+                .toList();
+    }
+
+    private Optional<Finding> cutOff(Peer member) {
+        List<String> failures = failures(member);
+        return failures.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Finding(
+                                member.label(),
+                                "runs, but is not reached by " + String.join(", ", failures),
+                                "check its --listen-peer-urls, firewalls, and the peers' certificates. If that is no longer its address, see \"Addresses have changed\" in docs/operations.md"));
+    }
+}

@@ -1,0 +1,120 @@
+package io.cairn.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What the commands say about a cluster in trouble. scripts/test/outage.sh follows their advice with real peers. */
+class OutageCommandsTest {
+    private final List<FakeCairn> clusters = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        clusters.forEach(FakeCairn::close);
+    }
+
+    private FakeCairn cluster(long[] revisions, int... hashes) throws IOException {
+        clusters.add(new FakeCairn(revisions, hashes));
+        return clusters.get(clusters.size() - 1);
+    }
+
+    private FakeCairn withHashes(int... hashes) throws IOException {
+        return cluster(new long[] {32, 31, 33}, hashes);
+    }
+
+    private static CommandLineRun run(List<String> endpoints, String command) {
+        return CommandLineRun.of((command + " --endpoints=" + String.join(",", endpoints)).split(" "));
+    }
+
+    private static void assertSays(String expected, String said) {
+        assertTrue(said.contains(expected), said);
+    }
+
+    @Test
+    void shouldSayThatNobodyLeadsAndWhoIsMissing() throws IOException {
+        FakeCairn cluster = withHashes(7, 7, 7);
+        cluster.loseLeader();
+        cluster.stop(1);
+        cluster.stop(2);
+
+        String doctor = run(cluster.endpoints(), "doctor").out();
+        assertSays("nobody leads, so nothing can be written; 1 of 3 members answer", doctor);
+        assertSays("n3 does not answer", doctor);
+        assertSays("an empty one cannot join without a majority", doctor);
+        assertSays("nobody leads", run(cluster.endpoints(), "status").err());
+        assertSays(
+                ", f1, ", run(cluster.endpoints(), "endpoint status --cluster").out());
+
+        CommandLineRun members = run(cluster.endpoints(), "member list --command-timeout=2s");
+        assertSays("f3, started, n3", members.out());
+        assertSays("may be out of date", members.err());
+        assertEquals(1, members.exitCode());
+        assertSays(
+                "nothing was changed, because no majority",
+                run(cluster.endpoints(), "member reset data --command-timeout=200ms")
+                        .err());
+    }
+
+    @Test
+    void shouldNameTheMemberWithOtherData() throws IOException {
+        assertFalse(run(withHashes(7, 7, 7).endpoints(), "doctor").out().contains(" data"));
+        assertSays(
+                "n3 has other data than n1, n2, which agree\n    stop it, run `cairn member reset",
+                run(withHashes(7, 7, 8).endpoints(), "doctor").out());
+    }
+
+    @Test
+    void shouldBlameNobodyWithoutAMajorityThatAgrees() throws IOException {
+        FakeCairn cluster = withHashes(7, 8, 7);
+        cluster.stop(2);
+        assertSays(
+                "no majority agrees: [[n1], [n2]]\n    reset none of them",
+                run(cluster.endpoints(), "doctor").out());
+    }
+
+    /** As after restores from different backups, which leave no revision that all members can hash. */
+    @Test
+    void shouldNoticeDifferentRevisionsAtTheSameEntry() throws IOException {
+        FakeCairn cluster = cluster(new long[] {31, 31, 90}, 7, 7, 7);
+        cluster.restAtOneEntry();
+        assertSays(
+                "n3 has other data than n1, n2",
+                run(cluster.endpoints(), "doctor").out());
+    }
+
+    @Test
+    void shouldSayWhoseDataWasNotCompared() throws IOException {
+        // The third peer has no hash to give.
+        assertSays(
+                "could not compare the data of n3: ",
+                run(withHashes(7, 7).endpoints(), "doctor").err());
+    }
+
+    @Test
+    void shouldNoticeEndpointsOfDifferentClusters() throws IOException {
+        String ours = withHashes(7, 7, 7).endpoints().get(0);
+        FakeCairn other = cluster(new long[] {5}, 8);
+        other.clusterId(0xc2);
+        String said = run(List.of(ours, other.endpoints().get(0)), "doctor").out();
+        assertSays("the endpoints belong to different clusters: ", said);
+        assertSays(other.endpoints() + " to c2", said);
+        assertEquals(2, said.lines().count(), said);
+    }
+
+    @Test
+    void shouldNotAdviseStartingPeersThatRunAtNewAddresses() throws IOException {
+        FakeCairn cluster = withHashes(7, 7, 7);
+        cluster.loseLeader();
+        cluster.move();
+        String said = run(cluster.endpoints(), "doctor").out();
+        assertSays("3 of 3 members answer\n    addresses have changed", said);
+        assertSays("n2 runs at http://new-n2:2380, but the cluster calls it at n2:2380", said);
+        assertFalse(said.contains("start its peer"), said);
+    }
+}
