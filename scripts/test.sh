@@ -60,7 +60,7 @@ case $tier in
   --quick) maven+=(-Dtest.excluded.tags=slow -DskipITs) ;;
   --all)
     chaos=(--minutes "${CHAOS_MINUTES:-45}")
-    scripts_beside=(secure disk host-names etcd-snapshot image)
+    scripts_beside=(secure disk host-names etcd-snapshot from-etcd image)
     scripts_after=(debian page outage backup memory)
     ;;
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;

@@ -18,6 +18,7 @@ import io.cairn.testkit.RealEtcd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Migrates between two real etcds. Both start empty, so the target is already a copy of the source.
- * scripts/test/etcd-snapshot.sh covers starting from a snapshot and migrating to Cairn.
+ * scripts/test/from-etcd.sh and etcd-snapshot.sh cover starting from a snapshot and migrating to Cairn.
  */
 @EnabledIfSystemProperty(
         named = RealEtcd.BIN,
@@ -38,6 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 class MigrateIT {
     private static final int ROUNDS = 300;
     private static final int KEYS = 40;
+
+    /** The default of --max-request-bytes. */
+    private static final int REQUEST_BYTES = 1536 << 10;
 
     /** More than the operation limit of a transaction. */
     private static final int MANY = 300;
@@ -167,6 +171,49 @@ class MigrateIT {
         Await.until("the copy's ends too", () -> target.kv().get("alive").isEmpty());
     }
 
+    /** Each of these fits the limit only without the conditions that migrate adds. */
+    @Test
+    void shouldCopyRequestsAsLargeAsTheLimit() {
+        String longKey = "k".repeat(REQUEST_BYTES / 2);
+        source.kv().put("a", "1");
+        source.kv().put("c", "1");
+        source.kv().put("large", "x".repeat(REQUEST_BYTES - 30));
+        source.kv().put("a", "2");
+        source.kv()
+                .commit(Txn.when().then(Op.delete("a"), Op.delete("c"), Op.put("b", "x".repeat(REQUEST_BYTES - 60))));
+        source.kv().put(longKey, "1");
+        source.kv().put(longKey, "2");
+        source.kv().delete(longKey);
+        source.kv().put("a", "3");
+
+        CommandLineRun done = migrate();
+
+        assertEquals(ExitCode.OK, done.exitCode(), done.err());
+        assertSame();
+    }
+
+    @Test
+    void shouldGoOnOnceTheNewClusterHasTheLimitsOfTheOldOne() {
+        source.kv().put("a", "x".repeat(2000));
+        source.kv().commit(Txn.when().then(Op.put("b", "1"), Op.put("c", "1"), Op.put("d", "1")));
+        for (String limit : List.of("--max-request-bytes=1024", "--max-txn-ops=2")) {
+            restartTarget(limit);
+            CommandLineRun refused = migrate();
+            assertEquals(ExitCode.ERROR, refused.exitCode());
+            assertTrue(refused.err().contains("higher --max-request-bytes or --max-txn-ops"), refused.err());
+        }
+        restartTarget();
+        assertEquals(ExitCode.OK, migrate().exitCode());
+        assertSame();
+    }
+
+    private void restartTarget(String... flags) {
+        target.close();
+        young.stop();
+        young = new RealEtcd(folder.resolve("new"), flags);
+        target = CairnClient.connect(endpoint(young));
+    }
+
     @Test
     void shouldGoOnWhereItEnded() {
         source.kv().put("a", "1");
@@ -186,6 +233,10 @@ class MigrateIT {
         CommandLineRun refused = migrate();
         assertEquals(ExitCode.ERROR, refused.exitCode());
         assertTrue(refused.err().contains("the clusters differ at revision 2, first in the key a"), refused.err());
+        assertTrue(refused.err().contains("somebody wrote to the new cluster"), refused.err());
+
+        target.kv().compact(2);
+        assertTrue(migrate().err().contains("was imported without the flags"));
     }
 
     @Test

@@ -92,6 +92,12 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
+    /** Stops it cleanly, whereas {@link #close} kills it. */
+    public void stop() {
+        process.terminate();
+        process.exitCode(Await.LONG);
+    }
+
     @Override
     public void close() {
         process.close();

@@ -89,9 +89,21 @@ public final class StoreImport implements AutoCloseable {
         }
     }
 
+    /** Leaves out the lease of a migration that was under way in the old cluster. */
     public void lease(long id, long ttlSeconds) {
-        leases.add(id);
-        put(Family.LEASE, LeaseKeys.lease(id).array(), LeaseKeys.value(new Lease(id, ttlSeconds, POSITION.index())));
+        if (id != Lease.MIGRATION.id()) {
+            add(new Lease(id, ttlSeconds, POSITION.index()));
+        }
+    }
+
+    /** Suspends the expiry of leases; see {@link Lease#MIGRATION}. */
+    public void beginMigration() {
+        add(Lease.MIGRATION);
+    }
+
+    private void add(Lease lease) {
+        leases.add(lease.id());
+        put(Family.LEASE, LeaseKeys.lease(lease.id()).array(), LeaseKeys.value(lease));
     }
 
     public void user(String name, boolean noPassword, PasswordHash password, List<String> roles) {

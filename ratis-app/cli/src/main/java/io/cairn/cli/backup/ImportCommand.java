@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -22,15 +23,21 @@ public final class ImportCommand extends CommandGroup {
     static final class Etcd extends CliCommand {
         @Parameters(
                 paramLabel = "SOURCE",
-                description = "a file of etcdctl snapshot save, or the data directory of a stopped member")
+                description =
+                        "a file of etcdctl snapshot save, also as zip or gzip, or the data directory of a stopped member")
         private Path source = Path.of("");
+
+        @Option(
+                names = "--skip-hash-check",
+                description = "take a copy of member/snap/db, which has no SHA-256 and may lack the last writes")
+        private boolean skipHashCheck;
 
         @Mixin
         private final NewClusterOptions cluster = new NewClusterOptions();
 
         @Override
         protected int run() {
-            List<Map<String, String>> members = StoreProcess.restore(console(), source, true, cluster.args());
+            List<Map<String, String>> members = StoreProcess.restore(console(), source, !skipHashCheck, cluster.args());
             if (wantsJson()) {
                 print(NewClusterOptions.json(members));
             } else {

@@ -27,6 +27,8 @@ public final class StoreProcess {
     /** Prefix of lines that report progress. */
     private static final String PROGRESS = "progress\t";
 
+    private static final String WARNING = "warning\t";
+
     /** From this Java version on, native code needs permission. */
     private static final int NATIVE_ACCESS_FLAG = 24;
 
@@ -88,6 +90,9 @@ public final class StoreProcess {
             for (String line = out.readLine(); line != null; line = out.readLine()) {
                 if (line.startsWith(PROGRESS)) {
                     show(progress, line.split("\t"));
+                } else if (line.startsWith(WARNING)) {
+                    progress.end();
+                    console.error("warning: " + line.substring(WARNING.length()));
                 } else {
                     lines.add(line);
                 }

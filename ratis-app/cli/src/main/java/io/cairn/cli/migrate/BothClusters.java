@@ -1,6 +1,8 @@
 package io.cairn.cli.migrate;
 
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Kind;
 import io.cairn.client.GetOptions;
 import io.cairn.client.KeyRange;
 
@@ -25,9 +27,25 @@ record BothClusters(CairnClient source, CairnClient target, Retry retry) {
         return revision(target);
     }
 
+    /** Whether the target can be read at the revision before this one. */
+    boolean targetHasHistory(long revision) throws InterruptedException {
+        try {
+            retry.untilAnswered(() -> target.kv().range(HARDLY_ANY, COUNT.revision(revision - 1)));
+            return true;
+        } catch (CairnException failure) {
+            if (failure.kind() != Kind.COMPACTED) {
+                throw failure;
+            }
+            return false;
+        }
+    }
+
     private long revision(CairnClient cluster) throws InterruptedException {
-        return retry.untilAnswered(() -> cluster.kv().range(HARDLY_ANY, COUNT))
-                .header()
-                .revision();
+        return retry.untilAnswered(() -> revisionNow(cluster));
+    }
+
+    /** Makes one attempt. */
+    static long revisionNow(CairnClient cluster) {
+        return cluster.kv().range(HARDLY_ANY, COUNT).header().revision();
     }
 }

@@ -27,6 +27,9 @@ final class CopiedLeases implements AutoCloseable {
     /** TTL for leases that are gone from the old cluster but whose keys still have to be replayed. */
     private static final long ENDED_TTL_SECONDS = 600;
 
+    /** The lease with which an import keeps the others from expiring: {@code Lease.MIGRATION} of the state machine. */
+    private static final long MIGRATION = 0x6d696772617465L;
+
     private final CairnClient source;
     private final CairnClient target;
     private final Retry retry;
@@ -92,6 +95,8 @@ final class CopiedLeases implements AutoCloseable {
     void align() throws InterruptedException {
         Set<Long> wanted = ids(source);
         Set<Long> present = ids(target);
+        wanted.remove(MIGRATION);
+        present.remove(MIGRATION);
         for (long id : wanted) {
             if (!present.contains(id)) {
                 grant(id);
@@ -101,6 +106,13 @@ final class CopiedLeases implements AutoCloseable {
             if (!wanted.contains(id) && keys(id).isEmpty()) {
                 end(id);
             }
+        }
+    }
+
+    /** From now on, leases of the new cluster expire unless they are renewed. */
+    void resumeExpiry() throws InterruptedException {
+        if (due.containsKey(MIGRATION)) {
+            end(MIGRATION);
         }
     }
 

@@ -9,7 +9,11 @@ import io.cairn.client.Watches.WatchEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Reconstructs the old cluster's range deletes, which a watch reports only as individual keys. */
 final class DeletedRanges {
@@ -26,6 +30,10 @@ final class DeletedRanges {
      */
     List<Op> operations(Change change, Function<WatchEvent, Op> single) throws InterruptedException {
         List<WatchEvent> events = change.events();
+        NavigableSet<ByteSequence> puts = events.stream()
+                .filter(event -> !event.deleted())
+                .map(event -> event.kv().key())
+                .collect(Collectors.toCollection(TreeSet::new));
         List<Op> ops = new ArrayList<>();
         int from = 0;
         while (from < events.size()) {
@@ -37,7 +45,7 @@ final class DeletedRanges {
                 ops.add(single.apply(events.get(from)));
                 from++;
             } else {
-                merge(events.subList(from, to), ops);
+                merge(events.subList(from, to), puts, ops);
                 from = to;
             }
         }
@@ -45,15 +53,26 @@ final class DeletedRanges {
     }
 
     /** Emits one range delete if it covers no other keys; otherwise recurses on both halves. */
-    private void merge(List<WatchEvent> deletes, List<Op> ops) throws InterruptedException {
-        KeyRange range = KeyRange.between(key(deletes, 0), after(key(deletes, deletes.size() - 1)));
-        if (deletes.size() == 1 || count(range) == deletes.size()) {
+    private void merge(List<WatchEvent> deletes, NavigableSet<ByteSequence> puts, List<Op> ops)
+            throws InterruptedException {
+        KeyRange range = deletes.size() == 1
+                ? KeyRange.key(key(deletes, 0))
+                : KeyRange.between(key(deletes, 0), after(key(deletes, deletes.size() - 1)));
+        if (deletes.size() == 1 || isRun(deletes, puts) && count(range) == deletes.size()) {
             ops.add(Op.delete(range, DeleteOptions.DEFAULTS));
             return;
         }
         int half = deletes.size() / 2;
-        merge(deletes.subList(0, half), ops);
-        merge(deletes.subList(half, deletes.size()), ops);
+        merge(deletes.subList(0, half), puts, ops);
+        merge(deletes.subList(half, deletes.size()), puts, ops);
+    }
+
+    /** Whether the keys ascend, and the change puts none between them. */
+    private static boolean isRun(List<WatchEvent> deletes, NavigableSet<ByteSequence> puts) {
+        return IntStream.range(1, deletes.size())
+                        .allMatch(i -> key(deletes, i - 1).compareTo(key(deletes, i)) < 0)
+                && puts.subSet(key(deletes, 0), true, key(deletes, deletes.size() - 1), true)
+                        .isEmpty();
     }
 
     private static ByteSequence key(List<WatchEvent> events, int index) {

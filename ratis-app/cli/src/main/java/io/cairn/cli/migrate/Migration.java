@@ -74,26 +74,31 @@ final class Migration {
         long first = clusters.targetRevision();
         try (CopiedLeases leases = new CopiedLeases(clusters)) {
             CopyCheck check = new CopyCheck(clusters);
-            requireEqual(
-                    first,
-                    check::differenceAtFirstSight,
-                    "restore a snapshot of the old one with --bump-revision=0 --no-mark-compacted");
+            requireEqual(first, check::differenceAtFirstSight, whyNoCopy(first) + Replay.START_OVER);
             Replay replay = new Replay(clusters, leases, first);
             try (SourceChanges changes = new SourceChanges(clusters, first + 1)) {
                 // Also replay writes made during the check.
                 do {
                     follow(changes, replay, leases);
                     leases.align();
-                    requireEqual(replay.revision(), check::difference, "begin again with a new snapshot");
+                    requireEqual(replay.revision(), check::difference, Replay.START_OVER);
                 } while (clusters.sourceRevision() != replay.revision());
             } catch (CairnException failure) {
                 throw failure.kind() == Kind.COMPACTED ? dropped(replay.revision()) : failure;
             }
+            leases.resumeExpiry();
             listener.done(new Outcome(replay.revision(), replay.revision() - first, leases.size(), usersChanged()));
             if (leases.size() > 0) {
                 TimeUnit.NANOSECONDS.sleep(holdLeases.toNanos());
             }
         }
+    }
+
+    /** An import without the flags for a migration leaves no history. */
+    private String whyNoCopy(long revision) throws InterruptedException {
+        return clusters.targetHasHistory(revision)
+                ? "somebody wrote to the new cluster, a lease expired there, or it is a copy of another one; "
+                : "the new cluster was imported without the flags below, or is a copy of another one; ";
     }
 
     private void follow(SourceChanges changes, Replay replay, CopiedLeases leases) throws InterruptedException {
@@ -164,6 +169,7 @@ final class Migration {
         return new CliException(
                 ExitCode.ERROR,
                 "the old cluster has compacted what came after revision " + revision
-                        + "; begin again with a new snapshot, and compact less often meanwhile");
+                        + "; let it keep more history (for Kubernetes: --etcd-compaction-interval), and "
+                        + Replay.START_OVER);
     }
 }

@@ -5,6 +5,7 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Compare;
 import io.cairn.client.Compare.Relation;
 import io.cairn.client.DeleteOptions;
@@ -40,6 +41,11 @@ final class Replay {
 
     /** The servers' default limit on operations per transaction. */
     static final int OPS_MAX = 128;
+
+    /** Revisions cannot be taken back, so a copy that has diverged is of no use. */
+    static final String START_OVER =
+            "start over: stop the new cluster, move its data away, and import a new snapshot of the"
+                    + " old one with --bump-revision=0 --no-mark-compacted (start-cluster.sh: --exact)";
 
     private final CairnClient target;
     private final BothClusters clusters;
@@ -105,12 +111,12 @@ final class Replay {
         }
     }
 
-    /** Null if it may or may not have been applied. */
+    /** Null if it has to be sent again. */
     private static @Nullable TxnResult answer(Sent sent) throws InterruptedException {
         try {
             return sent.answer().get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof CairnException failure && !failure.isPassing()) {
+            if (e.getCause() instanceof CairnException failure && !failure.isPassing() && !exceedsLimit(failure)) {
                 throw failure;
             }
             return null;
@@ -129,13 +135,70 @@ final class Replay {
     }
 
     private void commit(Change change, Txn txn) throws InterruptedException {
-        TxnResult result = clusters.retry().untilAnswered(() -> target.kv().commit(txn));
+        TxnResult result;
+        try {
+            result = clusters.retry().untilAnswered(() -> target.kv().commit(txn));
+        } catch (CairnException failure) {
+            if (!exceedsLimit(failure)) {
+                throw failure;
+            }
+            writeWithoutConditions(change);
+            return;
+        }
         // Otherwise an earlier attempt was applied, and there may be later revisions by now.
         if (result.succeeded() || result.header().revision() < change.revision()) {
             reached(change, result.header().revision());
         } else {
             revision = change.revision();
         }
+    }
+
+    private static boolean exceedsLimit(CairnException failure) {
+        return failure.kind() == Kind.TOO_LARGE
+                || String.valueOf(failure.getMessage()).contains("too many operations");
+    }
+
+    /**
+     * For a request that fitted the old cluster's limit, but leaves no room for conditions. Nothing else is in flight, so the
+     * revision tells whether an attempt was applied. Should a late one be applied as well, the next change notices.
+     */
+    private void writeWithoutConditions(Change change) throws InterruptedException {
+        try {
+            Runnable write = smallestRequest(change);
+            reached(change, clusters.retry().untilAnswered(() -> {
+                if (BothClusters.revisionNow(target) == change.revision() - 1) {
+                    write.run();
+                }
+                return BothClusters.revisionNow(target);
+            }));
+        } catch (CairnException failure) {
+            throw exceedsLimit(failure) ? beyondLimits(change, failure) : failure;
+        }
+    }
+
+    private Runnable smallestRequest(Change change) throws InterruptedException {
+        WatchEvent first = change.events().get(0);
+        KeyValue kv = first.kv();
+        if (change.events().size() == 1) {
+            return first.deleted()
+                    ? () -> target.kv().delete(KeyRange.key(kv.key()), DeleteOptions.DEFAULTS)
+                    : () -> target.kv().put(kv.key(), kv.value(), PutOptions.DEFAULTS.lease(kv.lease()));
+        }
+        Op[] ops = new DeletedRanges(clusters).operations(change, Replay::op).toArray(Op[]::new);
+        return () -> target.kv().commit(Txn.when().then(ops));
+    }
+
+    private static CliException beyondLimits(Change change, CairnException failure) {
+        long bytes = change.events().stream()
+                .mapToLong(event -> event.kv().key().size() + event.kv().value().size())
+                .sum();
+        return new CliException(
+                ExitCode.ERROR,
+                "the new cluster refuses revision " + change.revision() + ", which changes "
+                        + change.events().size()
+                        + " keys with " + bytes + " bytes: " + failure.getMessage()
+                        + ". Restart its peers with a higher"
+                        + " --max-request-bytes or --max-txn-ops, and run migrate again; it goes on from here");
     }
 
     private void reached(Change change, long now) {
@@ -147,7 +210,7 @@ final class Replay {
     }
 
     private static CliException apart(String why) {
-        return new CliException(ExitCode.ERROR, why + "; begin again with a new snapshot");
+        return new CliException(ExitCode.ERROR, why + "; " + START_OVER);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Flags;
 import io.cairn.server.offline.NewMembers;
 import io.cairn.server.offline.Report;
+import io.cairn.server.snapshotfile.SnapshotReader.Options;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
 import java.io.IOException;
@@ -49,7 +50,7 @@ public final class BackupMain {
     }
 
     private static void verify(Path path, Report report) throws IOException, Failure {
-        try (Source source = Source.open(path, path, true, report)) {
+        try (Source source = Source.open(path, path, new Options(true, false), report)) {
             source.verify(report);
         }
     }
@@ -57,8 +58,10 @@ public final class BackupMain {
     /** Creates the data directories of a new cluster. */
     private static void restore(Path path, Flags flags, Report report) throws IOException, Failure {
         boolean checkHash = Boolean.parseBoolean(flags.one("check-hash"));
+        boolean migration =
+                flags.all("bump").contains("0") && flags.all("compact").contains("false");
         try (NewMembers members = NewMembers.open(flags.wanted(), report);
-                Source source = Source.open(path, members.workspace(), checkHash, report)) {
+                Source source = Source.open(path, members.workspace(), new Options(checkHash, migration), report)) {
             members.make(source);
         }
     }

@@ -17,12 +17,12 @@ import java.util.HexFormat;
  * @param hash etcd's HashKV at its revision
  */
 record ImportedSnapshot(Path file, Path files, View.HashResult.Hash hash, Scratch scratch) implements Source {
-    static ImportedSnapshot of(Path file, Path beside, boolean checkHash, Report report) throws IOException {
+    static ImportedSnapshot of(Path file, Path beside, SnapshotReader.Options options, Report report)
+            throws IOException {
         Scratch scratch = new Scratch(beside);
         try {
             Path store = scratch.room("imported");
-            Path files = SnapshotReader.read(
-                    file, checkHash, store, (done, all) -> report.progress("reading " + file, done, all));
+            Path files = SnapshotReader.read(file, options, store, report);
             return new ImportedSnapshot(file, files, hashOf(store), scratch);
         } catch (IOException | RuntimeException e) {
             scratch.close();

@@ -16,7 +16,7 @@ import java.util.HexFormat;
 record SavedBackup(Backup backup, Scratch scratch) implements Source {
     static SavedBackup of(Path path) throws IOException, Failure {
         if (Files.notExists(path.resolve(Manifest.NAME)) && Files.notExists(path.resolve(Checkpoint.FILES))) {
-            throw new Failure(path + " is neither a backup nor an etcd data directory");
+            throw new Failure(path + " is neither a backup nor an etcd data directory with member/snap/db");
         }
         return new SavedBackup(Backup.open(path), new Scratch(path));
     }

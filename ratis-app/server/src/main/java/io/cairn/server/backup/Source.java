@@ -4,6 +4,7 @@ import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.NewMembers;
 import io.cairn.server.offline.Report;
 import io.cairn.server.snapshotfile.EtcdDataDirectory;
+import io.cairn.server.snapshotfile.SnapshotReader.Options;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,18 +13,19 @@ import java.nio.file.Path;
 sealed interface Source extends NewMembers.Source, AutoCloseable permits SavedBackup, ImportedSnapshot {
     /**
      * @param beside temporary files go next to this path, since the backup may be on read-only storage
-     * @param checkHash whether a snapshot file must end with its SHA-256
+     * @param options for a snapshot file
      */
-    static Source open(Path path, Path beside, boolean checkHash, Report report) throws IOException, Failure {
+    static Source open(Path path, Path beside, Options options, Report report) throws IOException, Failure {
         if (Files.isRegularFile(path)) {
-            return ImportedSnapshot.of(path, beside, checkHash, report);
+            return ImportedSnapshot.of(path, beside, options, report);
         }
         if (!Files.isDirectory(path)) {
             throw new Failure(path + " does not exist");
         }
         EtcdDataDirectory etcd = new EtcdDataDirectory(path);
         return etcd.exists()
-                ? ImportedSnapshot.of(etcd.completeDatabase(), beside, false, report)
+                ? ImportedSnapshot.of(
+                        etcd.completeDatabase(report::warn), beside, new Options(false, options.migration()), report)
                 : SavedBackup.of(path);
     }
 

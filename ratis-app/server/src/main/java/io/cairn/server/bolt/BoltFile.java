@@ -1,6 +1,7 @@
 package io.cairn.server.bolt;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -57,6 +58,15 @@ public final class BoltFile implements AutoCloseable {
             opened.close();
             throw e;
         }
+    }
+
+    /** Whether a stream begins as a database does. It must support {@code mark}, and stays where it is. */
+    public static boolean beginsAsOne(InputStream in) throws IOException {
+        int bytes = PageFormat.HEADER_BYTES + Integer.BYTES;
+        in.mark(bytes);
+        ByteBuffer start = ByteBuffer.wrap(in.readNBytes(bytes)).order(ByteOrder.LITTLE_ENDIAN);
+        in.reset();
+        return start.limit() == bytes && start.getInt(PageFormat.HEADER_BYTES) == PageFormat.MAGIC;
     }
 
     /** Visits all rows of a bucket; none when there is no such bucket. */

@@ -107,6 +107,11 @@ final class Deadlines {
         return due;
     }
 
+    /** The leases that are due, earliest first. Changes nothing. */
+    List<Held> due(long now) {
+        return byTime.stream().takeWhile(held -> held.at <= now).toList();
+    }
+
     /** The next deadline, or {@link Long#MAX_VALUE} if there is none. */
     long next() {
         return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().at;

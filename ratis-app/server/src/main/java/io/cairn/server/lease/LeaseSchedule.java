@@ -153,6 +153,7 @@ final class LeaseSchedule {
         try {
             drain();
             long now = millis.getAsLong();
+            renewDuringMigration(now);
             int room = term == leading ? max : 0;
             List<Lease> due = deadlines.takeDue(now, room).stream()
                     .map(Deadlines.Held::lease)
@@ -162,6 +163,20 @@ final class LeaseSchedule {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** See {@link Lease#MIGRATION}. The caller must hold the lock. */
+    private void renewDuringMigration(long now) {
+        if (isMigrating()) {
+            deadlines.due(now).stream()
+                    .filter(held -> !held.lease().equals(Lease.MIGRATION))
+                    .forEach(held -> deadlines.renew(held, fullTime(held.lease(), now)));
+        }
+    }
+
+    private boolean isMigrating() {
+        Deadlines.Held held = deadlines.get(Lease.MIGRATION.id());
+        return held != null && held.lease().equals(Lease.MIGRATION);
     }
 
     /** Reports an expiry that could not be proposed, was only partly applied, or has an unknown outcome. */
@@ -189,7 +204,7 @@ final class LeaseSchedule {
         if (held == null) {
             return UNKNOWN;
         }
-        if (held.expiring() || held.at() <= millis.getAsLong()) {
+        if (held.expiring() || held.at() <= millis.getAsLong() && !isMigrating()) {
             return EXPIRING;
         }
         deadlines.renew(held, fullTime(held.lease(), millis.getAsLong()));

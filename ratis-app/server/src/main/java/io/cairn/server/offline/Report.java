@@ -7,6 +7,7 @@ public final class Report {
     private static final char BETWEEN = '\t';
 
     private static final String PROGRESS = "progress";
+    private static final String WARNING = "warning";
 
     private final PrintStream out;
 
@@ -21,6 +22,11 @@ public final class Report {
 
     public void put(String name, Object value) {
         out.println(name + BETWEEN + String.valueOf(value).replaceAll("[\\t\\r\\n]+", " "));
+    }
+
+    /** Tells the operator of something that is no failure. Not part of the result. */
+    public void warn(String text) {
+        put(WARNING, text);
     }
 
     /** Reports progress. Flushed immediately, and not part of the result. */

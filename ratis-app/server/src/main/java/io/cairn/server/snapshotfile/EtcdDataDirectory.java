@@ -1,5 +1,6 @@
 package io.cairn.server.snapshotfile;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cairn.api.etcd.WalEntry;
 import io.cairn.api.etcd.WalRecord;
@@ -11,6 +12,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -35,29 +40,69 @@ public record EtcdDataDirectory(Path root) {
     /**
      * The database, which has no SHA-256 at its end.
      *
+     * @param warnings told of data that the database never holds
      * @throws IOException with one line for the operator, when it may lack writes
      */
-    public Path completeDatabase() throws IOException {
-        long logged = 0;
-        for (Path segment : segments()) {
-            logged = lastRequest(segment, logged);
-        }
-        long saved = consistentIndex();
-        if (logged > saved) {
-            throw incomplete("its log has entries up to " + logged + ", its database only up to " + saved);
+    public Path completeDatabase(Consumer<String> warnings) throws IOException {
+        // First, since the files of an etcd that runs may look damaged.
+        List<Path> segments = segments();
+        try (BoltFile database = BoltFile.open(database())) {
+            Log log = new Log(consistentIndex(database));
+            for (Path segment : segments) {
+                read(segment, log);
+            }
+            if (log.unsaved().mayBeMissingFrom(database)) {
+                throw incomplete(
+                        "its log has entries up to " + log.after.lastKey() + ", its database only up to " + log.saved);
+            }
+            Optional<String> v2 =
+                    log.v2Key.isPresent() ? log.v2Key : V2Keys.in(database().getParent());
+            v2.ifPresent(key -> warnings.accept("keys of etcd's v2 API, such as " + key
+                    + ", are not imported; if they are still needed, write them through the v3 API"));
         }
         return database();
+    }
+
+    /** What matters of the log's entries. */
+    private static final class Log {
+        private final long saved;
+        private final NavigableMap<Long, ByteString> after = new TreeMap<>();
+        private Optional<String> v2Key = Optional.empty();
+
+        Log(long saved) {
+            this.saved = saved;
+        }
+
+        void add(WalEntry entry) throws InvalidProtocolBufferException {
+            // An entry overwrites all previously logged entries at or above its index.
+            after.tailMap(entry.getIndex()).clear();
+            if (entry.getType() != NORMAL_ENTRY) {
+                return;
+            }
+            if (entry.getIndex() > saved) {
+                after.put(entry.getIndex(), entry.getData());
+            }
+            if (v2Key.isEmpty()) {
+                v2Key = V2Keys.in(entry.getData());
+            }
+        }
+
+        UnsavedRequests unsaved() throws InvalidProtocolBufferException {
+            UnsavedRequests requests = new UnsavedRequests();
+            for (ByteString entry : after.values()) {
+                requests.add(entry);
+            }
+            return requests;
+        }
     }
 
     private Path database() {
         return root.resolve("member/snap/db");
     }
 
-    private long consistentIndex() throws IOException {
-        try (BoltFile file = BoltFile.open(database())) {
-            byte[] index = SnapshotReader.table(file, Schema.META).get(Schema.CONSISTENT_INDEX);
-            return index == null || index.length != Long.BYTES ? 0 : Schema.number(index);
-        }
+    private static long consistentIndex(BoltFile database) throws IOException {
+        byte[] index = SnapshotReader.table(database, Schema.META).get(Schema.CONSISTENT_INDEX);
+        return index == null || index.length != Long.BYTES ? 0 : Schema.number(index);
     }
 
     private List<Path> segments() throws IOException {
@@ -69,44 +114,43 @@ public record EtcdDataDirectory(Path root) {
             if (segments.isEmpty()) {
                 throw incomplete("it has no log in member/wal");
             }
+            requireUnlocked(segments.get(segments.size() - 1));
             return segments;
         }
     }
 
-    private long lastRequest(Path segment, long before) throws IOException {
+    private void requireUnlocked(Path segment) throws IOException {
         try (FileChannel file = FileChannel.open(segment)) {
             if (file.tryLock(0, Long.MAX_VALUE, true) == null) {
                 throw new IOException("an etcd is running on " + root + "; stop it, or use 'etcdctl snapshot save'");
             }
-            return lastRequest(
-                    file.map(FileChannel.MapMode.READ_ONLY, 0, file.size()).order(ByteOrder.LITTLE_ENDIAN), before);
+        }
+    }
+
+    private void read(Path segment, Log log) throws IOException {
+        try (FileChannel file = FileChannel.open(segment)) {
+            read(file.map(FileChannel.MapMode.READ_ONLY, 0, file.size()).order(ByteOrder.LITTLE_ENDIAN), log);
         } catch (InvalidProtocolBufferException | IndexOutOfBoundsException | ArithmeticException unreadable) {
             throw incomplete(segment.getFileName() + " is torn or damaged");
         }
     }
 
-    /** Returns an upper bound on the index of the last entry with a request. Zeros follow the last record. */
-    private static long lastRequest(ByteBuffer segment, long before) throws InvalidProtocolBufferException {
-        long last = before;
+    /** Zeros follow the last record. */
+    private static void read(ByteBuffer segment, Log log) throws InvalidProtocolBufferException {
         int at = 0;
         while (at < segment.limit() && segment.getLong(at) != 0) {
             int length = Math.toIntExact(segment.getLong(at) & LENGTH_MASK);
             WalRecord record = WalRecord.parseFrom(segment.slice(at + Long.BYTES, length));
             if (record.getType() == ENTRY_RECORD) {
-                WalEntry entry = WalEntry.parseFrom(record.getData());
-                boolean request =
-                        entry.getType() == NORMAL_ENTRY && !entry.getData().isEmpty();
-                // An entry overwrites all previously logged entries at or above its index.
-                last = request ? entry.getIndex() : Math.min(last, entry.getIndex() - 1);
+                log.add(WalEntry.parseFrom(record.getData()));
             }
             at += Long.BYTES + length + Math.floorMod(-length, Long.BYTES);
         }
-        return last;
     }
 
     private IOException incomplete(String why) {
         return new IOException("importing " + root + " could lose writes: " + why
-                + ". Start etcd and use 'etcdctl snapshot save', or accept the loss: cairn backup restore --skip-hash-check "
-                + database());
+                + ". Start etcd and import a file of 'etcdctl snapshot save'. Or accept the loss: run 'cairn import etcd'"
+                + " with --skip-hash-check on " + database());
     }
 }

@@ -37,6 +37,11 @@ final class Schema {
         return ByteBuffer.wrap(value).getLong();
     }
 
+    /** Whether a row of the bucket "key" stands for a deletion, which has a mark after its revision. */
+    static boolean isTombstone(byte[] row) {
+        return row.length > REVISION_BYTES;
+    }
+
     static byte[] revision(long main) {
         return ByteBuffer.allocate(REVISION_BYTES)
                 .putLong(main)

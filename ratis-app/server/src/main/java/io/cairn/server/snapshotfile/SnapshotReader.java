@@ -1,10 +1,13 @@
 package io.cairn.server.snapshotfile;
 
+import static io.cairn.statemachine.Lease.MIGRATION;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cairn.api.etcd.Lease;
 import io.cairn.api.etcd.Role;
 import io.cairn.api.etcd.User;
 import io.cairn.server.bolt.BoltFile;
+import io.cairn.server.offline.Report;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
@@ -21,6 +24,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** Builds a store from a snapshot file of Cairn or of etcd 3.4 and later. */
 public final class SnapshotReader {
@@ -32,40 +36,66 @@ public final class SnapshotReader {
 
     private static final int BUFFER_BYTES = 1 << 20;
 
+    /** The store is built beside the unpacked file, and other programs may use the same disk. */
+    private static final int ROOM_PER_UNPACKED_BYTE = 2;
+
     /** The number of progress reports. */
     private static final int STEPS = 100;
 
     private final Path file;
-    private final Progress progress;
-    private final long step;
+    private final Options options;
+    private final Report report;
+    private long bytes;
     private long read;
 
-    /** Receives progress reports. */
-    public interface Progress {
-        void read(long bytes, long all);
-    }
+    /**
+     * How to read a file.
+     *
+     * @param checkHash false if the file has no trailing SHA-256, like a plain copy of etcd's database
+     * @param migration whether the new cluster is going to follow the old one
+     */
+    public record Options(boolean checkHash, boolean migration) {}
 
-    private SnapshotReader(Path file, Progress progress) throws IOException {
+    private SnapshotReader(Path file, Options options, Report report) {
         this.file = file;
-        this.progress = progress;
-        this.step = Math.max(1, Files.size(file) / STEPS);
+        this.options = options;
+        this.report = report;
     }
 
     /**
-     * Reads a file into a new store.
+     * Reads a file, which may be compressed, into a new store.
      *
-     * @param checkHash false if the file has no trailing SHA-256, like a plain copy of etcd's database
-     * @param directory the store directory; must not exist, but its parent must
+     * @param directory the store directory; must not exist, but its parent must, and takes temporary files
      * @return the store's files
      * @throws IOException if the file is corrupt or not an etcd database
      */
-    public static Path read(Path file, boolean checkHash, Path directory, Progress progress) throws IOException {
-        if (checkHash) {
-            checkHash(file);
+    public static Path read(Path file, Options options, Path directory, Report report) throws IOException {
+        SnapshotReader reader = new SnapshotReader(file, options, report);
+        CompressedSnapshot compressed = new CompressedSnapshot(file);
+        if (!compressed.exists()) {
+            return reader.read(file, directory);
         }
-        try (BoltFile database = BoltFile.open(file);
+        Path unpacked = directory.resolveSibling(directory.getFileName() + ".db");
+        try {
+            report.progress("unpacking " + file, 0, 1);
+            compressed.unpack(
+                    unpacked, Files.getFileStore(unpacked.getParent()).getUsableSpace() / ROOM_PER_UNPACKED_BYTE);
+            return reader.read(unpacked, directory);
+        } catch (IOException e) {
+            throw new IOException(String.valueOf(e.getMessage()).replace(unpacked.toString(), file.toString()), e);
+        } finally {
+            Files.deleteIfExists(unpacked);
+        }
+    }
+
+    private Path read(Path plain, Path directory) throws IOException {
+        if (options.checkHash()) {
+            checkHash(plain);
+        }
+        bytes = Files.size(plain);
+        try (BoltFile database = BoltFile.open(plain);
                 StoreImport store = StoreImport.into(directory)) {
-            return new SnapshotReader(file, progress).read(database, store);
+            return read(database, store);
         } catch (IllegalArgumentException | BufferUnderflowException | InvalidProtocolBufferException e) {
             throw new IOException(file + " is damaged: " + e, e);
         }
@@ -74,9 +104,11 @@ public final class SnapshotReader {
     private static void checkHash(Path file) throws IOException {
         long left = Files.size(file) - SHA_BYTES;
         if (left < 0 || left % UNIT_BYTES != 0) {
-            throw new IOException(
-                    file + " has no SHA-256 at its end: it is cut short or no snapshot of etcd; for a copy"
-                            + " of an etcd's member/snap/db: cairn backup restore --skip-hash-check");
+            // Says what is wrong with a file that is cut short, or no database at all.
+            BoltFile.open(file).close();
+            throw new IOException(file + " has no SHA-256 at its end, so it is cut short or a copy of etcd's"
+                    + " member/snap/db, which may lack the last writes. Import the whole data directory, or a new"
+                    + " snapshot. Or take the risk: run 'cairn import etcd' on it with --skip-hash-check");
         }
         MessageDigest sha = sha256();
         try (InputStream in = Files.newInputStream(file)) {
@@ -116,14 +148,31 @@ public final class SnapshotReader {
             store.lease(lease.getID(), Math.max(1, lease.getTTL()));
         });
         readAuthentication(database, store);
+        if (options.checkHash() && !meta.containsKey(Schema.STORAGE_VERSION)) {
+            report.warn(
+                    "a snapshot of etcd 3.5 or older holds no keys of the v2 API; if etcd ran with --enable-v2, these"
+                            + " are not imported");
+        }
+        if (options.migration()) {
+            beginMigration(store);
+        }
         return store.finish(compactedRevision(meta));
     }
 
-    private void advance(long bytes) {
-        if ((read + bytes) / step > read / step) {
-            progress.read(read + bytes, step * STEPS);
+    private void beginMigration(StoreImport store) {
+        store.beginMigration();
+        report.warn("no lease expires in the new cluster until 'cairn migrate' ends, if it starts within "
+                + TimeUnit.SECONDS.toMinutes(MIGRATION.ttlSeconds())
+                + " minutes of the peers; to do without it: cairn lease revoke "
+                + Long.toHexString(MIGRATION.id()));
+    }
+
+    private void advance(long more) {
+        long step = Math.max(1, bytes / STEPS);
+        if ((read + more) / step > read / step) {
+            report.progress("reading " + file, read + more, bytes);
         }
-        read += bytes;
+        read += more;
     }
 
     /** Includes a compaction that was only scheduled; the store completes it, as etcd would. */

@@ -17,6 +17,7 @@ import io.cairn.api.etcd.SnapshotRequest;
 import io.cairn.api.etcd.SnapshotResponse;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
+import io.cairn.server.offline.Report;
 import io.cairn.server.snapshotfile.SnapshotReader;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
@@ -152,7 +153,8 @@ class MaintenanceIT {
             writers.awaitMore(50);
         }
         writers.assertNoneFailed();
-        SnapshotReader.read(file, false, folder.resolve("restored"), (done, all) -> {});
+        SnapshotReader.read(
+                file, new SnapshotReader.Options(false, false), folder.resolve("restored"), new Report(System.out));
         try (Store store = Store.open(folder.resolve("restored"), StoreOptions.DEFAULTS);
                 View view = store.view()) {
             assertTrue(view.revision() > before, "holds what was written before: " + view.revision());

@@ -57,6 +57,9 @@ final class KeeperRun implements AutoCloseable {
 
     KeeperRun(Path folder) throws IOException {
         store = Store.open(folder, new StoreOptions(1 << 20, 1 << 20));
+        try (View view = store.view()) {
+            index = view.position().index();
+        }
         Participant self = new Participant(1, "1", true);
         store.applyConfiguration(new Position(1, ++index), new Configuration(List.of(self), List.of()));
         log.term = 1;

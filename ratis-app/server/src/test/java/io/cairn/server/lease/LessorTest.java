@@ -8,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.server.contract.Unavailable;
 import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
 import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.StoreImport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +55,48 @@ class LessorTest {
         run.commitProposed();
         assertEquals(List.of(), run.leases());
         assertEquals(List.of(), run.round());
+    }
+
+    @Test
+    void shouldLetNoLeaseExpireUntilAMigrationEnds() throws Exception {
+        importForMigration();
+        run.lead(1).grant(7, 10);
+        run.seconds(60);
+        assertEquals(10, run.renew(7), "late, but not too late");
+        run.seconds(60);
+        assertEquals(List.of(), run.round());
+        run.apply(new LeaseRevoke(Lease.MIGRATION.id()));
+        run.seconds(10);
+        assertEquals(List.of(7L), run.round());
+    }
+
+    @Test
+    void shouldNotWaitForEverForAMigration() throws Exception {
+        importForMigration();
+        run.lead(1).grant(7, 10);
+        run.seconds(Lease.MIGRATION.ttlSeconds() + KeeperRun.EXTENSION_SECONDS);
+        assertEquals(List.of(Lease.MIGRATION.id()), run.round());
+        run.commitProposed();
+        run.seconds(10);
+        assertEquals(List.of(7L), run.round());
+    }
+
+    @Test
+    void shouldLetNoClientBeginAMigration() {
+        run.lead(1).grant(Lease.MIGRATION.id(), Lease.MIGRATION.ttlSeconds());
+        run.grant(7, 10);
+        run.seconds(10);
+        assertEquals(List.of(7L), run.round());
+    }
+
+    private void importForMigration() throws IOException {
+        run.close();
+        Path imported = folder.resolve("imported");
+        try (StoreImport store = StoreImport.into(imported)) {
+            store.beginMigration();
+            store.finish(-1);
+        }
+        run = new KeeperRun(imported);
     }
 
     /** For example, while a corruption alarm is active. */

@@ -1,14 +1,19 @@
 package io.cairn.server.snapshotfile;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.server.offline.Report;
+import io.cairn.server.snapshotfile.SnapshotReader.Options;
 import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.Position;
@@ -31,12 +36,17 @@ import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -108,7 +118,12 @@ class SnapshotFileTest {
     }
 
     private View read(Path file, String name) throws IOException {
-        SnapshotReader.read(file, true, folder.resolve(name), (done, all) -> {});
+        return read(file, name, new Options(true, false));
+    }
+
+    private View read(Path file, String name, Options options) throws IOException {
+        SnapshotReader.read(
+                file, options, folder.resolve(name), new Report(new PrintStream(OutputStream.nullOutputStream())));
         try (Store restored = Store.open(folder.resolve(name), StoreOptions.DEFAULTS)) {
             return restored.view();
         }
@@ -197,6 +212,80 @@ class SnapshotFileTest {
         Files.write(file, Arrays.copyOf(good, good.length - 32));
         IOException refusal = assertThrows(IOException.class, () -> read(file, "restored"));
         assertTrue(String.valueOf(refusal.getMessage()).contains("--skip-hash-check"), refusal.getMessage());
-        SnapshotReader.read(file, false, folder.resolve("other"), (done, all) -> {});
+        read(file, "other", new Options(false, false)).close();
+    }
+
+    /** The second archive is laid out as RKE's. */
+    @Test
+    void shouldReadZipAndGzip() throws Exception {
+        fill();
+        byte[] snapshot = Files.readAllBytes(save());
+        for (Path file : List.of(gzip(snapshot), zip(snapshot), zip(new byte[0], "{}".getBytes(UTF_8), snapshot))) {
+            String name = "from-" + file.getFileName();
+            try (View saved = store.view();
+                    View restored = read(file, name)) {
+                assertEquals(saved.hash(0), restored.hash(0));
+            }
+            assertFalse(Files.exists(folder.resolve(name + ".db")), "the unpacked file is gone");
+        }
+    }
+
+    @Test
+    void shouldSayWhatIsWrongWithACompressedFile() throws Exception {
+        byte[] snapshot = Files.readAllBytes(save());
+        assertRefused(" holds 2 snapshots", zip(snapshot, snapshot));
+        assertRefused(" holds something other than a snapshot", gzip(new byte[100]));
+        assertRefused(" has no SHA-256", gzip(Arrays.copyOf(snapshot, snapshot.length - 32)));
+        assertRefused(" is no database of etcd", Files.writeString(folder.resolve("text"), "some other format"));
+        for (Path file : List.of(gzip(snapshot), zip(snapshot))) {
+            byte[] whole = Files.readAllBytes(file);
+            assertRefused(" is damaged or cut short", Files.write(file, Arrays.copyOf(whole, whole.length / 2)));
+        }
+    }
+
+    @Test
+    void shouldUnpackNoMoreThanThereIsRoomFor() throws Exception {
+        byte[] snapshot = Files.readAllBytes(save());
+        Path target = folder.resolve("unpacked");
+        for (Path file : List.of(gzip(snapshot), zip(snapshot))) {
+            assertThrows(IOException.class, () -> new CompressedSnapshot(file).unpack(target, snapshot.length - 1));
+            assertTrue(Files.size(target) < snapshot.length);
+        }
+    }
+
+    @Test
+    void shouldHaveTheLeaseOfAMigrationOnlyForOne() throws Exception {
+        apply(new LeaseGrant(Lease.MIGRATION.id(), 60));
+        Path file = save();
+        try (View plain = read(file, "plain");
+                View following = read(file, "following", new Options(true, true))) {
+            assertEquals(List.of(), plain.leases());
+            assertEquals(List.of(Lease.MIGRATION), following.leases());
+        }
+    }
+
+    private void assertRefused(String reason, Path file) {
+        String message =
+                assertThrows(IOException.class, () -> read(file, "refused")).getMessage();
+        assertTrue(message.startsWith(file + reason), message);
+    }
+
+    private Path gzip(byte[] content) throws IOException {
+        Path file = Files.createTempFile(folder, "", ".gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+            out.write(content);
+        }
+        return file;
+    }
+
+    private Path zip(byte[]... entries) throws IOException {
+        Path file = Files.createTempFile(folder, "", ".zip");
+        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(file))) {
+            for (int i = 0; i < entries.length; i++) {
+                out.putNextEntry(new ZipEntry("backup/" + i));
+                out.write(entries[i]);
+            }
+        }
+        return file;
     }
 }
