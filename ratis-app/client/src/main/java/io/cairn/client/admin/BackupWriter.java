@@ -136,12 +136,15 @@ final class BackupWriter implements AutoCloseable {
         }
     }
 
-    BackupSaved finish() throws IOException {
+    BackupSaved finish() throws IOException, ReusableFiles.Damaged {
         BackupHead begun = head;
         ByteString state = proof;
         if (begun == null || state == null || !missing.isEmpty()) {
             throw new Broken("the peer ended before the backup was complete");
         }
+        ReusableFiles.check(
+                folder.resolve(FILES),
+                begun.getFilesList().stream().filter(earlier::has).toList());
         BackupRoot.sync(folder.resolve(FILES));
         write(STATE, state);
         write(MANIFEST, begun.getManifest());

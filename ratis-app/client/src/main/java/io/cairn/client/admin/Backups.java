@@ -83,8 +83,8 @@ public final class Backups {
             try {
                 return save(Endpoint.parse(endpoint), folder, earlier, deadline, progress);
             } catch (ReusableFiles.Damaged damaged) {
-                // Each retry offers one file fewer, so the loop terminates.
-                earlier.forget(damaged.file());
+                // Each retry offers fewer files, so the loop terminates.
+                damaged.files().forEach(earlier::forget);
             }
         }
     }

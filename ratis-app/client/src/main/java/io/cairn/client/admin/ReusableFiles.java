@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -15,11 +16,11 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /** Files of earlier backups in the same folder, which a new one can link instead of receiving them again. */
 final class ReusableFiles {
@@ -35,19 +36,18 @@ final class ReusableFiles {
 
     private ReusableFiles() {}
 
-    /** A file no longer matches its manifest. */
+    /** Files no longer match their manifests, or are gone. */
     static final class Damaged extends Exception {
         private static final long serialVersionUID = 1L;
+        private final transient List<BackupFile> files;
 
-        private final transient BackupFile file;
-
-        private Damaged(BackupFile file) {
-            super(file.getName());
-            this.file = file;
+        private Damaged(List<BackupFile> files) {
+            super(files.get(0).getName());
+            this.files = files;
         }
 
-        BackupFile file() {
-            return file;
+        List<BackupFile> files() {
+            return files;
         }
     }
 
@@ -104,13 +104,31 @@ final class ReusableFiles {
         return paths.containsKey(file);
     }
 
-    /** Links the file after checking its content, so that damage does not spread from backup to backup. */
+    /** Links a file without reading it: the peer drops a caller that pauses for long. {@link #check} must follow. */
     void link(BackupFile file, Path target) throws IOException, Damaged {
-        @Nullable Path path = paths.get(file);
-        if (path == null || Files.size(path) != file.getSize() || crc32c(path) != file.getCrc32C()) {
-            throw new Damaged(file);
+        try {
+            Files.createLink(target, Objects.requireNonNull(paths.get(file)));
+        } catch (NoSuchFileException deletedMeanwhile) {
+            throw new Damaged(List.of(file));
         }
-        Files.createLink(target, path);
+    }
+
+    /** Reads files that were linked into this folder, so that damage does not spread from backup to backup. */
+    static void check(Path folder, List<BackupFile> linked) throws Damaged {
+        List<BackupFile> damaged = linked.stream()
+                .filter(file -> !isIntact(folder.resolve(file.getName()), file))
+                .toList();
+        if (!damaged.isEmpty()) {
+            throw new Damaged(damaged);
+        }
+    }
+
+    private static boolean isIntact(Path path, BackupFile file) {
+        try {
+            return Files.size(path) == file.getSize() && crc32c(path) == file.getCrc32C();
+        } catch (IOException badSector) {
+            return false;
+        }
     }
 
     private static int crc32c(Path file) throws IOException {

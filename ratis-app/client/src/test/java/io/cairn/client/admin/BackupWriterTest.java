@@ -111,8 +111,32 @@ class BackupWriterTest {
         BackupSaved first = save(head(5, table), data("good"), proof());
         Files.write(first.directory().resolve("files/000007.sst"), bytes("goot"));
         ReusableFiles.Damaged damaged = assertThrows(ReusableFiles.Damaged.class, () -> save(head(6, table), proof()));
-        assertEquals(table, damaged.file());
+        assertEquals(List.of(table), damaged.files());
         assertEquals(1, names().size(), "nothing half-made is left");
+    }
+
+    @Test
+    void shouldNotKeepThePeerWaitingWhileItReadsEarlierFiles() throws Exception {
+        BackupFile table = file("000007.sst", "good");
+        BackupSaved first = save(head(5, table), data("good"), proof());
+        Files.write(first.directory().resolve("files/000007.sst"), bytes("goot"));
+        try (BackupWriter writer =
+                new BackupWriter(BackupRoot.open(folder), ReusableFiles.in(folder), (done, all) -> {})) {
+            writer.take(head(6, table));
+            writer.take(proof());
+            assertThrows(ReusableFiles.Damaged.class, writer::finish);
+        }
+    }
+
+    @Test
+    void shouldAskAgainForAFileWhoseBackupIsDeletedMeanwhile() throws Exception {
+        BackupFile table = file("000007.sst", "good");
+        BackupSaved first = save(head(5, table), data("good"), proof());
+        try (BackupWriter writer =
+                new BackupWriter(BackupRoot.open(folder), ReusableFiles.in(folder), (done, all) -> {})) {
+            Backups.delete(first.directory());
+            assertThrows(ReusableFiles.Damaged.class, () -> writer.take(head(6, table)));
+        }
     }
 
     /** A process that exits in the middle of a save. A signal triggers the same shutdown. */
