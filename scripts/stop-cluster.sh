@@ -7,6 +7,8 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 # shellcheck source=lib/lock.sh
 source "$CAIRN_HOME/scripts/lib/lock.sh"
+# shellcheck source=lib/tls.sh
+source "$CAIRN_HOME/scripts/lib/tls.sh"
 
 # A clean stop hands over leadership and takes a checkpoint; that has its own, shorter deadline in the peer.
 readonly STOP_SECONDS=30
@@ -19,7 +21,26 @@ forget_founder() {
   fi
 }
 
+# CAIRN_DATA may name a folder that holds other things, so only what a peer or start-cluster.sh made is deleted.
+is_peer_data() {
+  [[ ! -e $1 || -f $1/identity ]] || [[ -d $1 && -z $(find -H "$1" -mindepth 1 ! -name lock ! -name identity.tmp ! -name lost+found -print -quit) ]]
+}
+
+purge_cluster() {
+  local founders=$CAIRN_DATA/cluster
+  if [[ -f $founders ]] && ! grep -qvE '^(n[0-9]=[^,]+,?)*$' "$founders"; then
+    rm "$founders"
+  fi
+  if [[ -e $TLS/$GENERATED ]]; then
+    rm -rf "$TLS"
+    say "the certificates in $TLS were purged"
+  elif is_secure; then
+    say "$TLS stays, since start-cluster.sh did not make it; the next cluster will use these certificates"
+  fi
+}
+
 purge=
+kept=
 names=()
 for word in "$@"; do
   case $word in
@@ -71,7 +92,10 @@ done
 
 if [[ -n $purge ]]; then
   for name in "${names[@]}"; do
-    if [[ -z ${stopping[$name]:-} ]]; then
+    if ! is_peer_data "$CAIRN_DATA/$name"; then
+      warn "$CAIRN_DATA/$name stays: it has no identity file, so it may not be the data of a Cairn peer"
+      kept=yes
+    elif [[ -z ${stopping[$name]:-} ]]; then
       # A manually started peer may not have its data directory in its arguments.
       user=$(find /proc/[0-9]*/fd -lname "$CAIRN_DATA/$name/*" -print -quit 2>/dev/null | cut -d/ -f3) || true
       [[ -z $user ]] || die "process $user still uses $CAIRN_DATA/$name; stop it first"
@@ -81,6 +105,6 @@ if [[ -n $purge ]]; then
     fi
   done
   # If no peer is left, the next start creates a new cluster.
-  [[ -n $(local_peers) ]] || rm -rf "$CAIRN_DATA/cluster" "${CAIRN_DATA:?}/tls"
+  [[ -n $(local_peers) ]] || purge_cluster
 fi
-((${#stopping[@]} == 0))
+((${#stopping[@]} == 0)) && [[ -z $kept ]]

@@ -3,6 +3,8 @@
 # Sourced after common.sh.
 
 readonly TLS=$CAIRN_DATA/tls
+# Marks certificates that make_certificates created, and that stop-cluster.sh --purge may therefore delete.
+readonly GENERATED=.generated
 
 is_secure() { [[ -e $TLS/ca.pem ]]; }
 
@@ -32,12 +34,13 @@ client_tls() {
 
 # Creates the certificates atomically, readable only by this user.
 make_certificates() {
-  local folder=$TLS.new cert=("$CAIRN_HOME/scripts/cairn" cert)
-  rm -rf "$folder"
+  local folder cert=("$CAIRN_HOME/scripts/cairn" cert)
+  [[ ! -e $TLS ]] || die "$TLS exists but has no ca.pem; move it away, or set CAIRN_DATA to another folder" 2
+  folder=$(mktemp -d "$TLS.XXXXXX")
   # Chained with && because set -e has no effect in a subshell followed by ||.
   (
     umask 077
-    mkdir "$folder" \
+    touch "$folder/$GENERATED" \
       && "${cert[@]}" ca --dir="$folder" \
       && "${cert[@]}" peer --dir="$folder" --hosts=127.0.0.1,::1,localhost \
       && "${cert[@]}" client --dir="$folder" --for-user=root \

@@ -86,6 +86,15 @@ expect_failure "unknown peer" 'unknown peer' "$SCRIPTS/start-cluster.sh" n9
 expect_failure "too many peers" 'how many peers' "$SCRIPTS/start-cluster.sh" 6
 expect_failure "no such Java" 'JAVA_HOME is /nowhere' env JAVA_HOME=/nowhere "$SCRIPTS/start-peer.sh"
 
+step "a purge deletes nothing that is not Cairn's"
+shared=$CAIRN_DATA/shared
+mkdir -p "$shared"/{n1,tls,cluster}
+touch "$shared"/{n1/thesis,tls/ca.pem,cluster/notes}
+expect_failure "a foreign n1" 'n1 stays' env CAIRN_DATA="$shared" "$SCRIPTS/stop-cluster.sh" --purge
+mv "$shared/n1" "$shared/elsewhere"
+expect "foreign certificates" 'tls stays' env CAIRN_DATA="$shared" "$SCRIPTS/stop-cluster.sh" --purge
+ls "$shared"/{elsewhere/thesis,tls/ca.pem,cluster/notes} >/dev/null
+
 step "three peers start, and starting them again changes nothing"
 cluster_runs=yes
 "$SCRIPTS/start-cluster.sh"

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /** A run's files: the peers' data and logs, the run log and, if the run failed, its history. */
 final class RunFolder {
     private static final String HISTORY = "history.jsonl";
+    private static final String LOG = "run.log";
 
     private final Path folder;
 
@@ -35,10 +36,17 @@ final class RunFolder {
     /** Creates an empty folder, deleting anything left by an earlier run with the same seed. */
     static RunFolder make(Path folder) throws IOException {
         RunFolder made = new RunFolder(folder);
-        if (Files.exists(folder)) {
+        if (Files.exists(folder.resolve(LOG))) {
             made.remove();
         }
         Files.createDirectories(folder);
+        try (Stream<Path> entries = Files.list(folder)) {
+            if (entries.findAny().isPresent()) {
+                throw new IOException(
+                        folder + " holds files, but no " + LOG + " of an earlier run; use another folder");
+            }
+        }
+        Files.createFile(folder.resolve(LOG));
         return made;
     }
 
@@ -46,7 +54,7 @@ final class RunFolder {
     void log(String line) {
         try {
             Files.writeString(
-                    folder.resolve("run.log"),
+                    folder.resolve(LOG),
                     LocalTime.now().truncatedTo(ChronoUnit.MILLIS) + " " + line + "\n",
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);

@@ -1,6 +1,7 @@
 package io.cairn.chaos.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.chaos.history.History;
 import java.io.IOException;
@@ -54,6 +55,14 @@ class RunFolderTest {
         RunFolder.make(run).log("half a run");
         RunFolder.setAside(run);
         RunFolder.make(run);
-        assertEquals(List.of(), holding("run.log"));
+        assertEquals("", Files.readString(run.resolve("run.log")));
+    }
+
+    @Test
+    void shouldNotDeleteAFolderThatNoRunMade() throws IOException {
+        Path theirs =
+                Files.createFile(Files.createDirectory(folder.resolve("run-7")).resolve("results.csv"));
+        assertThrows(IOException.class, () -> RunFolder.make(theirs.getParent()));
+        assertEquals(1, holding("results.csv").size());
     }
 }
