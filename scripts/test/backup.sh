@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Tests scheduled backup and restore with a real S3 server (SeaweedFS). The server hangs during an upload and 'cairn
-# backup schedule' is killed; the next schedule continues, and a cluster restored from its backup must have the same
-# hash. Also covers wrong credentials and a full disk.
-# Needs the ports of n1 and n2 and those of the S3 server, and 'weed' in PATH or in the folder WEED_BIN.
+# Tests scheduled backup and restore with real S3 servers: SeaweedFS, and rclone with a private CA. The server hangs
+# during an upload and 'cairn backup schedule' is killed; the next schedule continues, and a cluster restored from its
+# backup must have the same hash. Also covers damaged and foreign objects, wrong credentials and a full disk.
+# Needs the ports of n1 and n2 and those of the S3 servers, and 'weed' and 'rclone' in PATH or in the folder WEED_BIN.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
@@ -10,7 +10,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 source "$CAIRN_HOME/scripts/test/expect.sh"
 
 readonly SCRIPTS=$CAIRN_HOME/scripts
-readonly S3_PORT=28333 MASTER_PORT=29333 VOLUME_PORT=28080 FILER_PORT=28888
+readonly S3_PORT=28333 MASTER_PORT=29333 VOLUME_PORT=28080 FILER_PORT=28888 TLS_PORT=28443
 readonly TARGET=s3://backups/cairn
 readonly INITIAL_CLUSTER=n1=http://127.0.0.1:2380,n2=http://127.0.0.1:22380
 # Enough that it takes a while to upload them.
@@ -19,9 +19,9 @@ readonly KEYS=6000 VALUE_BYTES=4096
 readonly UNDER_WAY_KB=2048
 readonly UPLOADS_MAX=5
 
-weed=${WEED_BIN:+$WEED_BIN/weed}
-if [[ -z $weed ]] && ! weed=$(command -v weed); then
-  say "NOT RUN: there is no S3 server here (SeaweedFS: weed)"
+PATH=${WEED_BIN:+$WEED_BIN:}$PATH
+if ! weed=$(command -v weed) || ! command -v rclone >/dev/null; then
+  say "NOT RUN: it needs two S3 servers: SeaweedFS (weed) and rclone"
   exit 0
 fi
 
@@ -30,9 +30,10 @@ export CAIRN_DATA=$work/data
 export XDG_CACHE_HOME=$work/cache
 export AWS_ACCESS_KEY_ID=cairn AWS_SECRET_ACCESS_KEY=secret AWS_EC2_METADATA_DISABLED=true
 export AWS_ENDPOINT_URL=http://127.0.0.1:$S3_PORT
-unset AWS_PROFILE AWS_REGION AWS_DEFAULT_REGION CAIRN_ENDPOINTS
+unset AWS_PROFILE AWS_REGION AWS_DEFAULT_REGION AWS_CA_BUNDLE CAIRN_ENDPOINTS
 mkdir -p "$work/s3" "$work/full"
 server=
+tls_server=
 full=
 
 clean_up() {
@@ -41,11 +42,12 @@ clean_up() {
     warn "failed; the last lines of each log:"
     tail -n 20 "$work"/*.log "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out 2>/dev/null >&2 || true
   fi
-  if [[ -n $server ]]; then
+  local pid
+  for pid in $server $tls_server; do
     # A graceful shutdown would be slow.
-    kill -9 "$server" 2>/dev/null || true
-    wait "$server" 2>/dev/null || true
-  fi
+    kill -9 "$pid" 2>/dev/null || true
+    wait "$pid" 2>/dev/null || true
+  done
   "$SCRIPTS/stop-cluster.sh" --purge >/dev/null || true
   [[ -z $full ]] || umount "$work/full" || true
   rm -rf "$work"
@@ -70,7 +72,7 @@ store() { printf '%s\n' "$@" | "$weed" shell -master=127.0.0.1:$MASTER_PORT 2>/d
 
 has_bucket() { store "s3.bucket.create -name backups" "s3.bucket.list" | grep -w backups >/dev/null; }
 
-backups() { store "fs.ls /buckets/backups/cairn/backups" | grep -cE '[0-9]{19}_' || true; }
+backups() { s3 lsf -R :s3:backups/cairn/backups | grep -c /manifest || true; }
 
 metric() {
   exec 7<>"/dev/tcp/127.0.0.1/$(($(client_port "$1") + 2))"
@@ -103,6 +105,59 @@ break_upload() {
   (($(backups) == 0))
 }
 
+# s3 ARGUMENT...: rclone as a client of the store at AWS_ENDPOINT_URL, whose buckets are :s3:BUCKET.
+s3() {
+  env -u AWS_CA_BUNDLE rclone -q --config=/dev/null --s3-provider=Other --s3-env-auth --s3-endpoint="$AWS_ENDPOINT_URL" \
+    --no-check-certificate --low-level-retries=2 "$@"
+}
+
+# rot OBJECT: changes its content, but not its size.
+rot() {
+  s3 cat "$1" | tr '\0-\377' '\1-\377\0' >"$work/rotten"
+  s3 copyto --ignore-times "$work/rotten" "$1"
+}
+
+# files_of BACKUP-FOLDER: prints the keys of its data files, the largest last.
+files_of() { s3 cat "$1/manifest" | grep -E '^[0-9a-f]{8} ' | sort -n -k2 | tr ' ' -; }
+
+# survives_damage PREFIX: in the bucket "backups" of the store at AWS_ENDPOINT_URL.
+survives_damage() {
+  local target=s3://backups/$1 objects=:s3:backups/$1 first old own shared key
+  local foreign=(backups/postgres/monday.sql files/contract.pdf files/00000000-6-000001.sst)
+  local round=(cairn backup schedule "$target" --once --every=1ms --keep-hourly=2 --keep-daily=0 --keep-weekly=0)
+  say "other" >"$work/foreign"
+  touch -d '9 days ago' "$work/foreign"
+  for key in "${foreign[@]}"; do
+    s3 copyto "$work/foreign" "$objects/$key"
+  done
+  expect "the first backup" 'read back from the store' "${round[@]}"
+  # The rule keeps one backup an hour, so give this one an earlier name.
+  first=$(s3 lsf --dirs-only "$objects/backups" | grep -oE '^[0-9]{19}_[^/]+')
+  old=${first%_*}_20250101T000000.000Z
+  s3 move "$objects/backups/$first" "$objects/backups/$old"
+
+  shared=$(files_of "$objects/backups/$old" | tail -n 1)
+  rot "$objects/files/$shared"
+  cairn put "$1" changed >/dev/null
+  expect "a damaged shared file" "^repaired $target/files/$shared" "${round[@]}"
+  expect "the repaired backup" ' is good' cairn backup verify "$target/$old"
+
+  own=$(files_of "$objects/backups/$old" | grep MANIFEST)
+  rot "$objects/files/$own"
+  expect "a damaged file of an old backup" "^$old is corrupt" "${round[@]}"
+  expect_failure "the list" "^$old .* CORRUPT MANIFEST" cairn backup list "$target"
+  expect "deleting it" "^deleted what was left of $target/$old: [1-9]" cairn backup delete "$target" "$old"
+  expect "the newest" ' is good' cairn backup verify "$target"
+
+  rot "$objects/files/$shared"
+  expect_failure "verify" 'the backup is corrupt' cairn backup verify "$target"
+  expect "a schedule after that" '^repaired ' cairn backup schedule "$target" --once
+  cairn backup list "$target" >/dev/null || die "all should be repaired: $(cairn backup list "$target")"
+  for key in "${foreign[@]}"; do
+    [[ $(s3 cat "$objects/$key") == other ]] || die "$key is gone"
+  done
+}
+
 step "an S3 server, and a cluster with some data"
 start_s3
 "$SCRIPTS/start-cluster.sh" 1 >/dev/null
@@ -113,7 +168,7 @@ step "the store hangs during an upload: writes go on, and a schedule that is kil
 for ((tries = 1; ; tries++)); do
   ! break_upload || break
   ((tries < UPLOADS_MAX)) || die "$UPLOADS_MAX uploads were over before the store could be stopped"
-  store "fs.rm -rf /buckets/backups/cairn"
+  store "fs.rm -rf /buckets/backups/cairn" >/dev/null
 done
 [[ $(metric n1 cairn_backup_age_seconds) == +Inf ]] || die "there is no backup, but its age is $(metric n1 cairn_backup_age_seconds)"
 
@@ -138,6 +193,28 @@ else
   say "(a full disk needs root: left out)"
 fi
 
+step "SeaweedFS: damage is repaired or reported, and foreign objects stay"
+survives_damage weed
+
+step "rclone with a private CA: the same"
+cairn cert ca --dir="$work/ca" >/dev/null
+cairn cert peer s3 --dir="$work/ca" --hosts=127.0.0.1 >/dev/null
+mkdir -p "$work/rclone/backups"
+rclone serve s3 "$work/rclone" --config=/dev/null --addr=127.0.0.1:$TLS_PORT --auth-key=cairn,secret \
+  --cert="$work/ca/s3.pem" --key="$work/ca/s3.key" >"$work/rclone.log" 2>&1 &
+tls_server=$!
+(
+  export AWS_ENDPOINT_URL=https://127.0.0.1:$TLS_PORT
+  calmly s3 lsf :s3:backups
+  expect_failure "an unknown CA" 'is not trusted: .*set AWS_CA_BUNDLE' cairn backup list "$TARGET"
+  printf '[default]\nca_bundle = %s\n' "$work/ca/ca.pem" >"$work/aws-config"
+  expect "ca_bundle" '^name|^NAME' env AWS_CONFIG_FILE="$work/aws-config" "$SCRIPTS/cairn" backup list "$TARGET"
+  export AWS_CA_BUNDLE=$work/ca/ca.pem
+  expect_failure "another host" 'is not valid: .*localhost' env AWS_ENDPOINT_URL=https://localhost:$TLS_PORT "$SCRIPTS/cairn" backup list "$TARGET"
+  expect_failure "no such file" 'cannot use .*AWS_CA_BUNDLE.*no such file' env AWS_CA_BUNDLE="$work/none" "$SCRIPTS/cairn" backup list "$TARGET"
+  survives_damage rclone
+)
+
 step "a new cluster is made of the newest backup, with the same hash"
 "$SCRIPTS/stop-cluster.sh" --purge >/dev/null
 expect "restore" '^n2 ' cairn backup restore "$TARGET" --all "$CAIRN_DATA" --initial-cluster "$INITIAL_CLUSTER" --bump-revision=0 --no-mark-compacted
@@ -146,4 +223,12 @@ hash=$((16#$(field hash)))
 restored=$(cairn hash -w json)
 [[ $(grep -o "\"hash\":$hash," <<<"$restored" | wc -l) == 2 ]] || die "the hash was $hash; in the new cluster: $restored"
 [[ $(metric n2 cairn_backup_interval_seconds) == 21600 ]] || die "the new cluster should expect backups, too"
+
+step "the new cluster is backed up at once, and the backups of the old one stay until somebody deletes them"
+output=$(cairn backup schedule "$TARGET" --once --keep-hourly=1 --keep-daily=0 --keep-weekly=0)
+[[ $output == *"saved $TARGET/"* && $output != *"deleted $TARGET/"* ]] || die "the schedule said: $output"
+read -r -a advice < <(sed -n 's/.*any more: cairn //p' <<<"$output")
+expect "the advice" "^deleted $TARGET/" cairn "${advice[@]}"
+[[ $(cairn backup list "$TARGET" | grep -cE '^[0-9]{19}_') == 1 ]] || die "one backup should be left: $(cairn backup list "$TARGET")"
+expect "the backup that shared their files" ' is good' cairn backup verify "$TARGET"
 say "passed"

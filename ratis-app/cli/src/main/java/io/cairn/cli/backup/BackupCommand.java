@@ -3,12 +3,14 @@ package io.cairn.cli.backup;
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
+import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.StoreProcess;
 import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,7 @@ import picocli.CommandLine.Parameters;
             BackupListCommand.class,
             BackupCommand.Verify.class,
             BackupCommand.Restore.class,
+            BackupDeleteCommand.class,
             BackupScheduleCommand.class,
             BackupCommand.Unschedule.class
         })
@@ -53,11 +56,19 @@ public final class BackupCommand extends CommandGroup {
         private final BackupStaging staging = new BackupStaging();
 
         @Override
+        protected CairnClient connect() {
+            return globals().connectUnattended();
+        }
+
+        @Override
         protected int run(CairnClient client) {
             try (BackupTarget opened = staging.open(target)) {
                 // Fail early if the target is unusable.
-                opened.good();
-                BackupSaver.Made made = new BackupSaver(client, console(), timeout).saveTo(opened);
+                opened.store().list();
+                BackupSaver.Made made =
+                        new BackupSaver(client, console(), timeout).save(Peers.connected(client), opened);
+                // It may have repaired files of backups that are recorded as corrupt.
+                Scrub.recordIntact(opened.store(), made.name());
                 if (wantsJson()) {
                     print(made.json());
                 } else {
@@ -105,6 +116,7 @@ public final class BackupCommand extends CommandGroup {
                     found -> StoreProcess.backup(console(), List.of("verify", "--path=" + found.path()))
                             .get(0));
             String path = BackupStaging.named(source, proof);
+            BackupStaging.recordIntact(source, Path.of(proof.getOrDefault("path", "")));
             boolean compared = Boolean.parseBoolean(proof.get("compared"));
             if (wantsJson()) {
                 print(new Json()

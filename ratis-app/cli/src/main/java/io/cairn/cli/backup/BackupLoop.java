@@ -7,13 +7,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Takes a backup whenever one is due, then applies the retention rule. Deletes nothing until a newer good backup
- * exists. Not thread-safe.
+ * Takes a backup whenever one is due, then reads older ones again and applies the retention rule. Deletes nothing
+ * until a newer good backup exists. Not thread-safe.
  */
 final class BackupLoop {
     /** The initial backoff, which doubles with each failure. */
@@ -21,7 +23,12 @@ final class BackupLoop {
 
     static final Duration RETRY_MAX = Duration.ofMinutes(10);
 
-    /** How often to recheck the clock while waiting, since clocks jump and machines get suspended. */
+    /** The first backoff of a single run. With {@link #ONCE_ATTEMPTS} it waits a minute in all, and so outlasts a restart. */
+    private static final Duration ONCE_RETRY_MIN = Duration.ofSeconds(2);
+
+    static final int ONCE_ATTEMPTS = 6;
+
+    /** How often to look up while waiting: clocks jump, machines get suspended, and clusters get restored. */
     private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
 
     /** A backup is due soon if at most 1/SOON of the interval is left. */
@@ -29,11 +36,11 @@ final class BackupLoop {
 
     /** The cluster that is backed up. May also fail with {@link CairnException} and {@link CliException}. */
     interface Cluster {
-        /** The revision of the store that would be saved. */
-        long revision();
+        /** The cluster ID, which a restore changes. */
+        long id();
 
-        /** Saves a backup, verifies it, and adds it. */
-        void backUp(BackupTarget target) throws IOException;
+        /** Saves a backup, verifies it, adds it, and returns its name. */
+        String backUp(BackupTarget target) throws IOException;
 
         /** See {@link io.cairn.client.admin.Backups#note}. */
         void note(Optional<Instant> good, Duration every);
@@ -51,7 +58,8 @@ final class BackupLoop {
     private final Cluster cluster;
     private final Time time;
     private final Consumer<String> steps;
-    private boolean announced;
+    private Optional<Long> announced = Optional.empty();
+    private Set<String> notices = Set.of();
     private Optional<Instant> noted = Optional.empty();
 
     /** @param steps receives one log line per step */
@@ -68,12 +76,11 @@ final class BackupLoop {
         Duration retry = RETRY_MIN;
         while (true) {
             try {
-                List<BackupName> good = round(Duration.ZERO);
+                BackupInventory backups = round(Duration.ZERO);
                 retry = RETRY_MIN;
-                awaitNext(good);
+                awaitNext(backups);
             } catch (IOException | CairnException | CliException e) {
-                steps.accept("failed: " + e.getMessage() + "; trying again in " + GoDuration.format(retry));
-                time.sleep(retry);
+                backOff(e, retry);
                 retry = min(retry.multipliedBy(2), RETRY_MAX);
             }
         }
@@ -81,51 +88,85 @@ final class BackupLoop {
 
     /**
      * Takes a backup if one is due now or soon. Backups take time, so a cron job with the same interval would otherwise
-     * be slightly early on every other run.
+     * be slightly early on every other run. Retries transient failures a few times.
      *
      * @throws IOException with a one-line message for the operator
      */
-    void once() throws IOException {
-        round(schedule.every().dividedBy(SOON));
+    void once() throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                round(schedule.every().dividedBy(SOON));
+                return;
+            } catch (TransientFailure | CairnException e) {
+                if (attempt == ONCE_ATTEMPTS || e instanceof CairnException call && !call.isPassing()) {
+                    throw e;
+                }
+                backOff(e, ONCE_RETRY_MIN.multipliedBy(1L << (attempt - 1)));
+            }
+        }
     }
 
-    /** Returns all good backups. */
-    private List<BackupName> round(Duration early) throws IOException {
-        announce();
-        List<BackupName> good = target.good();
-        boolean due = schedule.untilNext(good, time.now()).compareTo(early) <= 0;
-        if (due) {
-            refuseStranger(good);
-            cluster.backUp(target);
-            good = target.good();
+    private void backOff(Exception failure, Duration pause) throws InterruptedException {
+        String reason = failure instanceof IOException e ? BackupStaging.reason(e) : failure.getMessage();
+        steps.accept("failed: " + reason + "; trying again in " + GoDuration.format(pause));
+        time.sleep(pause);
+    }
+
+    private BackupInventory round(Duration early) throws IOException {
+        long clusterId = cluster.id();
+        announce(clusterId);
+        BackupInventory backups = inventory(clusterId);
+        if (schedule.untilNext(backups.good(), time.now()).compareTo(early) <= 0) {
+            String name = cluster.backUp(target);
+            backups = inventory(clusterId);
+            StoredBackup added = BackupStore.named(backups.own(), name)
+                    .filter(StoredBackup::isGood)
+                    .orElseThrow(
+                            () -> new TransientFailure(name + " is not listed as a good backup of this cluster", null));
+            note(backups.good());
+            scrub(backups, added);
+            backups = inventory(clusterId);
+            prune(backups);
         }
-        note(good);
-        if (due) {
-            List<BackupName> outdated = schedule.outdated(good, time.now());
-            target.delete(outdated);
-            outdated.forEach(backup -> steps.accept("deleted " + backup + ", which the rule no longer keeps"));
-        }
-        Duration left = schedule.untilNext(good, time.now());
+        note(backups.good());
+        Duration left = schedule.untilNext(backups.good(), time.now());
         steps.accept("the next one is due in " + GoDuration.format(left.truncatedTo(ChronoUnit.SECONDS)));
-        return good;
+        return backups;
     }
 
     /** Before anything that may fail, or there would be no alert when the first backup does. */
-    private void announce() {
-        if (!announced) {
+    private void announce(long clusterId) {
+        if (!announced.equals(Optional.of(clusterId))) {
             cluster.note(Optional.empty(), schedule.every());
-            announced = true;
+            announced = Optional.of(clusterId);
         }
     }
 
-    /** A cluster's revision only grows, even across restores. Two clusters would evict each other's backups. */
-    private void refuseStranger(List<BackupName> good) throws IOException {
-        long there = good.isEmpty() ? 0 : good.get(good.size() - 1).revision();
-        long here = cluster.revision();
-        if (there > here) {
-            throw new IOException("the newest backup there has revision " + there + ", this cluster is at " + here
-                    + ": it belongs to another cluster; use another folder or prefix");
+    /** Also tells the operator what is new about it. */
+    private BackupInventory inventory(long clusterId) throws IOException {
+        BackupInventory backups = BackupInventory.of(target.store(), clusterId);
+        Set<String> current = backups.notices();
+        current.stream().filter(notice -> !notices.contains(notice)).forEach(steps);
+        notices = current;
+        return backups;
+    }
+
+    /** Reads about as much of the backups that stay as the new one has, so the work of a round is bounded. */
+    private void scrub(BackupInventory backups, StoredBackup added) throws IOException {
+        List<StoredBackup> kept = new ArrayList<>(backups.own());
+        kept.removeAll(backups.outdated(schedule, time.now()));
+        Scrub scrub = new Scrub(target.store(), backups.all(), time.now());
+        scrub.trust(added);
+        scrub.rotate(
+                kept, Math.max(Scrub.BYTES_MIN, added.manifest().orElseThrow().bytes()));
+        scrub.record();
+    }
+
+    private void prune(BackupInventory backups) throws IOException {
+        for (StoredBackup backup : backups.outdated(schedule, time.now())) {
+            target.store().delete(backup, steps);
         }
+        target.store().deleteLeftovers(Set.of(backups.clusterId()), steps);
     }
 
     /** Once for each new backup, and once for each start: the cluster may have been restored. */
@@ -137,11 +178,22 @@ final class BackupLoop {
         }
     }
 
-    private void awaitNext(List<BackupName> good) throws InterruptedException {
+    /** Returns early if the cluster was restored, since it has no backup then. */
+    private void awaitNext(BackupInventory backups) throws InterruptedException {
+        List<BackupName> good = backups.good();
         Duration left = schedule.untilNext(good, time.now());
-        while (!left.isZero()) {
+        while (!left.isZero() && !isReplaced(backups.clusterId())) {
             time.sleep(min(left, LOOK_EVERY));
             left = schedule.untilNext(good, time.now());
+        }
+    }
+
+    private boolean isReplaced(long clusterId) {
+        try {
+            return cluster.id() != clusterId;
+        } catch (CairnException outage) {
+            // It is reported when a backup is due.
+            return false;
         }
     }
 

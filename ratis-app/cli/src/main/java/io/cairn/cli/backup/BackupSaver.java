@@ -1,10 +1,10 @@
 package io.cairn.cli.backup;
 
 import io.cairn.cli.backup.BackupTarget.Added;
-import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.command.StoreProcess;
 import io.cairn.cli.text.ByteSize;
+import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.GoDuration;
 import io.cairn.cli.text.Json;
@@ -39,13 +39,18 @@ final class BackupSaver {
 
     /** @param proof the verification result */
     record Made(BackupSaved saved, Map<String, String> proof, Added added) {
+        String name() {
+            return FolderBackups.name(saved.directory());
+        }
+
         void describe(Consumer<String> lines) {
             lines.accept("saved " + added.path());
             lines.accept("revision " + saved.revision() + " of " + saved.peer() + ", "
                     + amount(saved.files(), saved.bytes()) + ", of which "
                     + amount(saved.receivedFiles(), saved.receivedBytes()) + " were new"
                     + (added.isRemote() ? "; uploaded " + amount(added.uploadedFiles(), added.uploadedBytes()) : ""));
-            lines.accept("verified: opened, and its hash " + proof.get("hash") + " is that of " + saved.peer());
+            lines.accept("verified: opened, and its hash " + proof.get("hash") + " is that of " + saved.peer()
+                    + (added.isRemote() ? "; all its files were read back from the store" : ""));
         }
 
         private static String amount(int files, long bytes) {
@@ -69,28 +74,23 @@ final class BackupSaver {
         }
     }
 
-    Made saveTo(BackupTarget target) throws IOException {
-        BackupSaved saved = save(target);
-        return new Made(saved, verify(saved.directory()), target.add(saved.directory()));
+    Made save(Peer peer, BackupTarget target) throws IOException {
+        BackupSaved saved = receive(peer, target);
+        return new Made(saved, verify(saved.directory()), target.add(saved.directory(), console::error));
     }
 
     /** Deletes the backup if verification fails; the next attempt takes a new one. */
     private Map<String, String> verify(Path backup) throws IOException {
-        boolean good = false;
         try {
-            Map<String, String> proof = StoreProcess.backup(console, List.of("verify", "--path=" + backup))
+            return StoreProcess.backup(console, List.of("verify", "--path=" + backup))
                     .get(0);
-            good = true;
-            return proof;
-        } finally {
-            if (!good) {
-                Backups.delete(backup);
-            }
+        } catch (CliException e) {
+            Backups.delete(backup);
+            throw new IOException("the new backup was deleted, since it could not be verified: " + e.getMessage(), e);
         }
     }
 
-    private BackupSaved save(BackupTarget target) throws IOException {
-        Peer peer = Peers.connected(client);
+    private BackupSaved receive(Peer peer, BackupTarget target) throws IOException {
         ProgressLine line = new ProgressLine(console, UPDATE_EVERY);
         long start = System.nanoTime();
         try {
@@ -101,14 +101,10 @@ final class BackupSaver {
                             timeout,
                             (done, total) -> line.update(() -> progress(peer, done, total, System.nanoTime() - start)));
         } catch (IOException e) {
-            throw new IOException("cannot write the backup to " + target.folder() + ": " + reason(e), e);
+            throw new IOException("cannot write the backup to " + target.folder() + ": " + BackupStaging.reason(e), e);
         } finally {
             line.end();
         }
-    }
-
-    private static String reason(IOException e) {
-        return String.valueOf(BackupStaging.failure(e).getMessage());
     }
 
     private static String progress(Peer peer, long done, long total, long nanos) {

@@ -1,13 +1,16 @@
 package io.cairn.cli.backup;
 
 import io.cairn.cli.command.ClientCommand;
-import io.cairn.cli.command.Peers;
+import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.admin.PeerStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +30,7 @@ import picocli.CommandLine.Parameters;
 final class BackupScheduleCommand extends ClientCommand {
     @Parameters(
             paramLabel = "TARGET",
-            description = "folder of backups, or s3://BUCKET/PREFIX; nothing else may write there")
+            description = BackupCommand.TARGET + "; only backups of this cluster are deleted there")
     private String target = "";
 
     @Option(
@@ -82,6 +85,11 @@ final class BackupScheduleCommand extends ClientCommand {
     }
 
     @Override
+    protected CairnClient connect() {
+        return globals().connectUnattended();
+    }
+
+    @Override
     protected int run(CairnClient client) {
         BackupSchedule checked = Objects.requireNonNull(schedule);
         try (BackupTarget opened = staging.open(target)) {
@@ -117,23 +125,39 @@ final class BackupScheduleCommand extends ClientCommand {
             this.client = client;
         }
 
-        /** Checks the peer's health first: a partitioned peer would save stale data under a new timestamp. */
         @Override
-        public long revision() {
-            String endpoint = Peers.connected(client).endpoint();
-            client.status().health(endpoint);
-            return client.status().peer(endpoint).revision();
+        public long id() {
+            return client.status().peer(healthyEndpoint()).clusterId();
+        }
+
+        /** The first that serves a linearizable read: a partitioned peer would save stale data under a new timestamp. */
+        private String healthyEndpoint() {
+            List<String> endpoints = client.endpoints();
+            for (int i = 0; ; i++) {
+                try {
+                    client.status().health(endpoints.get(i));
+                    return endpoints.get(i);
+                } catch (CairnException e) {
+                    if (i == endpoints.size() - 1) {
+                        throw e;
+                    }
+                }
+            }
         }
 
         @Override
-        public void backUp(BackupTarget target) throws IOException {
-            BackupSaver.Made made = new BackupSaver(client, console(), timeout).saveTo(target);
+        public String backUp(BackupTarget target) throws IOException {
+            String endpoint = healthyEndpoint();
+            PeerStatus status = client.status().peer(endpoint);
+            Peer peer = new Peer(status.name(), status.id(), endpoint);
+            BackupSaver.Made made = new BackupSaver(client, console(), timeout).save(peer, target);
             if (wantsJson()) {
                 print(made.json());
                 console().flush();
             } else {
                 made.describe(BackupScheduleCommand.this::say);
             }
+            return made.name();
         }
 
         @Override

@@ -3,7 +3,10 @@ package io.cairn.cli.backup;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +17,9 @@ import picocli.CommandLine.Option;
 /** Opens a user-supplied backup location: a local path or {@code s3://bucket/prefix}. */
 final class BackupStaging {
     private static final String CACHE_VARIABLE = "XDG_CACHE_HOME";
+
+    /** How the store's process reports damage. */
+    private static final String CORRUPT = "the backup is corrupt";
 
     @Option(
             names = "--staging",
@@ -46,7 +52,12 @@ final class BackupStaging {
     /** Calls the function with the backup's local path, downloading it first if needed. */
     <T> T local(String source, Function<RestoreSource, T> work) {
         try {
-            return S3Address.is(source) ? fetched(source, work) : work.apply(RestoreSource.local(Path.of(source)));
+            if (S3Address.is(source)) {
+                return fetched(source, work);
+            }
+            RestoreSource found = RestoreSource.local(Path.of(source));
+            Path folder = found.path().toAbsolutePath().normalize().getParent();
+            return folder == null ? work.apply(found) : recordingDamage(new FolderBackups(folder), found, work);
         } catch (IOException e) {
             throw failure(e);
         }
@@ -57,17 +68,53 @@ final class BackupStaging {
         try (BucketBackups store = BucketBackups.open(address);
                 StagingFolder fetched = StagingFolder.toFetch(folder(), address)) {
             try {
-                return work.apply(RestoreSource.fetch(store, address, fetched.path()));
+                return recordingDamage(store, RestoreSource.fetch(store, address, fetched.path()), work);
             } finally {
                 fetched.clear();
             }
         }
     }
 
-    /** A one-line error: the message, plus the exception type if the message alone gives no reason. */
+    /** So that the next listing, restore and scheduled backup know of damage that the work has run into. */
+    private static <T> T recordingDamage(BackupStore store, RestoreSource found, Function<RestoreSource, T> work) {
+        try {
+            return work.apply(found);
+        } catch (CliException e) {
+            if (String.valueOf(e.getMessage()).contains(CORRUPT)) {
+                Scrub.recordDamage(store, FolderBackups.name(found.path()));
+            }
+            throw e;
+        }
+    }
+
+    /** Records that the backup that was downloaded to this path is intact. In a folder, its verification has done so. */
+    static void recordIntact(String source, Path path) {
+        if (S3Address.is(source)) {
+            try (BackupStore store = BackupStore.open(source)) {
+                Scrub.recordIntact(store, FolderBackups.name(path));
+            } catch (IOException e) {
+                throw failure(e);
+            }
+        }
+    }
+
     static CliException failure(IOException e) {
+        return new CliException(ExitCode.ERROR, reason(e));
+    }
+
+    /** The message, with the reason that the JDK expresses only by the type of the exception. */
+    static String reason(IOException e) {
+        if (e instanceof AccessDeniedException) {
+            return e.getMessage() + ": permission denied for the user " + System.getProperty("user.name");
+        }
+        if (e instanceof NoSuchFileException) {
+            return e.getMessage() + ": no such file or directory";
+        }
+        if (e instanceof FileAlreadyExistsException) {
+            return e.getMessage() + ": a file of that name exists";
+        }
         boolean tells = e.getMessage() != null && (!(e instanceof FileSystemException f) || f.getReason() != null);
-        return new CliException(ExitCode.ERROR, tells ? Objects.requireNonNull(e.getMessage()) : e.toString());
+        return tells ? Objects.requireNonNull(e.getMessage()) : e.toString();
     }
 
     /** A path in the staging folder means nothing to the user, who named the store. */

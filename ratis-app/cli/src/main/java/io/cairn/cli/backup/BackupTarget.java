@@ -2,7 +2,7 @@ package io.cairn.cli.backup;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Where backups are stored. A backup is good only once it is complete and verified. Not thread-safe. Every failure is
@@ -12,14 +12,14 @@ sealed interface BackupTarget extends AutoCloseable permits FolderTarget, Bucket
     /** A local folder of backups. Save and verify a backup there before {@link #add}. */
     Path folder();
 
-    /** Adds a verified backup from {@link #folder} to the good backups. */
-    Added add(Path backup) throws IOException;
+    BackupStore store();
 
-    /** All good backups, oldest first. */
-    List<BackupName> good() throws IOException;
-
-    /** Deletes these backups and any leftovers at least a day old. A partly deleted backup is never listed as good. */
-    void delete(List<BackupName> backups) throws IOException;
+    /**
+     * Adds a verified backup from {@link #folder} to the {@link #store}, and repairs damaged files that it shares.
+     *
+     * @param steps is told of each repair
+     */
+    Added add(Path backup, Consumer<String> steps) throws IOException;
 
     @Override
     void close() throws IOException;

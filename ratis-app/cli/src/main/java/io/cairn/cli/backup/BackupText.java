@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * A text file of a backup: lines of a key, a space and a value, then a line with their checksum. See
@@ -18,6 +17,9 @@ record BackupText(List<String> lines) {
     static final String MANIFEST = "manifest";
     static final String STATE = "state";
     static final String VERIFIED = "verified";
+
+    /** The largest manifest that a peer writes. More is not read, so the checksum of a larger file does not match. */
+    static final int BYTES_MAX = 8 << 20;
 
     static final BackupText EMPTY = new BackupText(List.of());
 
@@ -36,9 +38,8 @@ record BackupText(List<String> lines) {
 
     byte[] encode() {
         String body = String.join("\n", lines) + "\n";
-        CRC32C sum = new CRC32C();
-        sum.update(body.getBytes(StandardCharsets.UTF_8));
-        return (body + SUM + HexFormat.of().toHexDigits((int) sum.getValue()) + "\n").getBytes(StandardCharsets.UTF_8);
+        int sum = Checksum.of(body.getBytes(StandardCharsets.UTF_8)).crc32c();
+        return (body + SUM + HexFormat.of().toHexDigits(sum) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** The values of all lines with this key, in order. */

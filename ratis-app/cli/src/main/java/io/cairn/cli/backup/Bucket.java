@@ -1,33 +1,47 @@
 package io.cairn.cli.backup;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The object store operations that backups need. If the store is unresponsive or far too slow, calls fail with a
- * one-line message for the operator.
+ * one-line message for the operator; with a {@link TransientFailure} if trying again may help.
  */
 interface Bucket extends AutoCloseable {
     /** An object without its content. */
     record StoredObject(String key, long size, Instant modified) {}
 
-    /** Lists all objects with this prefix, sorted by key. */
-    List<StoredObject> list(String prefix) throws IOException;
+    /** Consumes an object's content. Called again from the start if the connection breaks. */
+    interface Reader<T> {
+        T read(InputStream content) throws IOException;
+    }
 
-    /** Uploads a file atomically. The store rejects content that does not match the checksum. */
+    /**
+     * Lists objects with this prefix, sorted by key.
+     *
+     * @param wanted tests the rest of each key, so that millions of foreign objects take no memory
+     */
+    List<StoredObject> list(String prefix, Predicate<String> wanted) throws IOException;
+
+    /** Uploads a file atomically. Only some stores reject content that does not match the checksum. */
     void put(String key, Path file, int crc32c) throws IOException;
 
-    /** Reads a small object into memory. */
-    byte[] read(String key) throws IOException;
+    void put(String key, byte[] content) throws IOException;
 
-    /** @param file the destination, which must not exist */
-    void get(String key, Path file) throws IOException;
+    /**
+     * Empty if there is no such object.
+     *
+     * @param size the expected number of bytes, for the deadline
+     */
+    <T> Optional<T> read(String key, long size, Reader<T> reader) throws IOException;
 
-    /** Deletes objects, ignoring missing ones. */
-    void delete(Collection<String> keys) throws IOException;
+    /** Ignores a missing object. */
+    void delete(String key) throws IOException;
 
     @Override
     void close();

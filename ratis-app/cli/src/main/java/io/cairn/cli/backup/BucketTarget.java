@@ -2,8 +2,8 @@ package io.cairn.cli.backup;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** An object store. Backups are made and verified in a local folder, then uploaded: a slow store never holds up a peer. */
 final class BucketTarget implements BackupTarget {
@@ -32,9 +32,9 @@ final class BucketTarget implements BackupTarget {
     }
 
     @Override
-    public Added add(Path backup) throws IOException {
+    public Added add(Path backup, Consumer<String> steps) throws IOException {
         try {
-            return store.upload(backup);
+            return store.upload(backup, steps);
         } finally {
             // Even if the upload failed: the next attempt takes a new backup.
             staging.deleteAllBut(Set.of(backup));
@@ -42,13 +42,8 @@ final class BucketTarget implements BackupTarget {
     }
 
     @Override
-    public List<BackupName> good() throws IOException {
-        return store.good();
-    }
-
-    @Override
-    public void delete(List<BackupName> backups) throws IOException {
-        store.delete(backups);
+    public BackupStore store() {
+        return store;
     }
 
     @Override

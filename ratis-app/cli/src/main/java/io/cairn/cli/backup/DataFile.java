@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
  */
 record DataFile(String name, long size, int crc32c) {
     static final String FOLDER = "files";
+    static final String MISSING = "is missing";
 
     private static final Pattern LINE = Pattern.compile("([0-9a-f]{8}) (\\d{1,18}) ([A-Za-z0-9_-][A-Za-z0-9._-]*)");
 
@@ -27,6 +28,14 @@ record DataFile(String name, long size, int crc32c) {
 
     String key() {
         return HexFormat.of().toHexDigits(crc32c) + "-" + size + "-" + name;
+    }
+
+    /** @param stored the size of the stored file; empty if there is none */
+    Optional<String> sizeProblem(Optional<Long> stored) {
+        return stored.isEmpty()
+                ? Optional.of(MISSING)
+                : stored.filter(bytes -> bytes != size)
+                        .map(bytes -> "has " + bytes + " bytes, the manifest says " + size);
     }
 
     Path in(Path backup) {

@@ -1,32 +1,25 @@
 package io.cairn.cli.backup;
 
-import io.cairn.client.admin.Backups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.function.Consumer;
 
-/** Backups in a local folder, which share files by hard links. */
+/** A local folder. Backups are made and verified in place. */
 final class FolderTarget implements BackupTarget {
-    /** Marker file, written once a backup has been opened and its hash matched. */
-    private static final String VERIFIED = "verified";
-
-    /** Longer than any backup takes, so older leftovers come from a killed process. */
-    private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
-
-    /** Name prefixes of the temporary folders used to save, verify or delete backups. */
-    private static final List<String> UNFINISHED = List.of(".saving-", ".deleting-", ".cairn-scratch-");
-
     private final Path root;
+    private final FolderBackups store;
 
     /** @param root created if missing */
     FolderTarget(Path root) throws IOException {
         this.root = Files.createDirectories(root.toAbsolutePath().normalize(), StagingFolder.ONLY_MINE);
+        this.store = new FolderBackups(this.root);
     }
 
     @Override
@@ -35,52 +28,51 @@ final class FolderTarget implements BackupTarget {
     }
 
     @Override
-    public Added add(Path backup) {
+    public BackupStore store() {
+        return store;
+    }
+
+    @Override
+    public Added add(Path backup, Consumer<String> steps) throws IOException {
+        List<StoredBackup> others = new ArrayList<>(store.list());
+        Optional<StoredBackup> added = BackupStore.named(others, FolderBackups.name(backup));
+        if (added.isPresent()) {
+            others.remove(added.get());
+            Collections.reverse(others);
+            for (DataFile file : added.get().files()) {
+                repair(
+                        others.stream()
+                                .filter(other -> other.files().contains(file))
+                                .toList(),
+                        file,
+                        added.get(),
+                        steps);
+            }
+        }
         return new Added(backup.toString(), 0, 0);
     }
 
-    @Override
-    public List<BackupName> good() throws IOException {
-        try (Stream<Path> entries = Files.list(root)) {
-            return entries.filter(entry -> Files.exists(entry.resolve(VERIFIED)))
-                    .map(entry -> BackupName.parse(String.valueOf(entry.getFileName())))
-                    .flatMap(Optional::stream)
-                    .sorted()
-                    .toList();
-        }
-    }
-
-    @Override
-    public void delete(List<BackupName> backups) throws IOException {
-        for (BackupName backup : backups) {
-            Backups.delete(root.resolve(backup.text()));
-        }
-        deleteAbandoned();
-    }
-
-    /** Includes backups whose process was killed before verifying them. */
-    private void deleteAbandoned() throws IOException {
-        // Use the file system's clock, since the limit is compared with file times.
-        Path probe = Files.createTempFile(root, UNFINISHED.get(0), "");
-        Instant limit = Files.getLastModifiedTime(probe).toInstant().minus(ABANDONED_AFTER);
-        Files.delete(probe);
-        List<Path> abandoned;
-        try (Stream<Path> entries = Files.list(root)) {
-            abandoned = entries.filter(FolderTarget::isUnfinished).toList();
-        }
-        for (Path folder : abandoned) {
-            FileTime modified = Files.getLastModifiedTime(folder);
-            if (modified.toInstant().isBefore(limit)) {
-                Backups.delete(folder);
+    /**
+     * A new backup links the copy that the newest other one has, unless it is damaged. Then the peer has sent the file
+     * again, and all that share the damaged copy can have the new one.
+     *
+     * @param sharing the other backups that list the file, newest first
+     */
+    private void repair(List<StoredBackup> sharing, DataFile file, StoredBackup added, Consumer<String> steps)
+            throws IOException {
+        Set<Object> damaged = new HashSet<>();
+        Object intact = store.copyOf(added, file);
+        for (StoredBackup other : sharing) {
+            Object copy = store.copyOf(other, file);
+            boolean suspect = other == sharing.get(0) || other.problem().isPresent();
+            if (!copy.equals(intact)
+                    && (damaged.contains(copy)
+                            || suspect && store.check(other, file).isPresent())) {
+                damaged.add(copy);
+                store.relink(other, file, added);
+                steps.accept("repaired " + file.in(root.resolve(other.name())) + ", which was damaged");
             }
         }
-    }
-
-    private static boolean isUnfinished(Path entry) {
-        String name = String.valueOf(entry.getFileName());
-        return Files.isDirectory(entry)
-                && (UNFINISHED.stream().anyMatch(name::startsWith)
-                        || BackupName.parse(name).isPresent() && !Files.exists(entry.resolve(VERIFIED)));
     }
 
     @Override

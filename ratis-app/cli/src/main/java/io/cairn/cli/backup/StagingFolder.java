@@ -4,7 +4,7 @@ import io.cairn.client.admin.Backups;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -13,14 +13,17 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The local folder in which backups are verified before upload, or to which they are downloaded. Locked by one process
- * at a time; the next process deletes a killed one's leftovers.
+ * at a time; the next process deletes a killed one's leftovers. The user names only its parent, which may hold
+ * anything.
  */
 final class StagingFolder implements AutoCloseable {
     private static final String LOCK = ".lock";
+
+    /** Without it, the folder for a bucket could be somebody's folder of the same name. */
+    private static final String PREFIX = "cairn-staging-";
 
     /** Backups contain clients' secrets and data from which passwords can be guessed. */
     static final FileAttribute<Set<PosixFilePermission>> ONLY_MINE =
@@ -52,20 +55,21 @@ final class StagingFolder implements AutoCloseable {
     private static StagingFolder open(Path root, S3Address address, String suffix) throws IOException {
         String name =
                 (address.bucket() + "/" + address.prefix()).replaceAll("/$", "").replace('/', '_') + suffix;
-        Path path = root.toAbsolutePath().normalize().resolve(name);
+        Path path = root.toAbsolutePath().normalize().resolve(PREFIX + name);
         FileChannel channel;
         try {
             Files.createDirectories(path, ONLY_MINE);
             // It may have existed already. This fails if it belongs to another user.
             Files.setPosixFilePermissions(path, ONLY_MINE.value());
             channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        } catch (AccessDeniedException e) {
-            throw new IOException("cannot write to " + e.getFile() + "; name another folder with --staging", e);
+        } catch (FileSystemException e) {
+            throw new IOException(
+                    "cannot stage backups in " + BackupStaging.reason(e) + "; name another folder with --staging", e);
         }
         if (!isFree(channel)) {
             channel.close();
-            throw new IOException(
-                    "another cairn works in " + path + "; wait for it, or name another folder with --staging");
+            throw new IOException("another cairn backup command uses " + path
+                    + ", perhaps a schedule; name another folder with --staging");
         }
         return new StagingFolder(path, channel);
     }
@@ -84,22 +88,25 @@ final class StagingFolder implements AutoCloseable {
     }
 
     private List<Path> backups() throws IOException {
-        try (Stream<Path> entries = Files.list(path)) {
-            return entries.filter(entry -> BackupName.parse(String.valueOf(entry.getFileName()))
-                            .isPresent())
-                    .sorted()
-                    .toList();
-        }
+        return FolderBackups.entries(path).stream()
+                .filter(StagingFolder::isBackup)
+                .toList();
     }
 
+    private static boolean isBackup(Path entry) {
+        return BackupName.parse(FolderBackups.name(entry)).isPresent();
+    }
+
+    /** Deletes only staged backups and their temporary files. */
     void deleteAllBut(Set<Path> kept) throws IOException {
-        List<Path> others;
-        try (Stream<Path> entries = Files.list(path)) {
-            others = entries.filter(entry -> !kept.contains(entry) && !entry.endsWith(LOCK))
-                    .toList();
-        }
-        for (Path entry : others) {
-            Backups.delete(entry);
+        for (Path entry : FolderBackups.entries(path)) {
+            boolean own = isBackup(entry)
+                    || FolderBackups.TEMPORARY
+                            .matcher(FolderBackups.name(entry))
+                            .matches();
+            if (own && !kept.contains(entry)) {
+                Backups.delete(entry);
+            }
         }
     }
 

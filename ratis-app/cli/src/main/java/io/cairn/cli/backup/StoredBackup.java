@@ -2,8 +2,9 @@ package io.cairn.cli.backup;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,57 +13,66 @@ import java.util.Optional;
  * @param name a {@link BackupName}, unless somebody renamed its folder
  * @param manifest empty if it is damaged
  * @param state the lines of its {@code state} file; none if that is damaged
- * @param verified when all its files were last read and found intact; empty if never
  * @param problem why it cannot be restored; empty if no damage is known
  */
 record StoredBackup(
         String name,
         Optional<BackupManifest> manifest,
         BackupText state,
-        Optional<Instant> verified,
+        ScrubRecord scrubRecord,
         Optional<String> problem) {
 
     /** The parts of one backup. */
     interface Parts {
-        /** Empty if it is missing. */
+        /**
+         * Empty if it is missing.
+         *
+         * @throws UnreadableFile if only this file is affected
+         */
         Optional<byte[]> text(String name) throws IOException;
 
         /** Empty if it is missing. */
-        Optional<Long> size(DataFile file) throws IOException;
+        Optional<Long> size(DataFile file);
     }
 
     static StoredBackup read(String name, Parts parts) throws IOException {
-        List<String> problems = new ArrayList<>();
-        Optional<BackupManifest> manifest = BackupManifest.of(text(parts, BackupText.MANIFEST, true, problems));
+        Map<String, String> problems = new LinkedHashMap<>();
+        Optional<BackupManifest> manifest =
+                text(parts, BackupText.MANIFEST, problems).flatMap(BackupManifest::of);
         if (manifest.isEmpty()) {
-            problems.add(BackupText.MANIFEST + ": has a format that this build does not read");
+            problems.putIfAbsent(BackupText.MANIFEST, "has a format that this build does not read");
         }
-        BackupText state = text(parts, BackupText.STATE, true, problems);
-        BackupText verified = text(parts, BackupText.VERIFIED, false, problems);
+        BackupText state = text(parts, BackupText.STATE, problems).orElse(BackupText.EMPTY);
+        Optional<BackupText> verified = text(parts, BackupText.VERIFIED, problems);
+        boolean never = problems.remove(BackupText.VERIFIED, DataFile.MISSING);
+        ScrubRecord scrubRecord = verified.map(ScrubRecord::of).orElse(never ? ScrubRecord.NONE : ScrubRecord.LOST);
         for (DataFile file : manifest.map(BackupManifest::files).orElse(List.of())) {
-            Optional<Long> size = parts.size(file);
-            if (size.isEmpty()) {
-                problems.add(file.name() + ": is missing");
-            } else if (size.get() != file.size()) {
-                problems.add(file.name() + ": has " + size.get() + " bytes, the manifest says " + file.size());
-            }
+            file.sizeProblem(parts.size(file)).ifPresent(problem -> problems.putIfAbsent(file.name(), problem));
         }
-        return new StoredBackup(
-                name,
-                manifest,
-                state,
-                verified.time("verified"),
-                problems.stream().findFirst());
+        scrubRecord.damage().forEach(problems::putIfAbsent);
+        Optional<String> problem =
+                problems.entrySet().stream().findFirst().map(file -> file.getKey() + ": " + file.getValue());
+        return new StoredBackup(name, manifest, state, scrubRecord, problem);
     }
 
-    private static BackupText text(Parts parts, String name, boolean required, List<String> problems)
+    private static Optional<BackupText> text(Parts parts, String name, Map<String, String> problems)
             throws IOException {
-        Optional<byte[]> bytes = parts.text(name);
-        Optional<BackupText> text = bytes.flatMap(BackupText::decode);
-        if (text.isEmpty() && (required || bytes.isPresent())) {
-            problems.add(name + (bytes.isEmpty() ? ": is missing" : ": its checksum does not match"));
+        try {
+            Optional<byte[]> bytes = parts.text(name);
+            Optional<BackupText> text = bytes.flatMap(BackupText::decode);
+            if (text.isEmpty()) {
+                problems.put(name, bytes.isEmpty() ? DataFile.MISSING : "its checksum does not match");
+            }
+            return text;
+        } catch (UnreadableFile e) {
+            problems.put(name, e.getMessage());
+            return Optional.empty();
         }
-        return text.orElse(BackupText.EMPTY);
+    }
+
+    /** Keeps a problem that is known already. */
+    StoredBackup withProblem(Optional<String> other) {
+        return new StoredBackup(name, manifest, state, scrubRecord, problem.or(() -> other));
     }
 
     /** Empty if the manifest is damaged. */
@@ -70,8 +80,24 @@ record StoredBackup(
         return manifest.map(BackupManifest::clusterId);
     }
 
+    /** None if the manifest is damaged. */
+    List<DataFile> files() {
+        return manifest.map(BackupManifest::files).orElse(List.of());
+    }
+
+    /** When all its files were last read and found intact; empty if never. */
+    Optional<Instant> verified() {
+        return scrubRecord.verified();
+    }
+
     /** Whether it was verified and no damage is known. */
     boolean isGood() {
-        return verified.isPresent() && problem.isEmpty();
+        return verified().isPresent() && problem.isEmpty();
+    }
+
+    /** Whether the manifest proves that it is of this cluster, and nobody has set it apart by renaming it. */
+    boolean belongsTo(long cluster) {
+        return clusterId().equals(Optional.of(cluster))
+                && BackupName.parse(name).isPresent();
     }
 }

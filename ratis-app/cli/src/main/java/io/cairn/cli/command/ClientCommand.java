@@ -10,9 +10,13 @@ public abstract class ClientCommand extends CliCommand {
 
     @Override
     protected final int run() {
-        try (CairnClient client = globals().connect()) {
+        try (CairnClient client = connect()) {
             return run(client);
         }
+    }
+
+    protected CairnClient connect() {
+        return globals().connect();
     }
 
     /** Prints keys and values in the simple format. */

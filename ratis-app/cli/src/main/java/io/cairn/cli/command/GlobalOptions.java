@@ -16,6 +16,13 @@ public final class GlobalOptions {
     private static final String ENDPOINTS_VARIABLE = "CAIRN_ENDPOINTS";
     private static final String USER_VARIABLE = "CAIRN_USER";
     private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The first request includes loading the network libraries, which takes a busy machine more than 5 s. */
+    private static final Duration UNATTENDED_COMMAND_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration UNATTENDED_DIAL_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(
             names = "--endpoints",
@@ -39,18 +46,17 @@ public final class GlobalOptions {
     @Option(
             names = "--command-timeout",
             scope = ScopeType.INHERIT,
-            defaultValue = "5s",
             paramLabel = "duration",
-            description = "how long a request may take; default: 5s")
-    private Duration commandTimeout = Duration.ZERO;
+            description = "how long a request may take; default: 5s, but 30s for saving backups")
+    private @Nullable Duration commandTimeout;
 
     @Option(
             names = "--dial-timeout",
             scope = ScopeType.INHERIT,
-            defaultValue = "2s",
             paramLabel = "duration",
-            description = "how long to look for an endpoint that can be reached; default: 2s")
-    private Duration dialTimeout = Duration.ZERO;
+            description =
+                    "how long to look for an endpoint that can be reached; default: 2s, but 10s for saving backups")
+    private @Nullable Duration dialTimeout;
 
     @Option(
             names = "--user",
@@ -110,11 +116,11 @@ public final class GlobalOptions {
     }
 
     public Duration commandTimeout() {
-        return commandTimeout;
+        return Objects.requireNonNullElse(commandTimeout, COMMAND_TIMEOUT);
     }
 
     Duration dialTimeout() {
-        return dialTimeout;
+        return Objects.requireNonNullElse(dialTimeout, DIAL_TIMEOUT);
     }
 
     /** How to reach the cluster of this command. */
@@ -136,7 +142,14 @@ public final class GlobalOptions {
 
     /** Connects to any cluster, with the time limits of this command. */
     public CairnClient connect(ClusterAccess access) {
-        return access.connect(commandTimeout, dialTimeout);
+        return access.connect(commandTimeout(), dialTimeout());
+    }
+
+    /** Connects for a command that nobody watches, and that should rather be late than fail. */
+    public CairnClient connectUnattended() {
+        return access().connect(
+                        Objects.requireNonNullElse(commandTimeout, UNATTENDED_COMMAND_TIMEOUT),
+                        Objects.requireNonNullElse(dialTimeout, UNATTENDED_DIAL_TIMEOUT));
     }
 
     private static String given(@Nullable String option, String variable) {

@@ -23,8 +23,8 @@ class BackupListingTest {
     @Test
     void shouldListTheSameInAFolderAndInABucket() throws IOException {
         BucketBackups bucket = new BucketBackups(S3Address.parse("s3://bucket"), new MemoryBucket());
-        bucket.upload(SampleBackups.make(folder, FIRST, -2, List.of("a", "bcd"), "later x y", "later z"));
-        bucket.upload(SampleBackups.make(folder, SECOND, 7, List.of("a")));
+        bucket.upload(SampleBackups.make(folder, FIRST, -2, List.of("a", "bcd"), "later x y", "later z"), step -> {});
+        bucket.upload(SampleBackups.make(folder, SECOND, 7, List.of("a")), step -> {});
 
         for (BackupStore store : List.of(bucket, new FolderBackups(folder))) {
             List<StoredBackup> backups = store.list();

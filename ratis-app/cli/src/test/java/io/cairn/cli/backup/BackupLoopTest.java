@@ -4,12 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -54,23 +60,37 @@ class BackupLoopTest {
         private final List<Duration> made = new ArrayList<>();
         private final List<String> notes = new ArrayList<>();
         private long revision = 100;
+        private long id = SampleBackups.CLUSTER;
         private String fails = "";
 
+        /** The next calls fail with these. */
+        private final Deque<Kind> errors = new ArrayDeque<>();
+
+        /** When it is replaced by a restored cluster with a lower revision. */
+        private Instant restored = Instant.MAX;
+
         @Override
-        public long revision() {
-            return revision;
+        public long id() {
+            if (!errors.isEmpty()) {
+                throw new CairnException(errors.remove(), Applied.NO, "failed", null);
+            }
+            if (!time.now.isBefore(restored)) {
+                restored = Instant.MAX;
+                revision = 7;
+                id++;
+            }
+            return id;
         }
 
         @Override
-        public void backUp(BackupTarget target) throws IOException {
+        public String backUp(BackupTarget target) throws IOException {
             if (!fails.isEmpty()) {
                 throw new IOException(fails);
             }
-            Path backup =
-                    target.folder().resolve(BackupNames.of(revision++, time.now).text());
-            Files.createDirectory(backup);
-            Files.createFile(backup.resolve("verified"));
+            BackupName name = BackupNames.of(revision++, time.now);
+            SampleBackups.make(target.folder(), name, id, List.of("a.sst"));
             made.add(time.slept);
+            return name.text();
         }
 
         @Override
@@ -90,6 +110,29 @@ class BackupLoopTest {
                 InterruptedException.class, () -> loop(new KeepRule(2, 2, 0)).run());
     }
 
+    private List<BackupName> good() throws IOException {
+        return BackupInventory.of(new FolderBackups(folder), cluster.id).good();
+    }
+
+    private List<Long> revisions() throws IOException {
+        return new FolderBackups(folder)
+                .list().stream()
+                        .map(backup ->
+                                BackupName.parse(backup.name()).orElseThrow().revision())
+                        .toList();
+    }
+
+    /** Runs like a cron job that keeps two backups. */
+    private void cron() throws Exception {
+        time.now = time.now.plus(EVERY);
+        time.end = time.slept.plus(EVERY);
+        loop(new KeepRule(2, 0, 0)).once();
+    }
+
+    private List<String> said(String part) {
+        return steps.stream().filter(step -> step.contains(part)).toList();
+    }
+
     private void assertGaps(Duration most) {
         for (int i = 1; i < cluster.made.size(); i++) {
             Duration gap = cluster.made.get(i).minus(cluster.made.get(i - 1));
@@ -102,7 +145,7 @@ class BackupLoopTest {
         run(Duration.ofDays(10));
         assertEquals(4 * 10 + 1, cluster.made.size());
         assertGaps(EVERY);
-        assertEquals(2 + 1, new FolderTarget(folder).good().size(), "two hours, and the evening before");
+        assertEquals(2 + 1, good().size(), "two hours, and the evening before");
         assertEquals("- PT6H", cluster.notes.get(0), "before anything can fail");
         assertEquals(START + " PT6H", cluster.notes.get(1));
     }
@@ -145,10 +188,10 @@ class BackupLoopTest {
     @Test
     void shouldTryAgainMoreAndMoreSeldomAndDeleteNothingMeanwhile() throws Exception {
         run(Duration.ofDays(2));
-        List<BackupName> before = new FolderTarget(folder).good();
+        List<BackupName> before = good();
         cluster.fails = "No space left on device";
         run(Duration.ofDays(2));
-        assertEquals(before, new FolderTarget(folder).good());
+        assertEquals(before, good());
         List<String> failures =
                 steps.stream().filter(step -> step.startsWith("failed: ")).toList();
         assertEquals("failed: No space left on device; trying again in 15s", failures.get(0));
@@ -159,15 +202,73 @@ class BackupLoopTest {
         assertEquals(made + 1, cluster.made.size());
     }
 
-    /** Its revisions are lower, so its backups would count as the oldest and be deleted first. */
     @Test
-    void shouldRefuseTheFolderOfAnotherCluster() throws Exception {
-        loop(new KeepRule(1, 0, 0)).once();
-        time.now = time.now.plus(EVERY);
-        cluster.revision = 7;
-        IOException refused = assertThrows(
-                IOException.class, () -> loop(new KeepRule(1, 0, 0)).once());
-        assertTrue(String.valueOf(refused.getMessage()).contains("another cluster"), refused.toString());
+    void shouldBackUpARestoredClusterAtOnceAndKeepThePredecessorsBackups() throws Exception {
+        cluster.restored = START.plus(Duration.ofHours(7));
+
+        run(Duration.ofDays(5));
+
+        assertEquals(List.of(Duration.ZERO, EVERY, Duration.ofHours(7)), cluster.made.subList(0, 3));
+        assertEquals(List.of(100L, 101L), revisions().subList(3, 5));
+        assertEquals(3, good().size());
+        assertEquals(2, Collections.frequency(cluster.notes, "- PT6H"), "each cluster is told to expect backups");
+        assertEquals(1, said("also holds backups of cluster ab").size(), steps.toString());
+    }
+
+    @Test
+    void shouldLetACorruptBackupDisplaceNoGoodOne() throws Exception {
+        cron();
+        cron();
+        Files.writeString(folder.resolve(good().get(1) + "/files/a.sst"), "A.sst");
+
+        cron();
+
+        assertEquals(List.of(100L, 101L, 102L), revisions());
+        assertEquals(
+                List.of(100L, 102L), good().stream().map(BackupName::revision).toList());
+        assertEquals(
+                1,
+                said("is corrupt and does not count as a backup (a.sst: has CRC32C")
+                        .size(),
+                steps.toString());
+        for (int i = 0; i < 4; i++) {
+            cron();
+        }
+        assertEquals(List.of(105L, 106L), revisions(), "it goes when a good one would, but not within a day");
+    }
+
+    @Test
+    void shouldReplaceACorruptBackupAtOnce() throws Exception {
+        cron();
+        Files.delete(folder.resolve(good().get(0) + "/files/a.sst"));
+        time.now = time.now.plusSeconds(1);
+
+        loop(new KeepRule(2, 0, 0)).once();
+
+        assertEquals(2, cluster.made.size());
+    }
+
+    @Test
+    void shouldGoOnBesideABackupOfUnknownOriginAndKeepIt() throws Exception {
+        cron();
+        Files.writeString(folder.resolve(good().get(0) + "/manifest"), "damaged");
+        for (int i = 0; i < 9; i++) {
+            cron();
+        }
+        assertEquals(List.of(100L, 108L, 109L), revisions());
+    }
+
+    @Test
+    void shouldRetryOnlyTransientFailuresOfASingleRunAndNotForEver() throws Exception {
+        cluster.errors.addAll(List.of(Kind.TIMEOUT, Kind.UNAVAILABLE, Kind.NO_LEADER, Kind.OVERLOADED));
+        cron();
+        assertEquals(1, cluster.made.size());
+
+        cluster.errors.add(Kind.PERMISSION_DENIED);
+        assertThrows(CairnException.class, this::cron);
+
+        cluster.errors.addAll(Collections.nCopies(BackupLoop.ONCE_ATTEMPTS, Kind.TIMEOUT));
+        assertThrows(CairnException.class, this::cron);
         assertEquals(1, cluster.made.size());
     }
 }

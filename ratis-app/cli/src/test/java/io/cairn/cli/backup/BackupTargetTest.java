@@ -11,8 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +25,8 @@ class BackupTargetTest {
     @TempDir
     Path folder;
 
+    private final List<String> steps = new ArrayList<>();
+
     private Path make(String name, Duration ago) throws IOException {
         Path made = Files.createDirectories(folder.resolve(name).resolve("files"));
         Files.createFile(made.resolve("content"));
@@ -30,42 +34,90 @@ class BackupTargetTest {
         return Files.setLastModifiedTime(made.getParent(), modified);
     }
 
-    private void makeVerified(BackupName name) throws IOException {
-        Files.createFile(make(name.text(), Duration.ZERO).resolve("verified"));
+    private Path backup(BackupName name, String... files) throws IOException {
+        return SampleBackups.make(folder, name, SampleBackups.CLUSTER, List.of(files));
     }
 
     @Test
-    void shouldCountOnlyBackupsThatWereVerified() throws IOException {
-        FolderTarget target = new FolderTarget(folder);
-        makeVerified(SECOND);
-        makeVerified(FIRST);
-        make(BackupNames.of(3, "2026-01-02T00:00:00Z").text(), Duration.ZERO);
-        Files.createFile(make("photos", Duration.ZERO).resolve("verified"));
-        assertEquals(List.of(FIRST, SECOND), target.good());
+    void shouldListOnlyBackups() throws IOException {
+        Files.move(backup(SECOND, "a"), folder.resolve("before-upgrade"));
+        Files.delete(backup(FIRST, "a").resolve("verified"));
+        Files.createFile(make("photos", Duration.ZERO).resolve("manifest"));
+
+        List<StoredBackup> listed = new FolderBackups(folder).list();
+
+        assertEquals(
+                List.of(FIRST.text(), "before-upgrade"),
+                listed.stream().map(StoredBackup::name).toList());
+        assertFalse(listed.get(0).isGood(), "it was never verified");
+        assertFalse(listed.get(1).belongsTo(SampleBackups.CLUSTER), "it was set apart");
     }
 
     @Test
-    void shouldDeleteWhatKilledProcessesLeftBehindADayAgo() throws IOException {
-        FolderTarget target = new FolderTarget(folder);
-        makeVerified(FIRST);
-        makeVerified(SECOND);
+    void shouldDeleteOnlyWhatKilledProcessesLeftBehindADayAgo() throws IOException {
         Duration old = Duration.ofHours(25);
         List<Path> abandoned = List.of(
-                make(".saving-1-2", old),
-                make(".cairn-scratch-7", old),
-                make(BackupNames.of(3, "2026-01-02T00:00:00Z").text(), old));
-        List<Path> others = List.of(make(".saving-3-4", Duration.ofHours(20)), make("photos", old));
-        target.delete(List.of(FIRST));
-        assertEquals(List.of(SECOND), target.good());
+                make(".saving-1-2", old), make(".cairn-scratch-7", old), make(".deleting-" + FIRST + "-123", old));
+        List<Path> others = List.of(
+                make(".saving-3-4", Duration.ofHours(20)),
+                make("photos", old),
+                make(".saving-photos", old),
+                make(".deleting-photos-20260101", old),
+                make(SECOND.text(), old));
+
+        new FolderBackups(folder).deleteLeftovers(Set.of(SampleBackups.CLUSTER), steps::add);
+
         abandoned.forEach(path -> assertFalse(Files.exists(path), path.toString()));
         others.forEach(path -> assertTrue(Files.exists(path), path.toString()));
+        assertEquals(abandoned.size(), steps.size(), steps.toString());
+    }
+
+    @Test
+    void shouldNotDeleteAFileThatSomebodyPutIntoABackup() throws IOException {
+        Path notes = Files.createFile(backup(FIRST, "a").resolve("files/notes.txt"));
+        FolderBackups store = new FolderBackups(folder);
+        assertEquals(
+                Optional.of("files/notes.txt: is not in the manifest"),
+                store.list().get(0).problem());
+
+        assertFalse(store.delete(store.list().get(0), steps::add));
+        assertTrue(steps.get(0).endsWith("move that away"), steps.get(0));
+
+        Files.move(notes, folder.resolve("notes.txt"));
+        assertTrue(store.delete(store.list().get(0), steps::add));
+        assertEquals(List.of(folder.resolve("notes.txt")), FolderBackups.entries(folder));
+    }
+
+    @Test
+    void shouldRepairAllBackupsThatShareAFileWhichThePeerSentAgain() throws IOException {
+        Path first = backup(FIRST, "shared").resolve("files/shared");
+        Path second = backup(SECOND, "shared").resolve("files/shared");
+        Files.delete(second);
+        Files.writeString(Files.createLink(second, first), "SHARED");
+        Path third = backup(BackupNames.of(3, "2026-01-02T00:00:00Z"), "shared");
+
+        new FolderTarget(folder).add(third, steps::add);
+
+        assertEquals(List.of("shared", "shared"), List.of(Files.readString(first), Files.readString(second)));
+        assertEquals(2, steps.size(), steps.toString());
+        assertEquals(3, FolderBackups.entries(folder).size());
+    }
+
+    @Test
+    void shouldNotTakeSomebodysFolderForStaging() throws IOException {
+        Path theirs = make("bucket", Duration.ZERO).resolve("files/content");
+        try (StagingFolder staging = StagingFolder.toUpload(folder, S3Address.parse("s3://bucket"))) {
+            Path notes = Files.createFile(staging.path().resolve("notes.txt"));
+            staging.clear();
+            assertTrue(Files.exists(theirs) && Files.exists(notes));
+        }
     }
 
     @Test
     void shouldStageForOneProcessAtATimeAndKeepOnlyTheLastBackup() throws IOException {
         S3Address address = S3Address.parse("s3://bucket/a/b/");
         try (StagingFolder staging = StagingFolder.toUpload(folder, address)) {
-            assertEquals(folder.toAbsolutePath().resolve("bucket_a_b"), staging.path());
+            assertEquals(folder.toAbsolutePath().resolve("cairn-staging-bucket_a_b"), staging.path());
             assertThrows(IOException.class, () -> StagingFolder.toUpload(folder, address));
             for (String name : List.of(FIRST.text(), SECOND.text(), ".saving-1-2")) {
                 Files.createDirectories(staging.path().resolve(name).resolve("files"));

@@ -11,133 +11,333 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bucket's contents at each step. scripts/test/backup.sh covers the same against a real object store. */
+/** The bucket's contents at each step. scripts/test/backup.sh covers the same against real object stores. */
 class BucketBackupsTest {
     private static final S3Address ADDRESS = S3Address.parse("s3://bucket/cairn");
+    private static final long OTHER_CLUSTER = 0xcd;
 
     @TempDir
     Path folder;
 
     private final MemoryBucket bucket = new MemoryBucket();
     private final BucketBackups backups = new BucketBackups(ADDRESS, bucket);
+    private final List<String> steps = new ArrayList<>();
 
-    /** Creates a backup folder in which each file contains its own name. */
-    private Path backup(long revision, String... files) throws IOException {
-        return SampleBackups.make(
-                folder, BackupNames.of(revision, "2026-01-01T00:00:00Z"), SampleBackups.CLUSTER, List.of(files));
+    private static BackupName name(long revision) {
+        return BackupNames.of(revision, "2026-01-01T00:00:00Z");
     }
 
-    private static BackupName name(Path backup) {
-        return BackupName.parse(backup.getFileName().toString()).orElseThrow();
+    private static String key(long revision, String text) {
+        return "cairn/backups/" + name(revision) + "/" + text;
+    }
+
+    private static String key(String file) {
+        return "cairn/files/" + SampleBackups.file(file).key();
+    }
+
+    private Added upload(long revision, String... files) throws IOException {
+        return uploadOf(SampleBackups.CLUSTER, revision, files);
+    }
+
+    private Added uploadOf(long cluster, long revision, String... files) throws IOException {
+        return backups.upload(SampleBackups.make(folder, name(revision), cluster, List.of(files)), steps::add);
+    }
+
+    private void abandonUpload(long cluster, long revision, String... files) {
+        failOn("put", key(revision, "manifest"));
+        assertThrows(IOException.class, () -> uploadOf(cluster, revision, files));
+        bucket.hook = (verb, key) -> {};
+    }
+
+    private void failOn(String failingVerb, String failingKey) {
+        bucket.hook = (verb, key) -> {
+            if (verb.equals(failingVerb) && key.equals(failingKey)) {
+                throw new IOException("HTTP 500");
+            }
+        };
+    }
+
+    /** Runs the action once, before that request. */
+    private void before(String awaitedVerb, String awaitedKey, MemoryBucket.Hook action) {
+        bucket.hook = (verb, key) -> {
+            if (verb.equals(awaitedVerb) && key.equals(awaitedKey)) {
+                bucket.hook = (nextVerb, nextKey) -> {};
+                action.before(verb, key);
+            }
+        };
+    }
+
+    private void delete(long... revisions) throws IOException {
+        for (long revision : revisions) {
+            backups.delete(
+                    BackupStore.named(backups.list(), name(revision).text()).orElseThrow(), steps::add);
+        }
+        backups.deleteLeftovers(Set.of(SampleBackups.CLUSTER), steps::add);
+    }
+
+    private void pass(Duration time) {
+        bucket.now = bucket.now.plus(time);
+    }
+
+    private boolean has(String file) {
+        return bucket.keys().contains(key(file));
+    }
+
+    /** Asserts which backups are listed, and that each can be restored. */
+    private void assertIntact(long... revisions) throws IOException {
+        List<StoredBackup> listed = backups.list();
+        assertEquals(
+                Arrays.stream(revisions)
+                        .mapToObj(revision -> name(revision).text())
+                        .toList(),
+                listed.stream().map(StoredBackup::name).toList());
+        for (StoredBackup backup : listed) {
+            assertTrue(backup.isGood(), backup.toString());
+            Path fetched = backups.fetch(BackupName.parse(backup.name()).orElseThrow(), folder.resolve("fetched"));
+            for (DataFile file : backup.files()) {
+                assertEquals(file.name(), Files.readString(file.in(fetched)));
+            }
+        }
     }
 
     @Test
-    void shouldUploadOnlyWhatIsNewAndTheManifestLast() throws IOException {
-        assertEquals(2, backups.upload(backup(1, "a.sst", "b.sst")).uploadedFiles());
-        bucket.puts.clear();
-        Path second = backup(2, "b.sst", "long.sst");
-        assertEquals(new Added("s3://bucket/cairn/" + second.getFileName(), 1, 8), backups.upload(second));
-        assertEquals(4, bucket.puts.size());
-        assertTrue(bucket.puts.get(0).startsWith("cairn/files/")
-                && bucket.puts.get(0).endsWith("-8-long.sst"));
-        assertEquals("cairn/backups/" + second.getFileName() + "/manifest", bucket.puts.get(3));
-        assertEquals(2, backups.good().size());
+    void shouldUploadOnlyWhatIsNewAndReadAllBackBeforeTheManifest() throws IOException {
+        assertEquals(2, upload(1, "a.sst", "b.sst").uploadedFiles());
+        bucket.requests.clear();
+
+        assertEquals(new Added("s3://bucket/cairn/" + name(2), 1, 8), upload(2, "b.sst", "long.sst"));
+
+        List<String> earlier = bucket.requests.subList(0, bucket.requests.indexOf("put " + key(2, "manifest")));
+        for (String key : List.of(key("b.sst"), key("long.sst"), key(2, "state"))) {
+            assertTrue(earlier.contains("read " + key), key);
+        }
+        assertIntact(1, 2);
     }
 
     @Test
     void shouldNotCountWhatIsNotCompleteAndGoOnWhereItStopped() throws IOException {
-        Path backup = backup(1, "a", "b", "c");
-        for (int puts : List.of(1, 1, 1, 2)) {
-            bucket.putsLeft = puts;
-            assertThrows(IOException.class, () -> backups.upload(backup));
-            assertEquals(List.of(), backups.good(), "with " + bucket.keys());
+        for (String key : List.of(key(1, "intent"), key("a"), key("b"), key(1, "state"), key(1, "manifest"))) {
+            failOn("put", key);
+            assertThrows(IOException.class, () -> upload(1, "a", "b"));
+            assertIntact();
         }
-        bucket.putsLeft = 3;
-        assertEquals(0, backups.upload(backup).uploadedFiles(), "all were there already");
-        assertEquals(List.of(name(backup)), backups.good());
+        bucket.hook = (verb, key) -> {};
+        assertEquals(0, upload(1, "a", "b").uploadedFiles(), "all were there already");
+        assertIntact(1);
     }
 
     @Test
-    void shouldNotUploadAFileThatWasDamaged() throws IOException {
-        Path backup = backup(1, "a.sst");
-        Files.writeString(backup.resolve("files/a.sst"), "A.sst");
-        assertThrows(IOException.class, () -> backups.upload(backup));
-        assertEquals(List.of(), backups.good());
+    void shouldUploadAgainWhatArrivesDamaged() throws IOException {
+        bucket.damages = new HashSet<String>()::add;
+        upload(1, "a");
+        assertIntact(1);
+
+        bucket.damages = key("b")::equals;
+        IOException failure = assertThrows(IOException.class, () -> upload(2, "b"));
+        assertTrue(String.valueOf(failure.getMessage()).contains("never read back intact"), failure.toString());
+        assertIntact(1);
     }
 
     @Test
-    void shouldDeleteFilesThatNoBackupHasOnceTheyAreOld() throws IOException {
-        Path first = backup(1, "old", "shared");
-        backups.upload(first);
-        bucket.now = bucket.now.plus(Duration.ofHours(23));
-        Path second = backup(2, "shared", "new");
-        backups.upload(second);
-        backups.delete(List.of(name(first)));
-        assertEquals(List.of(name(second)), backups.good());
-        assertTrue(hasFile("-old"), "it may belong to a backup that is being uploaded");
-        bucket.now = bucket.now.plus(Duration.ofHours(2));
-        backups.upload(backup(3, "newer"));
-        backups.delete(List.of());
-        assertFalse(hasFile("-old"));
-        assertTrue(hasFile("-shared"), "older than a day, but the second backup has it");
-        assertEquals(2 * 3 + 3, bucket.keys().size(), "nothing else is left: " + bucket.keys());
-    }
+    void shouldRepairASharedFileOfTheRightSize() throws IOException {
+        upload(1, "shared");
+        bucket.corrupt(key("shared"));
 
-    private boolean hasFile(String end) {
-        return bucket.keys().stream().anyMatch(key -> key.endsWith(end));
+        assertEquals(1, upload(2, "shared").uploadedFiles());
+
+        assertIntact(1, 2);
+        assertTrue(steps.get(0).startsWith("repaired s3://bucket/" + key("shared")), steps.toString());
     }
 
     @Test
-    void shouldDeleteNothingWhileItCannotReadWhatIsUsed() throws IOException {
-        Path first = backup(1, "a");
-        backups.upload(first);
-        bucket.now = bucket.now.plus(Duration.ofDays(3));
-        backups.upload(backup(2, "b"));
-        bucket.corrupt("cairn/backups/" + first.getFileName() + "/manifest");
-        assertThrows(IOException.class, () -> backups.delete(List.of()));
-        assertTrue(hasFile("-a"));
-    }
-
-    /** Another schedule with the same target deletes files that this backup depends on. */
-    @Test
-    void shouldNotCountABackupWhoseFilesVanishMeanwhile() throws IOException {
-        Path backup = backup(1, "a");
-        MemoryBucket shared = new MemoryBucket() {
-            @Override
-            public void put(String key, Path file, int crc32c) throws IOException {
-                super.put(key, file, crc32c);
-                if (key.endsWith("/state")) {
-                    delete(keys().stream().filter(other -> other.endsWith("-a")).toList());
-                }
+    void shouldRepairASharedFileThatTheStoreCannotRead() throws IOException {
+        upload(1, "shared");
+        bucket.hook = (verb, key) -> {
+            if (verb.equals("read") && key.equals(key("shared")) && !bucket.requests.contains("put " + key)) {
+                throw new TransientFailure("HTTP 500", null);
             }
         };
-        BucketBackups disturbed = new BucketBackups(ADDRESS, shared);
-        assertThrows(IOException.class, () -> disturbed.upload(backup));
-        assertEquals(List.of(), disturbed.good());
+        bucket.requests.clear();
+
+        assertEquals(1, upload(2, "shared").uploadedFiles());
+    }
+
+    @Test
+    void shouldNotTakeAnOutageForDamage() throws IOException {
+        upload(1, "a");
+        StoredBackup backup = backups.list().get(0);
+        bucket.hook = (verb, key) -> {
+            throw new TransientFailure("cannot reach", null);
+        };
+        assertThrows(TransientFailure.class, () -> backups.check(backup, SampleBackups.file("a")));
+    }
+
+    @Test
+    void shouldDeleteOnlyFilesThatNoBackupOfAnyClusterHas() throws IOException {
+        upload(1, "old", "shared", "inherited");
+        upload(2, "shared");
+        uploadOf(OTHER_CLUSTER, 3, "inherited");
+
+        delete(1);
+
+        assertIntact(2, 3);
+        assertEquals(2 * 4 + 2, bucket.keys().size(), "nothing else is left: " + bucket.keys());
+        assertEquals("deleted s3://bucket/cairn/" + name(1), steps.get(0));
+        assertTrue(steps.get(1).contains(": 1 files, 3 B"), steps.get(1));
+    }
+
+    @Test
+    void shouldDeleteNothingThatItCannotProveToBeItsOwn() throws IOException {
+        for (String key : List.of(
+                "cairn/backups/postgres/monday.sql",
+                "cairn/backups/postgres/manifest",
+                "cairn/files/contract.pdf",
+                key("named-like-ours.sst"),
+                key(1, "notes.txt"),
+                key(7, "intent"),
+                key(8, "state"))) {
+            bucket.put(key, new byte[1]);
+        }
+        for (String nested : List.of("/backups/nested", "/backups", "/files")) {
+            new BucketBackups(S3Address.parse(ADDRESS + nested), bucket)
+                    .upload(SampleBackups.make(folder, name(5), SampleBackups.CLUSTER, List.of("a")), steps::add);
+        }
+        abandonUpload(OTHER_CLUSTER, 6, "theirs");
+        List<String> foreign = bucket.keys();
+        upload(1, "a");
+        pass(Duration.ofDays(9));
+        upload(2, "b");
+
+        delete(1);
+
+        assertTrue(bucket.keys().containsAll(foreign), bucket.keys().toString());
+        assertFalse(has("a"));
+        assertIntact(2);
+    }
+
+    @Test
+    void shouldDeleteAnAbandonedUploadAfterADay() throws IOException {
+        abandonUpload(SampleBackups.CLUSTER, 1, "abandoned", "reused");
+        pass(Duration.ofHours(23));
+        upload(2, "reused");
+        delete();
+        assertTrue(has("abandoned"), "the upload may still run");
+
+        pass(Duration.ofHours(2));
+        upload(3, "reused");
+        delete();
+
+        assertEquals(2 * 4 + 1, bucket.keys().size(), bucket.keys().toString());
+        assertIntact(2, 3);
+    }
+
+    @Test
+    void shouldFinishAnInterruptedDeletionOfABackupWithoutIntent() throws IOException {
+        upload(1, "a", "b");
+        bucket.delete(key(1, "intent"));
+        failOn("delete", key("b"));
+        assertThrows(IOException.class, () -> delete(1));
+        bucket.hook = (verb, key) -> {};
+        pass(Duration.ofDays(2));
+        upload(2, "c");
+
+        new BucketBackups(ADDRESS, bucket).deleteLeftovers(Set.of(SampleBackups.CLUSTER), steps::add);
+
+        assertEquals(4 + 1, bucket.keys().size(), bucket.keys().toString());
+    }
+
+    @Test
+    void shouldKeepTheFilesOfADamagedManifestAndRepairIt() throws IOException {
+        upload(1, "shared");
+        upload(2, "shared", "own");
+        bucket.corrupt(key(2, "manifest"));
+        assertEquals(
+                Optional.of("manifest: its checksum does not match"),
+                backups.list().get(1).problem());
+
+        delete(1);
+        upload(3, "new");
+
+        assertIntact(2, 3);
+    }
+
+    @Test
+    void shouldDeleteNoFileWhileItCannotKnowWhatABackupNeeds() throws IOException {
+        upload(1, "a");
+        upload(2, "a", "b");
+        bucket.corrupt(key(2, "intent"));
+        failOn("read", key(2, "manifest"));
+        upload(3, "c");
+
+        delete(1);
+        assertTrue(has("a") && has("b"));
+        assertTrue(steps.get(1).startsWith("no data files are deleted"), steps.toString());
+
+        delete(2);
+        pass(Duration.ofDays(2));
+        upload(4, "c");
+        delete();
+        assertFalse(has("a"));
+        assertIntact(3, 4);
+    }
+
+    @Test
+    void shouldKeepAFileThatAnUploadInProgressReuses() throws IOException {
+        upload(1, "a");
+        before("put", key(2, "state"), (verb, key) -> delete(1));
+        assertEquals(0, upload(2, "a").uploadedFiles());
+        assertIntact(2);
+    }
+
+    @Test
+    void shouldKeepAFileThatAnUploadReusesDuringTheDeletion() throws IOException {
+        upload(1, "a", "b");
+        before("delete", key("a"), (verb, key) -> uploadOf(OTHER_CLUSTER, 2, "b"));
+        delete(1);
+        assertIntact(2);
+    }
+
+    @Test
+    void shouldUploadAgainAFileThatVanishesMeanwhile() throws IOException {
+        before("put", key(1, "state"), (verb, key) -> bucket.delete(key("a")));
+        upload(1, "a");
+        assertIntact(1);
+    }
+
+    @Test
+    void shouldListABackupWhoseFileIsGoneAsCorrupt() throws IOException {
+        upload(1, "a");
+        bucket.delete(key("a"));
+        assertEquals(Optional.of("a: is missing"), backups.list().get(0).problem());
     }
 
     @Test
     void shouldFetchTheNewestOrTheOneThatIsNamed() throws IOException {
         assertThrows(IOException.class, () -> RestoreSource.fetch(backups, ADDRESS, folder));
-        Path first = backup(1, "a", "b");
-        backups.upload(first);
-        Path second = backup(2, "b");
-        backups.upload(second);
+        upload(1, "a", "b");
+        upload(2, "b");
         Path fetched =
                 RestoreSource.fetch(backups, ADDRESS, folder.resolve("fetched")).path();
-        assertEquals(second.getFileName(), fetched.getFileName());
-        for (String file : List.of("manifest", "state", "verified", "files/b")) {
-            assertArrayEquals(Files.readAllBytes(second.resolve(file)), Files.readAllBytes(fetched.resolve(file)));
+        assertEquals(name(2).text(), FolderBackups.name(fetched));
+        for (String file : List.of("manifest", "state", "files/b")) {
+            assertArrayEquals(
+                    Files.readAllBytes(folder.resolve(name(2).text()).resolve(file)),
+                    Files.readAllBytes(fetched.resolve(file)));
         }
-        S3Address named = S3Address.parse("s3://bucket/cairn/" + first.getFileName());
+        S3Address named = S3Address.parse("s3://bucket/cairn/" + name(1));
         RestoreSource other = RestoreSource.fetch(backups, named, folder.resolve("fetched"));
         assertEquals(2, other.highestRevision());
         assertEquals("a", Files.readString(other.path().resolve("files/a")));
-        S3Address missing = S3Address.parse("s3://bucket/cairn/" + BackupNames.of(9, "2026-01-01T00:00:00Z"));
+        S3Address missing = S3Address.parse("s3://bucket/cairn/" + name(9));
         assertThrows(IOException.class, () -> RestoreSource.fetch(backups, missing, folder));
     }
 }

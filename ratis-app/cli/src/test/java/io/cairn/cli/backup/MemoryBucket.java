@@ -1,24 +1,35 @@
 package io.cairn.cli.backup;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
+import java.util.function.Predicate;
 
-/** An object store with its own clock and injectable failures. Like a real one, it rejects checksum mismatches. */
+/** An object store with its own clock and injectable failures. Like many real ones, it ignores checksums. */
 class MemoryBucket implements Bucket {
     private record Content(byte[] bytes, Instant modified) {}
 
-    final List<String> puts = new ArrayList<>();
+    /** Runs before a request, and may fail it. */
+    interface Hook {
+        void before(String verb, String key) throws IOException;
+    }
+
+    /** Each is a verb and a key. */
+    final List<String> requests = new ArrayList<>();
+
     Instant now = Instant.parse("2030-01-01T00:00:00Z");
-    /** The number of puts that will still succeed. */
-    int putsLeft = Integer.MAX_VALUE;
+    Hook hook = (verb, key) -> {};
+
+    /** Says of each upload whether it arrives damaged. */
+    Predicate<String> damages = key -> false;
 
     private final Map<String, Content> objects = new TreeMap<>();
 
@@ -26,14 +37,22 @@ class MemoryBucket implements Bucket {
         return List.copyOf(objects.keySet());
     }
 
+    /** Flips a bit, which changes neither size nor time. */
     void corrupt(String key) {
-        objects.put(key, new Content(new byte[0], now));
+        Objects.requireNonNull(objects.get(key), key).bytes()[0] ^= 1;
+    }
+
+    private void request(String verb, String key) throws IOException {
+        hook.before(verb, key);
+        requests.add(verb + " " + key);
     }
 
     @Override
-    public List<StoredObject> list(String prefix) {
+    public List<StoredObject> list(String prefix, Predicate<String> wanted) throws IOException {
+        request("list", prefix);
         return objects.entrySet().stream()
-                .filter(object -> object.getKey().startsWith(prefix))
+                .filter(object -> object.getKey().startsWith(prefix)
+                        && wanted.test(object.getKey().substring(prefix.length())))
                 .map(object -> new StoredObject(
                         object.getKey(),
                         object.getValue().bytes().length,
@@ -43,36 +62,29 @@ class MemoryBucket implements Bucket {
 
     @Override
     public void put(String key, Path file, int crc32c) throws IOException {
-        if (putsLeft-- <= 0) {
-            throw new IOException("the connection broke");
-        }
-        byte[] bytes = Files.readAllBytes(file);
-        CRC32C sum = new CRC32C();
-        sum.update(bytes);
-        if ((int) sum.getValue() != crc32c) {
-            throw new IOException("BadDigest " + key);
-        }
-        objects.put(key, new Content(bytes, now));
-        puts.add(key);
+        put(key, Files.readAllBytes(file));
     }
 
     @Override
-    public byte[] read(String key) throws IOException {
+    public void put(String key, byte[] content) throws IOException {
+        request("put", key);
+        objects.put(key, new Content(content.clone(), now));
+        if (damages.test(key)) {
+            corrupt(key);
+        }
+    }
+
+    @Override
+    public <T> Optional<T> read(String key, long size, Reader<T> reader) throws IOException {
+        request("read", key);
         Content content = objects.get(key);
-        if (content == null) {
-            throw new IOException("NoSuchKey " + key);
-        }
-        return content.bytes().clone();
+        return content == null ? Optional.empty() : Optional.of(reader.read(new ByteArrayInputStream(content.bytes())));
     }
 
     @Override
-    public void get(String key, Path file) throws IOException {
-        Files.write(file, read(key));
-    }
-
-    @Override
-    public void delete(Collection<String> keys) {
-        keys.forEach(objects::remove);
+    public void delete(String key) throws IOException {
+        request("delete", key);
+        objects.remove(key);
     }
 
     @Override

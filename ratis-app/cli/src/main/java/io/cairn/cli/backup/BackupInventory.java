@@ -1,0 +1,85 @@
+package io.cairn.cli.backup;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The backups in a store, as the schedule of one cluster sees them. Only those of its own cluster count.
+ *
+ * @param location as an operator names it
+ */
+record BackupInventory(String location, long clusterId, List<StoredBackup> all) {
+    static BackupInventory of(BackupStore store, long clusterId) throws IOException {
+        return new BackupInventory(store.location(), clusterId, store.list());
+    }
+
+    List<StoredBackup> own() {
+        return all.stream().filter(backup -> backup.belongsTo(clusterId)).toList();
+    }
+
+    List<BackupName> good() {
+        return own().stream()
+                .filter(StoredBackup::isGood)
+                .map(BackupInventory::name)
+                .toList();
+    }
+
+    private static BackupName name(StoredBackup own) {
+        return BackupName.parse(own.name()).orElseThrow();
+    }
+
+    /**
+     * The backups to delete, oldest first. One that is not good takes no good one's place. It stays as long as it would
+     * if it were good, since it may be repaired, and at least a day, since it may be in the middle of its verification.
+     */
+    List<StoredBackup> outdated(BackupSchedule schedule, Instant now) {
+        List<StoredBackup> own = own();
+        Set<BackupName> amongGood = Set.copyOf(schedule.outdated(good(), now));
+        Set<BackupName> amongAll = Set.copyOf(
+                schedule.outdated(own.stream().map(BackupInventory::name).toList(), now));
+        Instant limit = now.minus(BackupStore.ABANDONED_AFTER);
+        return own.stream()
+                .filter(backup -> backup.isGood()
+                        ? amongGood.contains(name(backup))
+                        : amongAll.contains(name(backup)) && name(backup).time().isBefore(limit))
+                .toList();
+    }
+
+    /** What the operator should know: other clusters' backups, and corrupt ones. */
+    Set<String> notices() {
+        Set<String> notices = new LinkedHashSet<>();
+        for (StoredBackup backup : all) {
+            boolean foreign = backup.clusterId().filter(id -> id != clusterId).isPresent();
+            if (foreign && BackupName.parse(backup.name()).isPresent()) {
+                notices.add(otherCluster(Long.toHexString(backup.clusterId().orElseThrow())));
+            } else if (!foreign) {
+                backup.problem().ifPresent(problem -> notices.add(corrupt(backup, problem)));
+            }
+        }
+        return notices;
+    }
+
+    private String otherCluster(String id) {
+        return location + " also holds backups of cluster " + id + ": another cluster, or this one before a restore."
+                + " This schedule neither counts nor deletes them. When nobody needs them any more: "
+                + deleteCommand("--cluster-id=" + id);
+    }
+
+    private String corrupt(StoredBackup backup, String problem) {
+        String line = backup.name() + " is corrupt and does not count as a backup (" + problem + ")";
+        return backup.belongsTo(clusterId)
+                ? line
+                : line + ". This schedule never deletes it. If nobody needs it: " + deleteCommand(backup.name());
+    }
+
+    private String deleteCommand(String argument) {
+        return "cairn backup delete " + quoted(location) + " " + quoted(argument);
+    }
+
+    private static String quoted(String word) {
+        return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}

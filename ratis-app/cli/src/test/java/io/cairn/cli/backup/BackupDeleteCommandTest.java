@@ -1,0 +1,65 @@
+package io.cairn.cli.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.cli.CommandLineRun;
+import io.cairn.cli.text.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupDeleteCommandTest {
+    @TempDir
+    Path folder;
+
+    private Path backup(long clusterId, long revision) throws IOException {
+        return SampleBackups.make(folder, BackupNames.of(revision, "2026-01-01T00:00:00Z"), clusterId, List.of("a"));
+    }
+
+    private int delete(String... args) {
+        List<String> all = new ArrayList<>(List.of("backup", "delete", folder.toString()));
+        all.addAll(List.of(args));
+        return CommandLineRun.of(all.toArray(String[]::new)).exitCode();
+    }
+
+    @Test
+    void shouldDeleteWhatTheScheduleAdvisesAndNothingElse() throws IOException {
+        Path own = backup(1, 1);
+        backup(-2, 2);
+        backup(-2, 3);
+        Path renamed = Files.move(backup(-2, 4), folder.resolve("before-upgrade"));
+        Files.writeString(backup(1, 5).resolve("manifest"), "damaged");
+        Set<String> notices = BackupInventory.of(new FolderBackups(folder), 1).notices();
+        assertEquals(2, notices.size(), notices.toString());
+
+        for (String notice : notices) {
+            CommandLineRun run = CommandLineRun.of(
+                    notice.substring(notice.indexOf("backup delete ")).split(" "));
+            assertEquals(0, run.exitCode(), run.err());
+            assertTrue(run.out().startsWith("deleted " + folder), run.out());
+        }
+
+        assertEquals(List.of(own, renamed), FolderBackups.entries(folder));
+        assertEquals(Set.of(), BackupInventory.of(new FolderBackups(folder), 1).notices());
+    }
+
+    @Test
+    void shouldDeleteNothingIfTheArgumentsAreUnclear() throws IOException {
+        Path backup = backup(1, 1);
+        String name = FolderBackups.name(backup);
+        Path photos = Files.createDirectory(folder.resolve("photos"));
+
+        assertEquals(ExitCode.BAD_ARGS, delete());
+        assertEquals(ExitCode.BAD_ARGS, delete(name, "--cluster-id=1"));
+        assertEquals(ExitCode.BAD_ARGS, delete("--cluster-id=n1"));
+        assertEquals(ExitCode.ERROR, delete(name, "photos"));
+
+        assertEquals(List.of(backup, photos), FolderBackups.entries(folder));
+    }
+}
