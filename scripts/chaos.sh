@@ -4,6 +4,7 @@
 # sends traffic, injects a fault, heals it, and checks every response. 10 runs by default; with --minutes, as many as
 # fit.
 #   --faults kill-leader,wipe   only these faults; --faults help lists all
+#   --faults disaster           only backups under load, the loss of all peers, and restores
 #   --mutant NAME               run peers with this deliberate bug, under the faults that expose it or under --faults;
 #                               all: each mutant in turn. Exits with 0 if each was caught at least once
 #   --peers 5                   always five peers; by default three, or five if the fault needs it and in a few others
@@ -31,7 +32,8 @@ find_java java
 quiet_jvm_flags
 peer_archive
 # Every run starts at least three peers. Mutants run without the class archive: the JVM cannot use it with the agent.
-[[ " $* " == *" --mutant "* ]] || fits "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
+# Another build brings its own.
+[[ " $* " == *" --mutant "* || -n ${CHAOS_BUILD:-} ]] || fits "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
 
 # Removes what a killed harness leaves behind: peers, network namespaces (named after its pid), and disks.
 clean_up() {

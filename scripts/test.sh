@@ -104,6 +104,11 @@ if [[ $tier != --quick ]]; then
   section "chaos"
   # Fresh seeds each time. However slow the machine is, what is answered must be right.
   "$CAIRN_HOME/scripts/chaos.sh" --rate 30 "${chaos[@]}"
+  if [[ $tier == --all ]]; then
+    # Disasters have many variants, and the campaign above draws only a few.
+    section "disasters"
+    "$CAIRN_HOME/scripts/chaos.sh" --rate 30 --faults disaster --runs 15
+  fi
 fi
 
 section "the slowest test classes"

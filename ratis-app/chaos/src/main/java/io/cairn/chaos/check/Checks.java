@@ -12,6 +12,7 @@ import io.cairn.chaos.check.ReplicationChecks.HashCheck;
 import io.cairn.chaos.check.ReplicationChecks.LogCheck;
 import io.cairn.chaos.history.History;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Runs the checks of all guarantees. */
@@ -50,17 +51,24 @@ public final class Checks {
 
     /** Returns the violations that can be detected in an unfinished run, if any. */
     public static List<Violation> checkUnfinished(History history, Bounds bounds) {
-        return check(history, always(bounds));
+        return check(history, bounds, always(bounds));
     }
 
     /** Returns the violations in a finished run, if any. */
     public static List<Violation> check(History history, Bounds bounds) {
-        return check(history, all(bounds));
+        return check(history, bounds, all(bounds));
     }
 
-    private static List<Violation> check(History history, List<Check> checks) {
-        Evidence evidence = Evidence.of(history);
-        return checks.stream().flatMap(check -> check.check(evidence).stream()).toList();
+    /** @param ofLast the checks for the last timeline; earlier ones have ended, so they get all */
+    private static List<Violation> check(History history, Bounds bounds, List<Check> ofLast) {
+        SplitHistory split = new SplitHistory(history);
+        List<Violation> found = new ArrayList<>(RestoreChecks.check(split));
+        for (int i = 0; i < split.size(); i++) {
+            Evidence evidence = split.evidence(i);
+            List<Check> checks = i == split.size() - 1 ? ofLast : all(bounds);
+            checks.forEach(check -> found.addAll(check.check(evidence)));
+        }
+        return found;
     }
 
     /**

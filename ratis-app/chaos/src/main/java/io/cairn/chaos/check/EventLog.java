@@ -20,6 +20,15 @@ public final class EventLog {
 
     private long last;
 
+    /** The log of a store that began empty. */
+    public EventLog() {
+        this(List.of());
+    }
+
+    EventLog(List<KeyValue> firstState) {
+        firstState.forEach(kv -> state.put(kv.getKey(), kv));
+    }
+
     /**
      * Appends an event, replacing its reported previous value with the actual one. Events of the same revision must be
      * added consecutively.

@@ -1,8 +1,11 @@
 package io.cairn.chaos.check;
 
 import io.cairn.api.etcd.CompactionRequest;
+import io.cairn.api.etcd.KeyValue;
 import io.cairn.chaos.check.WriterSearch.WriterIndex;
 import io.cairn.chaos.history.Fact.Began;
+import io.cairn.chaos.history.Fact.FirstState;
+import io.cairn.chaos.history.Fact.Restored;
 import io.cairn.chaos.history.History;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A run's history and the data derived from it. The event log is rebuilt from the all-keys watches that every run keeps
@@ -25,6 +29,7 @@ public final class Evidence {
 
     private final History history;
     private final long began;
+    private final List<KeyValue> firstState;
     private final List<WatchStory> watches;
     private final EventLog log;
     private final Timeline timeline;
@@ -35,14 +40,15 @@ public final class Evidence {
 
     private Evidence(History history) {
         this.history = history;
-        began = history.all(Began.class).stream()
-                .mapToLong(Began::revision)
+        began = began(history);
+        firstState = history.all(FirstState.class).stream()
                 .findFirst()
-                .orElse(NEW);
-        compactions = compactions(history);
+                .map(state -> state.keys().getKvsList())
+                .orElse(List.of());
+        compactions = compactions(history, isRestored() ? began : NEVER);
         watches = WatchStory.all(history);
-        log = LogRebuild.of(watches);
-        timeline = new Timeline(log);
+        log = LogRebuild.of(firstState, watches);
+        timeline = new Timeline(firstState, log);
         sightings = new Sightings(history);
         writers = new WriterSearch(history, log, timeline, sightings).search();
     }
@@ -55,7 +61,25 @@ public final class Evidence {
         return history;
     }
 
-    /** The revision of the empty store when the run began; lower revisions belong to an earlier run. */
+    static long began(History history) {
+        return Stream.concat(
+                        history.all(Began.class).stream().map(Began::revision),
+                        history.all(FirstState.class).stream().map(FirstState::revision))
+                .findFirst()
+                .orElse(NEW);
+    }
+
+    /** Whether the cluster was restored, and so began with keys and leases that this history did not create. */
+    boolean isRestored() {
+        return !history.all(Restored.class).isEmpty();
+    }
+
+    /** The keys at revision {@link #began()}. */
+    List<KeyValue> firstState() {
+        return firstState;
+    }
+
+    /** The store's first revision; lower ones belong to an earlier run or timeline. */
     long began() {
         return began;
     }
@@ -87,19 +111,17 @@ public final class Evidence {
 
     /** The greatest revision that may have been compacted by then. */
     long compacted(long by) {
-        Map.Entry<Long, Long> last = compactions.floorEntry(by);
-        return last == null ? NEVER : last.getValue();
+        return compactions.floorEntry(by).getValue();
     }
 
-    private static NavigableMap<Long, Long> compactions(History history) {
-        NavigableMap<Long, Long> greatest = new TreeMap<>();
+    private static NavigableMap<Long, Long> compactions(History history, long initially) {
+        NavigableMap<Long, Long> greatest = new TreeMap<>(Map.of(Long.MIN_VALUE, initially));
         history.operations().stream()
                 .filter(op -> op.request() instanceof CompactionRequest)
                 .filter(op -> !(op.outcome() instanceof Completion.Refused))
                 .sorted(Comparator.comparingLong(Invocation::called))
                 .forEach(op -> {
-                    long before =
-                            greatest.isEmpty() ? NEVER : greatest.lastEntry().getValue();
+                    long before = greatest.lastEntry().getValue();
                     greatest.put(op.called(), Math.max(before, ((CompactionRequest) op.request()).getRevision()));
                 });
         return greatest;

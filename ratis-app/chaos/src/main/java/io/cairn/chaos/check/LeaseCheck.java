@@ -3,6 +3,7 @@ package io.cairn.chaos.check;
 import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.LeaseKeepAliveResponse;
 import io.cairn.api.etcd.LeaseTimeToLiveResponse;
+import io.cairn.chaos.history.Fact.FirstState;
 import io.cairn.chaos.history.Fact.Healed;
 import io.cairn.chaos.history.Fact.InjectedFault;
 import io.cairn.chaos.history.Invocation;
@@ -31,9 +32,9 @@ final class LeaseCheck implements Check {
         evidence.writers().leaseEnds().forEach((revision, id) -> {
             LeaseStory lease = leases.get(id);
             long seen = evidence.sightings().first(revision);
-            if (lease == null) {
+            if (lease == null && !evidence.isRestored()) {
                 findings.add("lease " + id + " ended at revision " + revision + ", but nobody asked for it");
-            } else if (isEarly(lease, seen)) {
+            } else if (lease != null && isEarly(lease, seen)) {
                 findings.add("lease " + id + " ended at revision " + revision + ", seen at " + seen
                         + ", although it was safe until " + lease.safeUntil);
             }
@@ -74,7 +75,11 @@ final class LeaseCheck implements Check {
                 .orElse(Long.MIN_VALUE);
         LongStream faults = evidence.history().all(InjectedFault.class).stream().mapToLong(InjectedFault::ended);
         LongStream healings = evidence.history().all(Healed.class).stream().mapToLong(Healed::at);
-        long calm = LongStream.concat(faults, healings).max().orElse(Long.MIN_VALUE);
+        LongStream restores = evidence.history().all(FirstState.class).stream().mapToLong(FirstState::at);
+        long calm = Stream.of(faults, healings, restores)
+                .flatMapToLong(times -> times)
+                .max()
+                .orElse(Long.MIN_VALUE);
         Stream<KeyValue> left = evidence.log().state().values().stream();
         left.mapToLong(KeyValue::getLease).filter(id -> id != 0).distinct().forEach(id -> {
             LeaseStory lease = leases.get(id);

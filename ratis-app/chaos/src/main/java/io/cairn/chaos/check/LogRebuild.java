@@ -1,6 +1,7 @@
 package io.cairn.chaos.check;
 
 import io.cairn.api.etcd.Event;
+import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.WatchResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import java.util.TreeMap;
 final class LogRebuild {
     private LogRebuild() {}
 
-    static EventLog of(List<WatchStory> stories) {
+    static EventLog of(List<KeyValue> firstState, List<WatchStory> stories) {
         NavigableMap<Long, List<Event>> fullest = new TreeMap<>();
         for (WatchStory story : stories) {
             if (story.isOfEverything()) {
@@ -22,7 +23,7 @@ final class LogRebuild {
                                 revision, events, (one, other) -> one.size() >= other.size() ? one : other));
             }
         }
-        EventLog log = new EventLog();
+        EventLog log = new EventLog(firstState);
         fullest.values().forEach(events -> events.forEach(log::add));
         return log;
     }

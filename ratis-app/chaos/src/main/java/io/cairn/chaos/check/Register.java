@@ -71,7 +71,7 @@ record Register(ByteString value, long version, long mod) {
     /**
      * What one operation did to one key, atomically at some point between its call and its return.
      *
-     * @param operation null for a lease expiry
+     * @param operation null for a lease expiry or a restore
      */
     record RegisterStep(@Nullable Invocation operation, long called, long returned, List<Register.Act> acts) {
         /** The resulting state, or null if the step is impossible in the given state. */

@@ -6,6 +6,7 @@ import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.DeleteRangeRequest;
 import io.cairn.api.etcd.DeleteRangeResponse;
 import io.cairn.api.etcd.Event;
+import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.RangeRequest;
@@ -37,6 +38,10 @@ final class RegisterSteps {
 
     static Map<ByteString, List<RegisterStep>> of(Evidence evidence, ByteString prefix) {
         RegisterSteps steps = new RegisterSteps(evidence, prefix);
+        for (KeyValue kv : evidence.firstState()) {
+            Register.Act restore = absent -> Register.of(kv);
+            steps.add(kv.getKey(), new RegisterStep(null, Long.MIN_VALUE, Long.MIN_VALUE, List.of(restore)));
+        }
         for (Invocation operation : evidence.history().operations()) {
             Answers.of(operation).ifPresent(response -> steps.answered(operation, response));
         }

@@ -17,7 +17,8 @@ final class Timeline {
     private final NavigableMap<ByteString, NavigableMap<Long, Optional<KeyValue>>> keys =
             new TreeMap<>(ModelRange.ORDER);
 
-    Timeline(EventLog log) {
+    Timeline(List<KeyValue> firstState, EventLog log) {
+        firstState.forEach(kv -> add(Event.newBuilder().setKv(kv).build()));
         for (long revision : log.between(0, log.last())) {
             log.at(revision).forEach(this::add);
         }

@@ -70,6 +70,8 @@ public final class ClusterTls {
 
     private SslContext client(String user) {
         Issued issued = authority.issue(profile(user, List.of(), Set.of(Profile.Use.CLIENT)));
+        replace(user + ".pem", Pem.text(List.of(issued.certificate())));
+        replace(user + ".key", Pem.text(issued.key()));
         try {
             return GrpcSslContexts.configure(GrpcSslContexts.forClient(), SslProvider.JDK)
                     .trustManager(authority.own().certificate())
@@ -116,6 +118,14 @@ public final class ClusterTls {
                 "--peer-" + key,
                 "--peer-" + trusted,
                 "--peer-cert-allowed-cn=" + PEER);
+    }
+
+    /** The flags with which the command line connects as the root user. */
+    List<String> rootFlags() {
+        return List.of(
+                "--cacert=" + folder.resolve("ca.pem"),
+                "--cert=" + folder.resolve(ROOT + ".pem"),
+                "--key=" + folder.resolve(ROOT + ".key"));
     }
 
     SslContext root() {

@@ -56,8 +56,12 @@ public final class ClusterUnderTest implements AutoCloseable {
         for (Place place : network.places()) {
             peers.add(peer(place));
         }
-        List<String> founding = new ArrayList<>(this.flags);
-        founding.add("--initial-cluster=" + urls(peers));
+        configureFounders();
+    }
+
+    private void configureFounders() {
+        List<String> founding = new ArrayList<>(flags);
+        founding.add("--initial-cluster=" + initialCluster());
         peers.forEach(peer -> peer.flags(founding));
     }
 
@@ -65,8 +69,18 @@ public final class ClusterUnderTest implements AutoCloseable {
         return new PeerUnderTest(peers.size() + retired.size() + 1, folder, place, home, jvmFlags, tls);
     }
 
-    private static String urls(List<PeerUnderTest> peers) {
+    /** The current peers, as the value of {@code --initial-cluster}. */
+    public String initialCluster() {
         return peers.stream().map(p -> p.name() + "=" + p.peerUrl()).collect(Collectors.joining(","));
+    }
+
+    /** Holds each peer's data directory, under the peer's name. */
+    public Path folder() {
+        return folder;
+    }
+
+    public CommandLine cli() {
+        return new CommandLine(home, tls == null ? List.of() : tls.rootFlags());
     }
 
     public Network network() {
@@ -162,7 +176,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     public void rejoins(PeerUnderTest peer) {
         List<String> joining = new ArrayList<>(flags);
         joining.add("--initial-cluster-state=existing");
-        joining.add("--initial-cluster=" + urls(peers));
+        joining.add("--initial-cluster=" + initialCluster());
         peer.flags(joining);
     }
 
@@ -182,6 +196,13 @@ public final class ClusterUnderTest implements AutoCloseable {
     public void forgetPast() {
         peers.forEach(PeerUnderTest::forgetPast);
         retired.forEach(PeerUnderTest::forgetPast);
+    }
+
+    /** Kills all peers and deletes their data. At their next start they are the initial members of a new cluster. */
+    public void destroy() {
+        peers.forEach(PeerUnderTest::kill);
+        peers.forEach(PeerUnderTest::wipe);
+        configureFounders();
     }
 
     /** Kills a peer that is no longer a member and marks it as retired. */

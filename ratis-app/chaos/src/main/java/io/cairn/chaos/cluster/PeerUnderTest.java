@@ -13,11 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +51,7 @@ public final class PeerUnderTest implements AutoCloseable {
     private final List<Start> begun = new CopyOnWriteArrayList<>();
     private volatile List<String> flags = List.of();
     private volatile @Nullable LossyDisk disk;
+    private final Set<Integer> expectedExits = new HashSet<>();
     private int forgottenExits;
     private volatile int starts;
     private volatile int directories = 1;
@@ -222,7 +226,18 @@ public final class PeerUnderTest implements AutoCloseable {
     /** The exit codes of this peer's finished processes, oldest first. */
     public List<Integer> exits() {
         List<Integer> all = process.exits();
-        return all.subList(forgottenExits, all.size());
+        return IntStream.range(forgottenExits, all.size())
+                .filter(number -> !expectedExits.contains(number))
+                .mapToObj(all::get)
+                .toList();
+    }
+
+    /** Leaves the latest exit out of {@link #exits} if it had this code. */
+    public void expectExit(int code) {
+        List<Integer> all = process.exits();
+        if (all.get(all.size() - 1) == code) {
+            expectedExits.add(all.size() - 1);
+        }
     }
 
     /** Discards the process starts and exits recorded so far. */

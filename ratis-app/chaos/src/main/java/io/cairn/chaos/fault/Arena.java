@@ -3,14 +3,17 @@ package io.cairn.chaos.fault;
 import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.chaos.fault.Fault.Target;
+import io.cairn.chaos.load.Workload;
 import io.cairn.testkit.NetworkNamespaces;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The context in which faults are injected.
  *
+ * @param clients supplies the running clients; not available before the first peer starts
  * @param random makes the choices that were left open when a fault was created
  * @param log receives progress messages, one line each
  * @param marks receives the names of the crash points reached, for counting
@@ -19,6 +22,7 @@ import java.util.function.Consumer;
  */
 public record Arena(
         ClusterUnderTest cluster,
+        Supplier<Workload> clients,
         Random random,
         Consumer<String> log,
         Consumer<String> marks,

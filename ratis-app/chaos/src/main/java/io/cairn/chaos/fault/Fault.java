@@ -7,6 +7,7 @@ import java.util.Set;
 /** A fault whose random parameters are already chosen; its string form lists them. */
 public sealed interface Fault
         permits CrashPoints,
+                Disaster,
                 DiskFault,
                 FileFault,
                 HostileClient,
@@ -41,6 +42,11 @@ public sealed interface Fault
 
     /** Such a fault needs large keys to read, and a healthy cluster: otherwise the quiet client could fail for other reasons. */
     default boolean isHostileClient() {
+        return false;
+    }
+
+    /** Such a fault replaces the cluster. It needs a healthy one to take its backups from. */
+    default boolean isDisaster() {
         return false;
     }
 

@@ -82,6 +82,7 @@ public final class Faults {
         KINDS.put("stalled-readers", r -> hostile(r, Attack.STALLED_READERS));
         KINDS.put("idle-connections", r -> hostile(r, Attack.IDLE_CONNECTIONS));
         KINDS.put("failing-commands", r -> hostile(r, Attack.FAILING_COMMANDS));
+        KINDS.put("disaster", Disaster::draw);
     }
 
     private Faults() {}

@@ -1,5 +1,6 @@
 package io.cairn.chaos.history;
 
+import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchResponse;
 import java.util.List;
@@ -17,6 +18,8 @@ public sealed interface Fact
                 Fact.PeerHash,
                 Fact.PeerSample,
                 Fact.PeerStarted,
+                Fact.Restored,
+                Fact.FirstState,
                 Fact.InjectedFault,
                 Fact.Healed {
     /**
@@ -25,6 +28,25 @@ public sealed interface Fact
      * @param revision the revision of the empty store
      */
     record Began(long revision, long at) implements Fact {}
+
+    /**
+     * All peers were destroyed, and new ones are about to start from a copy of an earlier state. This begins a new
+     * timeline: whatever is sent from now on goes to the new cluster.
+     *
+     * @param source describes the copy: a backup, a snapshot file or a surviving directory
+     * @param taken a time in the timeline that the copy was taken from
+     * @param revisionMin the copy holds the state at this revision or a later one
+     * @param revisionMax and at this one or an earlier one
+     */
+    record Restored(String source, long taken, long revisionMin, long revisionMax, long at) implements Fact {}
+
+    /**
+     * What a peer of a restored cluster began with.
+     *
+     * @param revision the oldest revision that the peer has
+     * @param keys all keys at that revision
+     */
+    record FirstState(String peer, long revision, RangeResponse keys, long at) implements Fact {}
 
     /**
      * A fault was injected.

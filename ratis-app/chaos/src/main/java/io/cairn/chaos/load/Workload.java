@@ -33,6 +33,10 @@ public final class Workload implements AutoCloseable {
     private static final int FIRST_LOCAL_READER = 110;
     private static final int FIRST_WATCHER = 200;
 
+    /** Enough writes to change most of the keys in use. */
+    private static final int SOME_WRITES = 100;
+
+    private static final Duration WRITES_WITHIN = Duration.ofSeconds(120);
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration STOP_WITHIN = Duration.ofSeconds(20);
 
@@ -50,6 +54,7 @@ public final class Workload implements AutoCloseable {
     private final AtomicInteger writers = new AtomicInteger();
     private volatile boolean wanted = true;
     private volatile boolean open = true;
+    private volatile boolean compacting = true;
 
     private Workload(Supplier<List<PeerUnderTest>> peers, long seed, Recorder recorder) {
         this.peers = peers;
@@ -68,9 +73,8 @@ public final class Workload implements AutoCloseable {
         Workload workload = new Workload(peers, seed, recorder);
         workload.addClients();
         workload.addWatchers();
-        Watcher witness = workload.watching.get(0);
         workload.writing.add(
-                new Compactor(COMPACTING_CLIENT, peers, workload.numbers(), () -> witness.next() - 1, recorder));
+                new Compactor(COMPACTING_CLIENT, peers, workload.numbers(), workload::compactable, recorder));
         return workload;
     }
 
@@ -162,6 +166,33 @@ public final class Workload implements AutoCloseable {
                 }
             }
         }
+    }
+
+    public Recorder recorder() {
+        return recorder;
+    }
+
+    /** The revision up to which the first watcher has seen every event. */
+    private long witnessed() {
+        return watching.get(0).next() - 1;
+    }
+
+    private long compactable() {
+        long witnessed = witnessed();
+        return compacting ? witnessed : 0;
+    }
+
+    /** While compaction is not allowed, no revision that is made from now on is compacted. */
+    public void allowCompaction(boolean allowed) {
+        compacting = allowed;
+    }
+
+    /** Waits until clients have made some revisions after this one, and the history has all their events. */
+    public void awaitWritesAfter(long revision) {
+        Await.until(
+                "a watcher sees writes after revision " + revision,
+                WRITES_WITHIN,
+                () -> witnessed() >= revision + SOME_WRITES);
     }
 
     /** Counts the operations acknowledged during the next second. */

@@ -64,7 +64,8 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
         kinds.add(possible(names, Math.floorMod(seed, names.size()), powers));
         if (random.nextInt(100) < SECOND_FAULT_PERCENT) {
             String second = possible(names, random.nextInt(names.size()), powers);
-            if (!Faults.make(second, new Random(0)).isHostileClient()) {
+            Fault any = Faults.make(second, new Random(0));
+            if (!any.isHostileClient() && !any.isDisaster()) {
                 kinds.add(second);
             }
         }

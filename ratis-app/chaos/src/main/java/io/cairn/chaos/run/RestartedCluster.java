@@ -63,7 +63,7 @@ final class RestartedCluster implements AutoCloseable {
             Await.until("probes are answered", WITHIN, () -> recorder.acknowledged() > 0);
             Await.pause(BEFORE);
             long from = System.nanoTime();
-            fault.strike(new Arena(cluster, random, files::log, step -> {}, damaged -> {}, files::log));
+            fault.strike(new Arena(cluster, () -> probes, random, files::log, step -> {}, damaged -> {}, files::log));
             Await.until("every peer runs and is ready", ClusterUnderTest.READY_WITHIN, this::supervise);
             cluster.awaitWhole();
             Await.pause(AFTER);

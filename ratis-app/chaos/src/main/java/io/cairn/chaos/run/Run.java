@@ -1,5 +1,7 @@
 package io.cairn.chaos.run;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.chaos.fault.Arena;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** One run, from the first request to the last read: traffic, faults, healing, checks. Not thread-safe. */
 final class Run {
@@ -37,6 +40,7 @@ final class Run {
     private final List<String> reached = new ArrayList<>();
     private final Set<PeerUnderTest> excused = new HashSet<>();
     private Recorder recorder = new Recorder();
+    private @Nullable Workload clients;
     private String voided = "";
 
     /** Only a run that got to its end has the evidence that all checks need. */
@@ -57,7 +61,8 @@ final class Run {
 
     Verdict play() {
         long began = System.nanoTime();
-        Arena arena = new Arena(cluster, random, log, reached::add, excused::add, violations::add);
+        Arena arena = new Arena(
+                cluster, () -> requireNonNull(clients), random, log, reached::add, excused::add, violations::add);
         try {
             recorder = begin(arena);
             withTraffic(arena);
@@ -104,6 +109,7 @@ final class Run {
 
     private void withTraffic(Arena arena) {
         try (Workload workload = Workload.everything(cluster::peers, random.nextLong(), recorder)) {
+            clients = workload;
             workload.start();
             if (!warm(workload)) {
                 return;
@@ -118,6 +124,10 @@ final class Run {
                     cluster.awaitWhole();
                 }
                 strike(fault, arena);
+                if (fault.isDisaster() && !violations.isEmpty()) {
+                    // The final steps would only time out, waiting for revisions that this cluster does not have.
+                    return;
+                }
             }
             heal();
             Await.pause(TRAFFIC_AFTER);

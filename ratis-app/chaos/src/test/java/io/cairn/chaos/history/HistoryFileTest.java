@@ -8,15 +8,18 @@ import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.RangeRequest;
+import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchResponse;
 import io.cairn.chaos.history.Fact.Began;
+import io.cairn.chaos.history.Fact.FirstState;
 import io.cairn.chaos.history.Fact.Healed;
 import io.cairn.chaos.history.Fact.InjectedFault;
 import io.cairn.chaos.history.Fact.PeerHash;
 import io.cairn.chaos.history.Fact.PeerSample;
 import io.cairn.chaos.history.Fact.PeerStarted;
+import io.cairn.chaos.history.Fact.Restored;
 import io.cairn.chaos.history.Fact.WatchClosed;
 import io.cairn.chaos.history.Fact.WatchOpened;
 import io.cairn.chaos.history.Fact.WatchTold;
@@ -70,7 +73,9 @@ class HistoryFileTest {
             new PeerStarted("n3", 3, true, 7),
             new InjectedFault("kill", "n1", "leader", 8, 8),
             new Healed(List.of("n1", "n2"), 9),
-            new Began(40, 10));
+            new Began(40, 10),
+            new Restored("backup restore b1", 3, 40, 41, 11),
+            new FirstState("n1", 1_000, RangeResponse.getDefaultInstance(), 12));
 
     @TempDir
     Path folder;

@@ -76,6 +76,17 @@ class PlanTest {
     }
 
     @Test
+    void shouldLetADisasterMeetOnlyAHealthyCluster() {
+        Set<List<String>> plans = LongStream.range(0, 200)
+                .mapToObj(seed -> Plan.of(seed, List.of("wipe", "disaster"), ALL, ANY_SIZE, false)
+                        .kinds())
+                .filter(kinds -> kinds.contains("disaster"))
+                .collect(Collectors.toSet());
+
+        assertEquals(Set.of(List.of("disaster"), List.of("disaster", "wipe")), plans);
+    }
+
+    @Test
     void shouldNameWhatIsNotPossible() {
         List<String> names = List.of("wipe", "loss", "kill-all");
         assertEquals(List.of("loss"), Plan.leftOut(names, Set.of()));

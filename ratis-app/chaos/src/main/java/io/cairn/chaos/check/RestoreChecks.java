@@ -1,0 +1,146 @@
+package io.cairn.chaos.check;
+
+import io.cairn.api.etcd.KeyValue;
+import io.cairn.api.etcd.RangeRequest;
+import io.cairn.api.etcd.WatchResponse;
+import io.cairn.chaos.history.Fact;
+import io.cairn.chaos.history.Fact.FirstState;
+import io.cairn.chaos.history.Fact.Restored;
+import io.cairn.chaos.history.Fact.WatchTold;
+import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.Invocation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** Checks each restored cluster against the clusters before it. */
+final class RestoreChecks {
+    private RestoreChecks() {}
+
+    static List<Violation> check(SplitHistory split) {
+        List<Violation> found = new ArrayList<>();
+        NavigableMap<Long, Fact> earlier = new TreeMap<>();
+        for (int timeline = 1; timeline < split.size(); timeline++) {
+            earlier.putAll(revisions(split.history(timeline - 1)));
+            History history = split.history(timeline);
+            Restored restored = split.restore(timeline);
+            found.addAll(nothingIsLost(history, restored, split.evidence(split.at(restored.taken()))));
+            found.addAll(peersBeginAlike(history));
+            if (!earlier.isEmpty()) {
+                found.addAll(revisionsAreNew(history, earlier));
+                found.addAll(clientsListAgain(history, earlier.lastKey()));
+            }
+        }
+        return found;
+    }
+
+    /** Every peer begins with exactly the keys that the old cluster had at the revision of the copy. */
+    private static List<Violation> nothingIsLost(History history, Restored restored, Evidence old) {
+        Findings findings = new Findings("restore");
+        for (FirstState state : history.all(FirstState.class)) {
+            List<KeyValue> keys = state.keys().getKvsList();
+            if (LongStream.rangeClosed(restored.revisionMin(), restored.revisionMax())
+                    .noneMatch(revision -> keys.equals(keysAt(old, revision)))) {
+                List<KeyValue> expected = keysAt(old, restored.revisionMin());
+                findings.add(
+                        state.peer() + " did not begin with the state that was saved: it lacks "
+                                + firstOnlyIn(expected, keys) + " and has in addition " + firstOnlyIn(keys, expected),
+                        restored);
+            }
+        }
+        return findings.all();
+    }
+
+    private static List<KeyValue> keysAt(Evidence evidence, long revision) {
+        return evidence.timeline().at(revision).in(ModelRange.EVERYTHING);
+    }
+
+    private static String firstOnlyIn(List<KeyValue> these, List<KeyValue> others) {
+        return these.stream()
+                .filter(kv -> !others.contains(kv))
+                .findFirst()
+                .map(kv -> "{" + Brief.text(kv) + "}")
+                .orElse("nothing");
+    }
+
+    private static List<Violation> peersBeginAlike(History history) {
+        Findings findings = new Findings("agreement");
+        List<FirstState> states = history.all(FirstState.class);
+        for (FirstState state : states) {
+            FirstState first = states.get(0);
+            if (state.revision() != first.revision()
+                    || !state.keys().getKvsList().equals(first.keys().getKvsList())) {
+                findings.add(first.peer() + " and " + state.peer() + " began differently, at revisions "
+                        + first.revision() + " and " + state.revision());
+            }
+        }
+        return findings.all();
+    }
+
+    /** All revisions are above those of every earlier cluster, so none has two meanings and fencing tokens only rise. */
+    private static List<Violation> revisionsAreNew(History history, NavigableMap<Long, Fact> earlier) {
+        Findings findings = new Findings("revisions");
+        NavigableMap<Long, Fact> old = revisions(history).headMap(earlier.lastKey(), true);
+        old.keySet().stream()
+                .filter(earlier::containsKey)
+                .findFirst()
+                .ifPresent(twice -> findings.add(
+                        "revision " + twice + " was given out by two clusters", earlier.get(twice), old.get(twice)));
+        if (!old.isEmpty()) {
+            Map.Entry<Long, Fact> highest = earlier.lastEntry();
+            findings.add(
+                    "went back from " + highest.getKey() + " to " + old.firstKey(),
+                    highest.getValue(),
+                    old.firstEntry().getValue());
+        }
+        return findings.all();
+    }
+
+    /** The revisions that clients were told of, each with a response that shows it. */
+    private static NavigableMap<Long, Fact> revisions(History history) {
+        NavigableMap<Long, Fact> told = new TreeMap<>();
+        for (Invocation operation : history.operations()) {
+            Answers.of(operation).ifPresent(response -> told.putIfAbsent(Answers.revision(response), operation));
+        }
+        for (WatchTold watch : history.all(WatchTold.class)) {
+            WatchResponse response = watch.response();
+            Stream.concat(
+                            Stream.of(Answers.revision(response)),
+                            response.getEventsList().stream()
+                                    .map(event -> event.getKv().getModRevision()))
+                    .forEach(revision -> told.putIfAbsent(revision, watch));
+        }
+        // A response without a header.
+        told.remove(0L);
+        return told;
+    }
+
+    /**
+     * A client that continues from a revision of an earlier cluster is told that it is compacted. Events, progress and
+     * silence would all let it keep what it knows of writes that were lost.
+     */
+    private static List<Violation> clientsListAgain(History history, long highestOld) {
+        Findings findings = new Findings("list again");
+        for (WatchStory story : WatchStory.all(history)) {
+            long start = story.opened().request().getStartRevision();
+            boolean resumed = start > 0 && start <= highestOld + 1;
+            boolean toldOrGone = story.told().isEmpty()
+                    ? story.closed()
+                    : story.responses().get(0).getCompactRevision() > 0;
+            if (resumed && !toldOrGone) {
+                findings.add("a watch resumed at revision " + start + " did not end as compacted", story.opened());
+            }
+        }
+        for (Invocation operation : history.operations()) {
+            long revision = operation.request() instanceof RangeRequest range ? range.getRevision() : 0;
+            if (revision > 0 && revision <= highestOld && Answers.of(operation).isPresent()) {
+                findings.add("revision " + revision + " of an earlier cluster was read", operation);
+            }
+        }
+        return findings.all();
+    }
+}

@@ -1,0 +1,302 @@
+package io.cairn.chaos.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.cairn.api.etcd.Event;
+import io.cairn.api.etcd.KeyValue;
+import io.cairn.api.etcd.PutRequest;
+import io.cairn.api.etcd.PutResponse;
+import io.cairn.api.etcd.RangeRequest;
+import io.cairn.api.etcd.RangeResponse;
+import io.cairn.api.etcd.WatchCreateRequest;
+import io.cairn.api.etcd.WatchResponse;
+import io.cairn.chaos.history.Fact;
+import io.cairn.chaos.history.Fact.FirstState;
+import io.cairn.chaos.history.Fact.Restored;
+import io.cairn.chaos.history.Fact.WatchClosed;
+import io.cairn.chaos.history.Fact.WatchOpened;
+import io.cairn.chaos.history.Fact.WatchTold;
+import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.Invocation;
+import io.cairn.chaos.history.Invocation.Completion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Each test continues a cluster that wrote a at revision 2, b at 3, and a again at 4. */
+class RestoreChecksTest {
+    private static final long FIRST = 1_000;
+    private static final long SECOND = 2_000;
+    private static final KeyValue A = kv("a", 2, 2, 1);
+    private static final KeyValue B = kv("b", 3, 3, 1);
+    private static final KeyValue A_AGAIN = kv("a", 2, 4, 2);
+    private static final long IN_FIRST_TIMELINE = 0;
+
+    private final List<Fact> facts = new ArrayList<>();
+    private long now;
+    private long witness;
+
+    @BeforeEach
+    void oldCluster() {
+        witness = watch(2, 1);
+        List.of(A, B, A_AGAIN).forEach(this::put);
+    }
+
+    @Test
+    void shouldPassRestoresFromAnyTimeline() {
+        restore(3, FIRST, A, B);
+        tell(watch(5, FIRST), response(FIRST).setCanceled(true).setCompactRevision(FIRST));
+        get("b", 0, FIRST, B);
+        KeyValue changed = kv("b", 3, FIRST + 1, 2);
+        put(changed);
+        restore(now, FIRST + 1, FIRST + 1, SECOND, A, changed);
+        restore(2, SECOND + FIRST, A);
+
+        assertEquals(List.of(), violations());
+    }
+
+    @Test
+    void shouldPassAnyStateWithinTheBoundsOfTheCopy() {
+        restore(IN_FIRST_TIMELINE, 2, 4, FIRST, A, B);
+
+        assertBroken();
+    }
+
+    @Test
+    void shouldFindALostKey() {
+        restore(3, FIRST, A);
+
+        assertBroken("restore");
+    }
+
+    @Test
+    void shouldFindAWriteFromAfterTheBackup() {
+        restore(3, FIRST, A_AGAIN, B);
+
+        assertBroken("restore");
+    }
+
+    @Test
+    void shouldFindAStateThatTheOldClusterNeverHad() {
+        restore(IN_FIRST_TIMELINE, 2, 4, FIRST, A_AGAIN);
+
+        assertBroken("restore");
+    }
+
+    @Test
+    void shouldFindAPeerThatBeganWithOtherKeys() {
+        restore(IN_FIRST_TIMELINE, 2, 3, FIRST, A, B);
+        facts.add(new FirstState("n2", FIRST, keys(FIRST, A), ++now));
+
+        assertBroken("agreement");
+    }
+
+    @Test
+    void shouldFindAPeerThatBeganAtAnotherRevision() {
+        restore(3, FIRST, A, B);
+        facts.add(new FirstState("n2", FIRST + 1, keys(FIRST + 1, A, B), ++now));
+
+        assertBroken("agreement");
+    }
+
+    @Test
+    void shouldFindARevisionThatTwoRestoresGaveOut() {
+        restore(3, FIRST, A, B);
+        put(kv("c", FIRST + 1, FIRST + 1, 1));
+        restore(3, FIRST, A, B);
+        put(kv("d", FIRST + 1, FIRST + 1, 1));
+
+        assertBroken("revisions", "list again");
+        assertTrue(violations().toString().contains("given out by two clusters"));
+    }
+
+    @Test
+    void shouldFindRevisionsThatWentBackWithoutRepeating() {
+        restore(3, SECOND, A, B);
+        restore(2, FIRST, A);
+
+        assertBroken("revisions", "list again");
+        assertTrue(violations().toString().contains("went back from " + SECOND + " to " + FIRST));
+    }
+
+    @Test
+    void shouldCountARevisionThatNoWatchDelivered() {
+        answer(
+                request(A),
+                PutResponse.newBuilder().setHeader(SimRequests.header(FIRST)).build());
+        restore(3, FIRST, A, B);
+
+        assertTrue(broken().contains("revisions"));
+    }
+
+    @Test
+    void shouldFindAResumedWatchThatGoesOn() {
+        restore(3, FIRST, A, B);
+        long resumed = watch(5, FIRST);
+        KeyValue c = kv("c", FIRST + 1, FIRST + 1, 1);
+        put(c);
+        tell(resumed, response(FIRST + 1).addEvents(Event.newBuilder().setKv(c)));
+
+        assertBroken("list again");
+    }
+
+    @Test
+    void shouldFindAResumedWatchThatIsToldOfProgress() {
+        restore(3, FIRST, A, B);
+        tell(watch(5, FIRST), response(FIRST));
+
+        assertBroken("list again");
+    }
+
+    @Test
+    void shouldFindAResumedWatchThatStaysSilent() {
+        restore(3, FIRST, A, B);
+        long resumed = watch(5, FIRST);
+        assertBroken("list again");
+
+        facts.add(new WatchClosed(resumed, "left", false, ++now));
+        assertBroken();
+    }
+
+    @Test
+    void shouldFindAReadAtARevisionOfTheOldCluster() {
+        restore(3, FIRST, A, B);
+        get("b", 3, FIRST, B);
+
+        assertBroken("list again");
+    }
+
+    @Test
+    void shouldCheckEachTimelineByItself() {
+        get("a", 0, 4, A);
+        restore(3, FIRST, A, B);
+        assertBroken("reads", "register");
+
+        facts.removeIf(fact -> fact instanceof Invocation op && op.request() instanceof RangeRequest);
+        get("a", 0, FIRST, A_AGAIN);
+        assertBroken("reads", "register");
+    }
+
+    @Test
+    void shouldNotAlarmWheneverAClusterIsDestroyed() {
+        for (long seed = 0; seed < 300; seed++) {
+            List<Fact> legal = Simulation.legal(seed).facts();
+            List<Invocation> operations = History.of(legal).operations();
+            now = operations.get(new Random(seed).nextInt(operations.size())).returned();
+            facts.clear();
+            legal.forEach(this::addIfBeforeNow);
+            facts.add(new Restored("nothing", IN_FIRST_TIMELINE, 0, 0, ++now));
+
+            assertEquals(List.of(), violations(), "seed " + seed);
+        }
+    }
+
+    /** Requests in flight get no response, and all streams end. */
+    private void addIfBeforeNow(Fact fact) {
+        if (fact instanceof Invocation op && op.called() <= now) {
+            Completion lost = new Completion.Unknown("UNAVAILABLE", "");
+            facts.add(op.returned() <= now ? op : MutatedHistory.timed(op, lost, op.called(), now));
+        } else if (fact instanceof WatchOpened opened && opened.at() <= now) {
+            facts.addAll(List.of(opened, new WatchClosed(opened.stream(), "UNAVAILABLE", false, now)));
+        } else if (fact instanceof WatchTold told && told.at() <= now || fact instanceof Fact.Began) {
+            facts.add(fact);
+        }
+    }
+
+    private void assertBroken(String... promises) {
+        assertEquals(Set.of(promises), broken(), () -> violations().toString());
+    }
+
+    private Set<String> broken() {
+        return violations().stream().map(Violation::promise).collect(Collectors.toSet());
+    }
+
+    private List<Violation> violations() {
+        return Checks.check(History.of(facts), LegalHistoriesTest.BOUNDS);
+    }
+
+    private void restore(long saved, long first, KeyValue... state) {
+        restore(IN_FIRST_TIMELINE, saved, saved, first, state);
+    }
+
+    private void restore(long taken, long revisionMin, long revisionMax, long first, KeyValue... state) {
+        facts.add(new WatchClosed(witness, "UNAVAILABLE", false, ++now));
+        facts.add(new Restored("a backup", taken, revisionMin, revisionMax, ++now));
+        facts.add(new FirstState("n1", first, keys(first, state), ++now));
+        witness = watch(first + 1, first);
+    }
+
+    private void put(KeyValue kv) {
+        long revision = kv.getModRevision();
+        answer(
+                request(kv),
+                PutResponse.newBuilder().setHeader(SimRequests.header(revision)).build());
+        tell(witness, response(revision).addEvents(Event.newBuilder().setKv(kv)));
+    }
+
+    private static PutRequest request(KeyValue kv) {
+        return PutRequest.newBuilder()
+                .setKey(kv.getKey())
+                .setValue(kv.getValue())
+                .build();
+    }
+
+    private void get(String key, long asked, long current, KeyValue found) {
+        answer(
+                RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setRevision(asked)
+                        .build(),
+                keys(current, found));
+    }
+
+    private void answer(Message request, Message response) {
+        facts.add(new Invocation(now, 0, now, "n1", request, ++now, ++now, new Completion.Acknowledged(response)));
+    }
+
+    /** Opens a watch of all keys and returns its stream. */
+    private long watch(long start, long current) {
+        long stream = ++now;
+        WatchCreateRequest request = WatchCreateRequest.newBuilder()
+                .setKey(ModelRange.EVERYTHING.from())
+                .setRangeEnd(ModelRange.EVERYTHING.end())
+                .setStartRevision(start)
+                .build();
+        facts.add(new WatchOpened(stream, 0, 0, "n1", request, now));
+        tell(stream, response(current).setCreated(true));
+        return stream;
+    }
+
+    private void tell(long stream, WatchResponse.Builder response) {
+        facts.add(new WatchTold(stream, response.build(), ++now));
+    }
+
+    private static WatchResponse.Builder response(long revision) {
+        return WatchResponse.newBuilder().setHeader(SimRequests.header(revision));
+    }
+
+    private static RangeResponse keys(long revision, KeyValue... kvs) {
+        return RangeResponse.newBuilder()
+                .setHeader(SimRequests.header(revision))
+                .addAllKvs(List.of(kvs))
+                .setCount(kvs.length)
+                .build();
+    }
+
+    private static KeyValue kv(String key, long created, long modified, long version) {
+        return KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8(key + modified))
+                .setCreateRevision(created)
+                .setModRevision(modified)
+                .setVersion(version)
+                .build();
+    }
+}
