@@ -21,11 +21,6 @@ final class BackupChoice {
                 .toList();
     }
 
-    /** 0 if there are no backups. Damaged ones count, since their revisions were given out. */
-    long highestRevision() {
-        return backups.stream().mapToLong(BackupChoice::revision).max().orElse(0);
-    }
-
     /**
      * The one with the highest revision, provided that its cluster has replaced all others in the location.
      *

@@ -68,7 +68,7 @@ final class BucketBackups implements BackupStore {
     }
 
     /** Of all backups that have a manifest, sorted. */
-    private List<String> names() throws IOException {
+    List<String> names() throws IOException {
         return objects.listTexts().entrySet().stream()
                 .filter(backup -> backup.getValue().containsKey(BackupText.MANIFEST))
                 .map(Map.Entry::getKey)

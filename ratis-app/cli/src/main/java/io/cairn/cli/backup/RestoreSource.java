@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a restore or a verification reads.
@@ -20,30 +22,37 @@ record RestoreSource(Path path, long highestRevision) {
         if (Files.exists(path.resolve(BackupText.MANIFEST)) || Files.isDirectory(path.resolve("files"))) {
             return new RestoreSource(path, highestBeside(path));
         }
-        BackupChoice choice = choice(path);
-        return new RestoreSource(path.resolve(choice.newest().name()), choice.highestRevision());
+        StoredBackup newest = new BackupChoice(path.toString(), new FolderBackups(path).list()).newest();
+        Path backup = path.resolve(newest.name());
+        return new RestoreSource(backup, highestBeside(backup));
+    }
+
+    /** Downloads the backup that the address names, or the newest. */
+    static RestoreSource fetch(BucketBackups store, S3Address address, Path into) throws IOException {
+        BackupName name = address.backup().isPresent()
+                ? address.backup().get()
+                : BackupName.parse(new BackupChoice(address.toString(), store.list())
+                                .newest()
+                                .name())
+                        .orElseThrow();
+        return new RestoreSource(store.fetch(name, into), highest(store.names().stream()));
     }
 
     private static long highestBeside(Path backup) throws IOException {
-        Path folder = backup.toAbsolutePath().normalize().getParent();
-        try {
-            return folder == null ? 0 : choice(folder).highestRevision();
+        try (Stream<Path> entries = Files.list(backup.resolve(".."))) {
+            return highest(entries.map(FolderBackups::name));
         } catch (AccessDeniedException e) {
             // The others matter only if the clocks are wrong, so they must not prevent a restore.
             return 0;
         }
     }
 
-    private static BackupChoice choice(Path folder) throws IOException {
-        return new BackupChoice(folder.toString(), new FolderBackups(folder).list());
-    }
-
-    /** Downloads the backup that the address names, or the newest. */
-    static RestoreSource fetch(BucketBackups store, S3Address address, Path into) throws IOException {
-        BackupChoice choice = new BackupChoice(address.toString(), store.list());
-        BackupName name = address.backup().isPresent()
-                ? address.backup().get()
-                : BackupName.parse(choice.newest().name()).orElseThrow();
-        return new RestoreSource(store.fetch(name, into), choice.highestRevision());
+    /** By their names alone: the revisions of a backup that cannot be read were given out too. */
+    private static long highest(Stream<String> names) {
+        return names.map(BackupName::parse)
+                .flatMap(Optional::stream)
+                .mapToLong(BackupName::revision)
+                .max()
+                .orElse(0);
     }
 }

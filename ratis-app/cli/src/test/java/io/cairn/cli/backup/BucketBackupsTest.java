@@ -340,4 +340,20 @@ class BucketBackupsTest {
         S3Address missing = S3Address.parse("s3://bucket/cairn/" + name(9));
         assertThrows(IOException.class, () -> RestoreSource.fetch(backups, missing, folder));
     }
+
+    @Test
+    void shouldFetchANamedBackupAlthoughAnotherCannotBeRead() throws IOException {
+        upload(1, "a");
+        upload(2, "b");
+        bucket.hook = (verb, key) -> {
+            if (verb.equals("read") && key.contains(name(2).text())) {
+                throw new IOException("access denied");
+            }
+        };
+
+        S3Address named = S3Address.parse("s3://bucket/cairn/" + name(1));
+        assertEquals(
+                2,
+                RestoreSource.fetch(backups, named, folder.resolve("fetched")).highestRevision());
+    }
 }

@@ -1,5 +1,6 @@
 package io.cairn.server.recover;
 
+import io.cairn.server.boot.Identity;
 import io.cairn.server.boot.StartRefused;
 import io.cairn.server.boot.SurvivingDirectory;
 import io.cairn.server.offline.Failure;
@@ -45,6 +46,10 @@ final class Survivors implements AutoCloseable {
             throw new Failure(String.valueOf(e.getMessage()));
         }
         open.add(directory);
+        if (directory.identity().phase() == Identity.Phase.SEEDED) {
+            throw new Failure(
+                    path + " was restored and has not founded its cluster yet: start its peer with the others");
+        }
         if (directory.identity().clusterId() == 0) {
             throw new Failure(path + " is that of a peer that never was in a cluster: there is nothing to recover");
         }

@@ -123,6 +123,8 @@ class RecoverTest {
         assertEquals("4", value(report, "from\t", "replayed"));
         assertEquals("9", value(report, "from\t", "old_revision"));
         Path made = folder.resolve("new/m1");
+        String refusal = assertThrows(Failure.class, () -> inspect(made)).getMessage();
+        assertTrue(String.valueOf(refusal).endsWith("start its peer with the others"), refusal);
         try (DataDirectory directory = DataDirectory.open(made, "m1", TOKEN)) {
             assertEquals(Identity.Phase.SEEDED, directory.identity().phase());
         }
