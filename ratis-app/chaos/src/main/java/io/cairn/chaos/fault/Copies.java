@@ -31,6 +31,9 @@ final class Copies {
     private final Path folder;
     private final List<Copy> saved = new ArrayList<>();
 
+    /** A snapshot file does not name its cluster, so backups from before and after its restore look unrelated. */
+    private boolean lineageKnown = true;
+
     /**
      * A backup, a snapshot file or a surviving directory. It holds the state at one revision, which may be known only
      * within bounds.
@@ -86,10 +89,12 @@ final class Copies {
 
     /** What an operator gives the command: for the newest backup only the location, so that the command must find it. */
     Path argument(Copy copy) {
-        return !saved.isEmpty() && copy == saved.get(saved.size() - 1) ? location() : copy.path();
+        boolean newest = !saved.isEmpty() && copy == saved.get(saved.size() - 1);
+        return newest && lineageKnown ? location() : copy.path();
     }
 
     Copy snapshotFile() {
+        lineageKnown = false;
         return take("a snapshot file is saved", () -> {
             PeerUnderTest peer = arena.peer(Target.ANY);
             Path file = Files.createTempFile(folder, "snapshot-", ".db");
