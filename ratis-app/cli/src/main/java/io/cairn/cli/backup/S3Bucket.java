@@ -210,7 +210,7 @@ final class S3Bucket implements Bucket {
         }
     }
 
-    /** The JDK reports a connection that was closed too early as a regular end, which would look like damage. */
+    /** Java 17 reports a connection that was closed too early as a regular end, which would look like damage. */
     private static final class Download extends InputStream {
         private final InputStream content;
         private long left;
