@@ -162,6 +162,8 @@ calmly as_root put only-logged yes >/dev/null 2>&1
 kill -KILL "$etcd_pid"
 wait "$etcd_pid" 2>/dev/null || true
 expect_failure "a killed etcd" 'could lose writes: its log has entries' "$SCRIPTS/start-cluster.sh" --from-etcd "$CAIRN_DATA/etcd"
+expect "its advice to accept the loss" '^n1 ' "$SCRIPTS/cairn" import etcd --skip-hash-check "$CAIRN_DATA/etcd/member/snap/db" \
+  --all "$CAIRN_DATA/lossy" --initial-cluster=n1=http://127.0.0.1:2380
 
 step "a Cairn that follows an etcd until nobody writes to that one any more"
 "$CAIRN_ETCD_BIN/etcd" --data-dir="$CAIRN_DATA/etcd" --log-level=warn --listen-client-urls="http://$OLD" \

@@ -95,10 +95,11 @@ check_users_and_leases() {
   expect "a lease" 'TTL\(6000s\).*attached keys\(\[long-lived\]\)' at "$1" lease timetolive --keys "$long"
 }
 
+has_expired() { [[ $(at "$ETCD" lease timetolive "$1") == *expired* ]]; }
+
 # Returns once a lease that nobody renews would have expired in either cluster.
 outlast_short_lease() {
-  at "$ETCD" put timer yes --lease="$(grant $((SHORT_TTL + 3)))" >/dev/null
-  calmly lacks "$ETCD" timer
+  calmly has_expired "$(grant $((SHORT_TTL + 3)))"
 }
 
 # watch_from REVISION PATTERN: a watch of Cairn from that revision prints the pattern.
@@ -123,13 +124,17 @@ follow() {
   calmly has "$CAIRN" large
   stop migrate
   outlast_short_lease
-  "${migrate[@]}" --quiet=1s --hold-leases=0s >"$folder/migrate.out" 2>&1 || die "cairn migrate failed"
+  expect_failure "without a user" 'old cluster cannot be read.*--from-user' "$SCRIPTS/cairn" --user=root:secret migrate --from="$ETCD"
+  start migrate "${migrate[@]}" --quiet=1s --hold-leases=1h
+  calmly grep -q 'point its clients' "$folder/migrate.out"
   expect "the end" "both clusters hold the same at revision $(revision "$ETCD") .* 2 leases" cat "$folder/migrate.out"
   [[ $1 == 3.4 ]] || expect "the new role" 'users or roles' cat "$folder/migrate.out"
 
   check_users_and_leases "$CAIRN"
   watch_from $((seen + 1)) written-meanwhile
-  # Its holder did not move.
+  outlast_short_lease
+  has "$CAIRN" short-lived || die "a lease expired before its holder had to move"
+  stop migrate
   calmly lacks "$CAIRN" short-lived
   stop holder
   calmly lacks "$ETCD" short-lived

@@ -239,6 +239,14 @@ class MigrateIT {
         assertTrue(migrate().err().contains("was imported without the flags"));
     }
 
+    /** It would otherwise report a success, and clients would move to an empty cluster. */
+    @Test
+    void shouldNotTakeTheOldClusterForTheNewOne() {
+        CommandLineRun refused =
+                CommandLineRun.of("migrate", "--endpoints=" + endpoint(old), "--from=" + endpoint(old), "--quiet=1s");
+        assertTrue(refused.err().contains("name the same cluster"), refused.out() + refused.err());
+    }
+
     @Test
     void shouldNoticeWhoeverElseWritesToTheCopy() throws Exception {
         source.kv().put("a", "1");

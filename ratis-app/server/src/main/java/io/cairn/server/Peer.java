@@ -360,7 +360,7 @@ public final class Peer implements AutoCloseable {
         credentials.register(metrics);
         startTraces();
         Reachability reachability =
-                new Reachability(neighbours, config.advertisePeer().url());
+                new Reachability(neighbours, config.ownPeer().url());
         resources.push(new ConnectivityWarnings(config.name(), reachability, () -> log.leader() != 0));
         services = Services.start(
                 config,

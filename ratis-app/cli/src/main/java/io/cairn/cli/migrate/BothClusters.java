@@ -1,5 +1,7 @@
 package io.cairn.cli.migrate;
 
+import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
@@ -16,6 +18,28 @@ import io.cairn.client.KeyRange;
 record BothClusters(CairnClient source, CairnClient target, Retry retry) {
     private static final GetOptions COUNT = GetOptions.DEFAULTS.countOnly();
     private static final KeyRange HARDLY_ANY = KeyRange.key("\0");
+
+    /** Says which of them refuses a call, which the errors of later calls do not. */
+    void requireTwoThatAnswer() throws InterruptedException {
+        long old = clusterId(source, "old", "--from, --from-user, --from-cacert, --from-cert and --from-key");
+        if (old == clusterId(target, "new", "--endpoints, --user, --cacert, --cert and --key")) {
+            throw new CliException(
+                    ExitCode.ERROR, "--from and --endpoints name the same cluster; --endpoints is for the new one");
+        }
+    }
+
+    private long clusterId(CairnClient cluster, String which, String flags) throws InterruptedException {
+        try {
+            return retry.untilAnswered(() -> cluster.kv().range(HARDLY_ANY, COUNT))
+                    .header()
+                    .clusterId();
+        } catch (CairnException failure) {
+            throw new CliException(
+                    ExitCode.ERROR,
+                    "the " + which + " cluster cannot be read: " + failure.getMessage() + "; check " + flags
+                            + ". If it has users, migrate needs the role root");
+        }
+    }
 
     /** The source's current revision, from a linearizable read. */
     long sourceRevision() throws InterruptedException {

@@ -71,6 +71,7 @@ final class Migration {
      * @throws CliException if the new cluster is not a copy of the old one, or has diverged
      */
     void run() throws InterruptedException {
+        clusters.requireTwoThatAnswer();
         long first = clusters.targetRevision();
         try (CopiedLeases leases = new CopiedLeases(clusters)) {
             CopyCheck check = new CopyCheck(clusters);
@@ -96,9 +97,10 @@ final class Migration {
 
     /** An import without the flags for a migration leaves no history. */
     private String whyNoCopy(long revision) throws InterruptedException {
+        String name = "the new cluster (" + String.join(",", clusters.target().endpoints()) + ")";
         return clusters.targetHasHistory(revision)
-                ? "somebody wrote to the new cluster, a lease expired there, or it is a copy of another one; "
-                : "the new cluster was imported without the flags below, or is a copy of another one; ";
+                ? "somebody wrote to " + name + ", a lease expired there, or it is no copy of the old one; "
+                : name + " was imported without the flags below, or is no copy of the old one; ";
     }
 
     private void follow(SourceChanges changes, Replay replay, CopiedLeases leases) throws InterruptedException {

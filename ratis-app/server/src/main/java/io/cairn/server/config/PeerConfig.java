@@ -108,6 +108,11 @@ public record PeerConfig(
         return electionTimeout.multipliedBy(ELECTION_SPREAD);
     }
 
+    /** Where other peers should find this one by its settings, which may not be where the cluster looks for it. */
+    public HostPort ownPeer() {
+        return advertisePeerKept && !listenPeer.wildcard() ? listenPeer : advertisePeer;
+    }
+
     /** The distinct hosts that clients may use to reach this peer. */
     public List<String> clientHosts() {
         Stream<String> told = advertiseClientUrls.stream()

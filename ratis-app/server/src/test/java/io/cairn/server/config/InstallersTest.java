@@ -189,6 +189,13 @@ final class InstallersTest {
         assertEquals(token, config.token());
     }
 
+    /** The doctor's advice to update the member needs the new address. */
+    @Test
+    void shouldKnowThatItsMachineHasANewAddress() throws Exception {
+        PeerConfig config = read(Installer.K3S, "", Optional.of(new EarlierStart("a", "cairn", "10.9.9.9:2380")));
+        assertEquals("https://10.0.0.1:2380", config.ownPeer().url());
+    }
+
     private static void assertObeyed(Installer installer, PeerConfig config) {
         assertEquals("a", config.name());
         assertEquals("https://10.0.0.1:2380", config.advertisePeer().url());
