@@ -98,10 +98,10 @@ peer_url() { local_url "$(peer_port "$1")"; }
 found_cluster() {
   local name
   if [[ -e $FOUNDERS ]]; then
-    [[ -z $snapshot ]] || die "there is a cluster in $CAIRN_DATA already; to found another one: scripts/stop-cluster.sh --purge, \
-or scripts/stop-cluster.sh && CAIRN_DATA=FOLDER scripts/start-cluster.sh --from-etcd $snapshot" 2
+    [[ -z $snapshot ]] || die "there is a cluster in $CAIRN_DATA already; to found another one: \
+scripts/stop-cluster.sh && CAIRN_DATA=FOLDER scripts/start-cluster.sh --from-etcd $snapshot" 2
     [[ -z $secure ]] || is_secure || die "the cluster in $CAIRN_DATA was founded without TLS; to found another one: \
-scripts/stop-cluster.sh --purge, or scripts/stop-cluster.sh && CAIRN_DATA=FOLDER scripts/start-cluster.sh --secure" 2
+scripts/stop-cluster.sh && CAIRN_DATA=FOLDER scripts/start-cluster.sh --secure" 2
     for name in "${names[@]}"; do
       is_founder "$name" || [[ -d $CAIRN_DATA/$name ]] || require_place "$name"
     done

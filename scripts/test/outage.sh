@@ -11,6 +11,7 @@ source "$CAIRN_HOME/scripts/test/expect.sh"
 
 readonly SCRIPTS=$CAIRN_HOME/scripts
 readonly EXIT_REFUSED=2
+readonly START_SECONDS=180
 work=$(realpath "$(mktemp -d)")
 cd "$work"
 declare -A pid
@@ -19,7 +20,7 @@ unset CAIRN_CACERT CAIRN_CERT CAIRN_KEY
 
 clean_up() {
   local code=$?
-  ((code == 0)) || { warn "failed; the last lines of each log:"; tail -n 20 ./*.log >&2 || true; }
+  ((code == 0)) || { warn "failed; the last lines of each log:"; tail -n 20 ./*.log said >&2 || true; }
   stop "${!pid[@]}"
   umount "$work/n3" 2>/dev/null || true
   rm -rf "$work"
@@ -39,11 +40,29 @@ on_network() {
 # start NAME [FLAG...]: on the data directory of that name, unless root names another parent.
 start() {
   local host=${host:-$network.${1#n}}
+  rm -f "$1.log"
   "$SCRIPTS/start-peer.sh" --name="$1" --data-dir="${root:-$work}/$1" --initial-cluster="$members" \
     --listen-client-urls="http://$host:2379" --advertise-client-urls="http://$host:2379" \
     --listen-peer-urls="http://$host:2380" --initial-advertise-peer-urls="http://$host:2380" \
     --listen-metrics-urls="http://$host:2381" "${@:2}" >"$1.log" 2>&1 &
   pid[$1]=$!
+}
+
+# serving NAME...: waits until these peers have opened their client ports.
+serving() {
+  local name deadline=$((SECONDS + START_SECONDS))
+  for name in "$@"; do
+    until grep -qs 'serves clients on' "$name.log"; do
+      ((SECONDS < deadline)) || die "$name does not serve clients after $START_SECONDS s"
+      sleep 0.5
+    done
+  done
+}
+
+start_all() {
+  local name
+  for name in n1 n2 n3; do start $name; done
+  serving n1 n2 n3
 }
 
 stop() {
@@ -83,7 +102,7 @@ step "three peers with users; the data directory of n3 is a mount point"
 on_network 1
 mkdir n3
 mount -t tmpfs -o size=4g cairn-test n3
-for name in n1 n2 n3; do start $name; done
+start_all
 calmly cairn put kept yes >/dev/null 2>&1
 { cairn user add root:secret && cairn user grant-role root root && cairn auth enable; } >/dev/null
 
@@ -96,6 +115,7 @@ for damage in 'rm -r n3/raft' 'rm n3/identity'; do
   refused n3
   follow n3.log 'member reset'
   start n3
+  serving n3
 done
 calmly is_well
 [[ -e n3/before-reset-1/identity && -d n3/before-reset-2/raft ]] || die "the old files are not kept"
@@ -128,14 +148,14 @@ stop n2
 
 step "all addresses change"
 on_network 2
-for name in n1 n2 n3; do start $name; done
+start_all
 calmly diagnoses '3 of 3 members answer'
 grep -q '^n1 runs at http://127.0.2.1:2380, but the cluster calls it at 127.0.1.1:2380' said || die "wrong cause: $(<said)"
 calmly grep -q 'Addresses have changed' n1.log
 stop n1 n2 n3
 follow said 'recover commit' "s#DATA-DIR\.\.\.#n1 n2 n3#; s#NEW-ROOT#new#; s#NAME=PEER-URL,\.\.\.#$members#" >/dev/null
 root=$work/new
-for name in n1 n2 n3; do start $name; done
+start_all
 calmly is_well
 expect "the data" '^yes$' cairn get kept
 
@@ -146,13 +166,17 @@ stop n2 n3
 start n1
 on_network 3
 for name in n2 n3; do start $name; done
+serving n1
 calmly diagnoses '^    run .cairn member update'
 leader=$(cairn leader)
 export CAIRN_ENDPOINTS=$network.${leader#n}:2379
 follower=n$((5 - ${leader#n}))
 calmly grep -q 'but the cluster calls it at' $follower.log
 follow $follower.log 'member update'
-calmly follow said 'member update'
+if ! follow said 'member update'; then
+  CAIRN_ENDPOINTS=$network.${follower#n}:2379
+  calmly follow said 'member update'
+fi
 calmly is_well
 stop n1 n2 n3
 
@@ -170,7 +194,7 @@ if [[ -x ${CAIRN_ETCD_BIN:-}/etcd ]]; then
   refused n1 --initial-cluster-token='our cluster'
   follow n1.log 'import etcd' 's#NEW-DIR#imported/n1#' >/dev/null
   root=$work/imported start n1 --initial-cluster-token='our cluster'
-  calmly cairn get from >/dev/null 2>&1
+  serving n1
   expect "etcd's data" '^etcd$' cairn get from
   [[ $(find "$root" -printf '%p %m %s %C@\n') == "$before" ]] || die "etcd's directory was changed"
 else

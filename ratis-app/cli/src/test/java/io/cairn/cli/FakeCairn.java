@@ -66,6 +66,7 @@ final class FakeCairn implements AutoCloseable {
     private volatile boolean withUnstarted;
     private volatile boolean led = true;
     private volatile boolean moved;
+    private volatile boolean listsMembers = true;
     private volatile boolean atOneEntry;
     private volatile long clusterId;
     private volatile NoteBackupRequest backups = NoteBackupRequest.getDefaultInstance();
@@ -119,6 +120,11 @@ final class FakeCairn implements AutoCloseable {
     /** All peers now run at other client and peer addresses than the member list says. */
     void move() {
         moved = true;
+    }
+
+    /** As a peer that was killed before its first checkpoint, and has no leader to replay its log. */
+    void forgetMembers() {
+        listsMembers = false;
     }
 
     /** All peers report the same applied index, whatever their revisions. */
@@ -310,7 +316,10 @@ final class FakeCairn implements AutoCloseable {
                         .addClientURLs("http://" + (moved ? "127.0.0.1:1" : endpoints.get(i))));
             }
             list.addMembers(Member.newBuilder().setID(UNSTARTED).addPeerURLs("http://127.0.0.1:1"));
-            answer(reply, (withUnstarted ? list : list.removeMembers(endpoints.size())).build());
+            if (!withUnstarted) {
+                list.removeMembers(endpoints.size());
+            }
+            answer(reply, (listsMembers ? list : list.clearMembers()).build());
         }
 
         @Override

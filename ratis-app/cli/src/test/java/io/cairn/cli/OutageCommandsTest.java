@@ -62,6 +62,21 @@ class OutageCommandsTest {
     }
 
     @Test
+    void shouldFindTheMembersWhenAPeerRestartedWithoutTheirList() throws IOException {
+        FakeCairn cluster = withHashes(7, 7, 7);
+        cluster.loseLeader();
+        cluster.forgetMembers();
+        cluster.stop(1);
+        cluster.stop(2);
+        List<String> living = cluster.endpoints().subList(0, 1);
+
+        String doctor = run(living, "doctor").out();
+        assertSays("1 of 3 members answer", doctor);
+        assertSays("not reached by n1 at n3:2380 (Connection refused)", doctor);
+        assertSays("\nn1 ", run(living, "status").out());
+    }
+
+    @Test
     void shouldNameTheMemberWithOtherData() throws IOException {
         assertFalse(run(withHashes(7, 7, 7).endpoints(), "doctor").out().contains(" data"));
         assertSays(

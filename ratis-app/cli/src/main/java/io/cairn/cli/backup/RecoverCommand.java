@@ -113,8 +113,9 @@ public final class RecoverCommand extends CommandGroup {
                             + summary.get("settled_index") + " are known to be committed.");
             if (Boolean.parseBoolean(summary.get("majority"))) {
                 console()
-                        .line("these are a majority of the " + summary.get("voters")
-                                + " voters: start their peers, and nothing needs to be recovered");
+                        .line(
+                                "these are a majority of the " + summary.get("voters")
+                                        + " voters: start their peers at their former addresses, and nothing needs to be recovered");
             } else {
                 console().line("next: cairn recover commit DIR... --all DATA-ROOT --initial-cluster n1=URL,...");
             }
@@ -219,7 +220,7 @@ public final class RecoverCommand extends CommandGroup {
             if (Boolean.parseBoolean(chosen.get("majority"))) {
                 console()
                         .line(
-                                "these directories are a majority of the old voters: starting their peers would be enough,"
+                                "these directories are a majority of the old voters: starting their peers at their former addresses would be enough,"
                                         + " and must not be done beside the new cluster");
             }
             if (plan) {

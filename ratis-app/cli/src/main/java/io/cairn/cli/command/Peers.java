@@ -25,10 +25,10 @@ public final class Peers {
 
     private Peers() {}
 
-    /** All members, ordered by name; just the endpoints if no peer responds. */
+    /** All members, ordered by name; just the endpoints if no peer that responds knows any. */
     public static List<Peer> all(CairnClient client) {
         Map<String, MemberList> lists = lists(client);
-        if (lists.isEmpty()) {
+        if (members(lists).isEmpty()) {
             return client.endpoints().stream().map(e -> new Peer("", 0, e)).toList();
         }
         List<CompletableFuture<Peer>> located =

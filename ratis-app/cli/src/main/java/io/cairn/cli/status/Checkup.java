@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,29 +68,68 @@ record Checkup(
 
     /** @throws CliException if a reachable member rejects the request: it is not Cairn, or requires a login */
     static Checkup of(CairnClient client) {
-        List<Peer> peers = Peers.all(client);
-        List<String> endpoints = Stream.concat(peers.stream().map(Peer::endpoint), client.endpoints().stream())
+        List<Peer> listed = Peers.all(client);
+        List<String> endpoints = Stream.concat(listed.stream().map(Peer::endpoint), client.endpoints().stream())
                 .toList();
         List<Response<PeerStatus>> answers =
                 Peers.ask(endpoints, client.status().async()::peer);
-        List<Response<PeerStatus>> statuses = answers.subList(0, peers.size());
-        requireAccess(client, peers, statuses);
-        Map<Peer, PeerStatus> running = new LinkedHashMap<>();
-        for (int i = 0; i < peers.size(); i++) {
-            if (statuses.get(i) instanceof Response.Success<PeerStatus> given) {
-                running.put(peers.get(i), given.value());
-            }
-        }
+        requireAccess(client, listed, answers.subList(0, listed.size()));
+        Map<Peer, PeerStatus> running = running(endpoints, answers);
         List<Peer> asked = List.copyOf(running.keySet());
         boolean led = running.values().stream().anyMatch(status -> status.leaderId() != 0);
+        Connectivity connectivity = Connectivity.of(client, asked);
+        Map<Peer, Response<PeerStatus>> members = silent(listed, answers, led ? Set.of() : connectivity.memberIds());
+        running.forEach((peer, status) -> {
+            members.keySet().removeIf(other -> other.id() == peer.id());
+            members.put(peer, new Response.Success<>(status));
+        });
+        List<Peer> peers = members.keySet().stream()
+                .sorted(Comparator.comparing(Peer::label))
+                .toList();
         return new Checkup(
                 peers,
-                statuses,
+                peers.stream().map(members::get).toList(),
                 stores(client, asked),
                 led ? alarms(client) : List.of(),
                 clusters(endpoints, answers),
-                Connectivity.of(client, asked),
+                connectivity,
                 DataComparison.of(client, running));
+    }
+
+    /** Each peer that answered, once, under the name and id that it gave. */
+    private static Map<Peer, PeerStatus> running(List<String> endpoints, List<Response<PeerStatus>> answers) {
+        Map<Peer, PeerStatus> running = new LinkedHashMap<>();
+        Set<Long> seen = new HashSet<>();
+        for (int i = 0; i < endpoints.size(); i++) {
+            if (answers.get(i) instanceof Response.Success<PeerStatus> given
+                    && seen.add(given.value().id())) {
+                running.put(new Peer(given.value().name(), given.value().id(), endpoints.get(i)), given.value());
+            }
+        }
+        return running;
+    }
+
+    /**
+     * A peer that restarts without a majority cannot replay its log, so its member list may be old or empty.
+     *
+     * @param configured the members according to the log, which then decide; empty to trust the list
+     */
+    private static Map<Peer, Response<PeerStatus>> silent(
+            List<Peer> listed, List<Response<PeerStatus>> answers, Set<Long> configured) {
+        Map<Peer, Response<PeerStatus>> silent = new LinkedHashMap<>();
+        for (int i = 0; i < listed.size(); i++) {
+            if (!answers.get(i).isSuccess()
+                    && (configured.isEmpty()
+                            || configured.contains(listed.get(i).id()))) {
+                silent.put(listed.get(i), answers.get(i));
+            }
+        }
+        for (long id : configured) {
+            if (silent.keySet().stream().noneMatch(peer -> peer.id() == id)) {
+                silent.put(new Peer("", id, ""), new Response.Failure<>("its client URL is not known"));
+            }
+        }
+        return silent;
     }
 
     private static void requireAccess(CairnClient client, List<Peer> peers, List<Response<PeerStatus>> statuses) {
@@ -237,7 +277,7 @@ record Checkup(
     }
 
     private Finding missing(Peer peer, String why) {
-        if (peer.endpoint().isEmpty()) {
+        if (peer.endpoint().isEmpty() && isLed()) {
             return new Finding(
                     peer.label(),
                     "has never started in this cluster" + connectivity.failureToReach(peer),

@@ -12,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Which members reach each other's peer ports.
@@ -29,6 +31,14 @@ record Connectivity(Map<Peer, Probes> probes) {
             }
         }
         return new Connectivity(probes);
+    }
+
+    /** The members in the configurations of the peers that probed. */
+    Set<Long> memberIds() {
+        return probes.values().stream()
+                .flatMap(found -> found.members().stream())
+                .map(Probe::id)
+                .collect(Collectors.toSet());
     }
 
     /** Whether another member reaches its peer port. */
@@ -83,7 +93,8 @@ record Connectivity(Map<Peer, Probes> probes) {
                 member.label(),
                 "runs at " + url + ", but the cluster calls it at " + formerAddress,
                 (led ? "run" : "once a member leads, run") + " `cairn member update " + member.label() + " --peer-urls="
-                        + url + "` against the leader; if several have moved, update the leader last");
+                        + url
+                        + "` against the leader; if several have moved, update the leader last. That hands leadership over and may time out: repeat it against the new leader");
     }
 
     private List<String> failures(Peer member) {

@@ -199,7 +199,10 @@ public final class Boot {
                 .anyMatch(
                         m -> m.getName().equals(me.getName()) || m.getAddress().equals(me.getPeerUrl()));
         if (!known) {
-            throw new StartRefused("there is a cluster already, and it has no member named '" + me.getName() + "'");
+            throw new StartRefused("there is a cluster already, and it has no member named '" + me.getName()
+                    + "'; correct --name, or run `cairn member add " + me.getName() + " --peer-urls="
+                    + config.advertisePeer().url()
+                    + "` and start this peer with --initial-cluster-state=existing");
         }
         LOG.warn(
                 "this peer's directory is new, but cluster {} knows {}: joining in place of the lost one",

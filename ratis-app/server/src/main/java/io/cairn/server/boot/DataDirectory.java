@@ -121,6 +121,11 @@ public final class DataDirectory implements AutoCloseable {
     private static Identity known(IdentityFile file, Path path, String name, String token)
             throws IOException, StartRefused {
         Identity identity = read(file, path);
+        if (identity.phase() == Phase.NEW
+                && !(identity.name().equals(name) && identity.token().equals(token))) {
+            // It has promised nothing, and a mistyped name or token may be why its first start was refused.
+            return fresh(name, token);
+        }
         if (!identity.name().equals(name)) {
             throw new StartRefused("the data directory " + path + " belongs to the peer '" + identity.name()
                     + "', not to '" + name + "'; correct --data-dir or --name");

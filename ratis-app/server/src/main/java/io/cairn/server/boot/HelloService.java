@@ -50,7 +50,8 @@ public final class HelloService implements PeerService.Call {
         if (!request.getHello().getToken().equals(identity.token())) {
             throw new PeerRefusal(
                     Refusal.Reason.INVALID,
-                    me.getName() + " has the cluster token '" + identity.token() + "', the caller another one");
+                    me.getName() + " has the cluster token '" + identity.token()
+                            + "', the caller another one; correct --initial-cluster-token or --initial-cluster");
         }
         // The member list is empty while the log is opening; callers must not mistake that for the real list.
         boolean started = identity.phase() == Identity.Phase.STARTED

@@ -116,8 +116,8 @@ public final class JoinService implements PeerService.Call {
     private static PeerRefusal taken() {
         return new PeerRefusal(
                 Refusal.Reason.TAKEN,
-                "another data directory has this member's place: start the peer with that one, or remove the member and"
-                        + " add it again");
+                "another data directory has this member's place: start the peer with that one; if it is lost,"
+                        + " remove the member, add it again, and start the peer on an empty directory");
     }
 
     /** Also false if the member was removed just as replication to it began. */

@@ -23,6 +23,12 @@ class DataDirectoryTest {
         return DataDirectory.open(folder.resolve("n1"), name, token);
     }
 
+    private void found() throws Exception {
+        try (DataDirectory directory = open("n1", "t")) {
+            directory.adopt(9, List.of());
+        }
+    }
+
     private String refusal(String name, String token) {
         return assertThrows(StartRefused.class, () -> open(name, token)).getMessage();
     }
@@ -48,10 +54,20 @@ class DataDirectoryTest {
 
     @Test
     void shouldBelongToOneNameAndOneToken() throws Exception {
-        open("n1", "t").close();
+        found();
         assertTrue(refusal("n2", "t").contains("belongs to the peer 'n1', not to 'n2'"));
         assertTrue(refusal("n1", "u").contains("token 't', not to 'u'"));
         open("n1", "t").close();
+    }
+
+    @Test
+    void shouldTakeACorrectedNameOrTokenUntilItHasACluster() throws Exception {
+        open("mistyped", "t").close();
+        open("n1", "mistyped").close();
+        try (DataDirectory directory = open("n1", "t")) {
+            assertEquals("n1", directory.identity().name());
+            assertEquals("t", directory.identity().token());
+        }
     }
 
     @Test
@@ -66,7 +82,7 @@ class DataDirectoryTest {
 
     @Test
     void shouldLetGoOfTheLockWhenItRefuses() throws Exception {
-        open("n1", "t").close();
+        found();
         refusal("n2", "t");
         open("n1", "t").close();
     }
@@ -116,6 +132,7 @@ class DataDirectoryTest {
     @Test
     void shouldShutOtherUsersOutOfANewDirectoryAndOfAnOldOne() throws Exception {
         Path data = folder.resolve("n1");
+        found();
         open("n1", "t").close();
         assertEquals(List.of(), Folders.openToOthers(data));
 
