@@ -19,6 +19,16 @@ storage:
   size: 20Gi
   # By default the class of the cluster. Choose fast local disks if you can: every write waits for a sync.
   className: ""
+  # The claims are called PREFIX-RELEASE-0 and so on, and outlive the release. It cannot be changed by an upgrade.
+  claimPrefix: data
+
+# Where the data of a new release comes from; by default it starts empty. Only helm install acts on this. Keep it set afterwards:
+# it also stops pods without data from founding an empty cluster. See "Restoring, importing and recovering" in docs/operations.md.
+bootstrap:
+  # restore (a backup), import (a snapshot of etcd) or recover (what is left of a cluster that lost its majority).
+  method: ""
+  # CLAIM/PATH, or to restore also s3://BUCKET/PREFIX, which is read with backup.secret. To recover, several, separated by spaces.
+  from: ""
 
 # A peer sizes its heap, buffers and caches by the memory limit, 256Mi at least, and may use all of it: request as much.
 resources:
@@ -43,6 +53,7 @@ backup:
   every: 6h
   keep: {hourly: 24, daily: 7, weekly: 4}
   # A secret whose keys become variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL.
+  # They are also files in /s3: for a private CA, add its certificate as ca.crt, and AWS_CA_BUNDLE=/s3/ca.crt.
   secret: ""
   # For S3, room for two backups, which are verified here first. For a folder, room for all that are kept.
   storage: {size: 20Gi, className: ""}

@@ -25,5 +25,6 @@ done
 mount --bind "$volume" "$root/var/lib/cairn"
 mount --bind "$certificates" "$root/tls"
 mount -o remount,bind,ro "$root"
+ln -s /proc/self/fd "$root/dev/fd"
 mount -o remount,ro "$root/dev"
 exec env -i "${variables[@]}" "$(command -v setpriv)" --no-new-privs "$(command -v chroot)" --userspec="$(<"${root%/root}/user")" --groups= "$root" "$@"

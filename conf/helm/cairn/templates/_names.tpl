@@ -34,6 +34,14 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.tls.secret | default (ternary (printf "%s-tls" (include "cairn.name" .)) "" (not (empty .Values.tls.issuer))) }}
 {{- end }}
 
+{{- define "cairn.scheme" -}}
+{{ empty (include "cairn.secret" .) | ternary "http" "https" }}
+{{- end }}
+
+{{- define "cairn.endpoint" -}}
+{{ include "cairn.scheme" . }}://{{ include "cairn.name" . }}.{{ .Release.Namespace }}.svc:2379
+{{- end }}
+
 {{- /* As whom the command cairn speaks to a cluster with TLS. */ -}}
 {{- define "cairn.client" -}}
 - {name: CAIRN_CACERT, value: /tls/ca.crt}
@@ -47,11 +55,34 @@ readOnlyRootFilesystem: true
 capabilities: {drop: [ALL]}
 {{- end }}
 
-{{- define "cairn.unprivileged" -}}
-runAsNonRoot: true
-runAsUser: 65532
-runAsGroup: 65532
-fsGroup: 65532
-fsGroupChangePolicy: OnRootMismatch
-seccompProfile: {type: RuntimeDefault}
+{{- /* What the specs of all pods have in common. */ -}}
+{{- define "cairn.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{- /* With --reuse-values, values that an older chart did not have are missing. */ -}}
+{{- define "cairn.claimPrefix" -}}
+{{ .Values.storage.claimPrefix | default "data" }}
+{{- end }}
+
+{{- /* The spec of a claim, from a size and a className. */ -}}
+{{- define "cairn.claim" -}}
+accessModes: [ReadWriteOnce]
+{{- with .className }}
+storageClassName: {{ . }}
+{{- end }}
+resources:
+  requests:
+    storage: {{ .size }}
 {{- end }}

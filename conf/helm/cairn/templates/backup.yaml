@@ -19,12 +19,7 @@ spec:
     metadata:
       labels: {{- include "cairn.backupSelector" . | nindent 8 }}
     spec:
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      securityContext: {{- include "cairn.unprivileged" . | nindent 8 }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "cairn.pod" . | nindent 6 }}
       containers:
         - name: backup
           image: {{ include "cairn.image" . }}
@@ -39,7 +34,7 @@ spec:
           securityContext: {{- include "cairn.confined" . | nindent 12 }}
           env:
             - name: CAIRN_ENDPOINTS
-              value: {{ ternary "https" "http" (not (empty $secret)) }}://{{ $name }}.{{ .Release.Namespace }}.svc:2379
+              value: {{ include "cairn.endpoint" . }}
             {{- if $secret }}
             {{- include "cairn.client" . | nindent 12 }}
             {{- end }}
@@ -56,22 +51,20 @@ spec:
             {{- if $secret }}
             - {name: tls, mountPath: /tls, readOnly: true}
             {{- end }}
-      {{- if $secret }}
+            {{- if $backup.secret }}
+            - {name: s3, mountPath: /s3, readOnly: true}
+            {{- end }}
+      {{- if or $secret $backup.secret }}
       volumes:
-        - name: tls
-          secret:
-            secretName: {{ $secret }}
-            defaultMode: 0440
+        {{- with $secret }}
+        - {name: tls, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
+        {{- end }}
+        {{- with $backup.secret }}
+        - {name: s3, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
+        {{- end }}
       {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: backups
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with $backup.storage.className }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ $backup.storage.size }}
+      spec: {{- include "cairn.claim" $backup.storage | nindent 8 }}
 {{- end }}

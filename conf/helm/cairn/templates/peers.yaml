@@ -18,12 +18,7 @@ spec:
     spec:
       # A peer hands over leadership, finishes open requests and takes a snapshot.
       terminationGracePeriodSeconds: 60
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      securityContext: {{- include "cairn.unprivileged" . | nindent 8 }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "cairn.pod" . | nindent 6 }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.antiAffinity "required" }}
@@ -43,7 +38,7 @@ spec:
         - name: cairn
           image: {{ include "cairn.image" . }}
           # Three found the cluster, however many there are later: scaling up does not restart the others.
-          command: [/usr/bin/cairn-pod, {{ min 3 (int .Values.replicas) | quote }}, {{ include "cairn.domain" . }}]
+          command: [/usr/bin/cairn-pod, {{ if (.Values.bootstrap).method }}--bootstrapped, {{ end }}{{ min 3 (int .Values.replicas) | quote }}, {{ include "cairn.domain" . }}]
           securityContext: {{- include "cairn.confined" . | nindent 12 }}
           ports:
             - {name: client, containerPort: 2379}
@@ -78,7 +73,7 @@ spec:
             timeoutSeconds: 3
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
-            - {name: data, mountPath: /var/lib/cairn}
+            - {name: {{ include "cairn.claimPrefix" . }}, mountPath: /var/lib/cairn}
             {{- if $secret }}
             - {name: tls, mountPath: /tls, readOnly: true}
             {{- end }}
@@ -91,15 +86,8 @@ spec:
       {{- end }}
   volumeClaimTemplates:
     - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.storage.size }}
+        name: {{ include "cairn.claimPrefix" . }}
+      spec: {{- include "cairn.claim" .Values.storage | nindent 8 }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

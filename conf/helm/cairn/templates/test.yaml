@@ -11,12 +11,7 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   restartPolicy: Never
-  automountServiceAccountToken: false
-  enableServiceLinks: false
-  securityContext: {{- include "cairn.unprivileged" . | nindent 4 }}
-  {{- with .Values.image.pullSecrets }}
-  imagePullSecrets: {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "cairn.pod" . | nindent 2 }}
   containers:
     - name: health
       image: {{ include "cairn.image" . }}
@@ -24,7 +19,7 @@ spec:
       securityContext: {{- include "cairn.confined" . | nindent 8 }}
       env:
         - name: CAIRN_ENDPOINTS
-          value: {{ ternary "https" "http" (not (empty $secret)) }}://{{ include "cairn.name" . }}.{{ .Release.Namespace }}.svc:2379
+          value: {{ include "cairn.endpoint" . }}
         {{- if $secret }}
         {{- include "cairn.client" . | nindent 8 }}
         {{- end }}
