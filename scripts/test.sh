@@ -3,8 +3,8 @@
 # Without an argument, what CI runs for each push: build, unit and cluster tests, then the scripts, the README and a minute
 # of chaos. CONTRIBUTING.md has a table.
 #   --quick   only the build and the unit tests: needs a JDK and Maven, but neither root nor the ports of a cluster
-#   --all     also the tests tagged "slow", the container image, backups in S3, moving from and to etcd, and a long chaos campaign
-#             (CHAOS_MINUTES, 45 by default)
+#   --all     also the tests tagged "slow", the container image, the chart on Kubernetes, backups in S3, moving from and to etcd, and a
+#             long chaos campaign (CHAOS_MINUTES, 45 by default)
 # CAIRN_ETCD_BIN, a folder with etcd and etcdctl, adds the tests that compare with etcd.
 # OLDER_ETCD, the folder that test/older-etcd.sh prints, repeats those of moving from etcd with 3.4 to 3.6.
 set -euo pipefail
@@ -76,11 +76,11 @@ export MAVEN_OPTS="${MAVEN_FLAGS[*]} ${PEER_FLAGS[*]} ${MAVEN_OPTS:-}"
 [[ -z ${OLDER_ETCD:-} ]] || maven+=("-Dcairn.etcd.older=$(realpath -- "$OLDER_ETCD")")
 
 section "scripts: syntax"
-for script in "$CAIRN_HOME"/scripts/{*.sh,cairn,lib/*.sh,test/*.sh,test/image/*.sh,control/scripts/*.sh} "$CAIRN_HOME/ratis-app/src/image"/cairn* "$CAIRN_HOME/.ci/run"; do
+for script in "$CAIRN_HOME"/scripts/{*.sh,cairn,lib/*.sh,test/*.sh,test/{image,kubernetes}/*.sh,control/scripts/*.sh} "$CAIRN_HOME/ratis-app/src/image"/cairn* "$CAIRN_HOME/.ci/run"; do
   bash -n "$script"
 done
 if command -v shellcheck >/dev/null; then
-  (cd "$CAIRN_HOME/scripts" && shellcheck -x -P SCRIPTDIR ./*.sh cairn lib/*.sh test/*.sh test/image/*.sh control/scripts/*.sh ../.ci/run)
+  (cd "$CAIRN_HOME/scripts" && shellcheck -x -P SCRIPTDIR ./*.sh cairn lib/*.sh test/*.sh test/{image,kubernetes}/*.sh control/scripts/*.sh ../.ci/run)
   (cd "$CAIRN_HOME/ratis-app/src/image" && shellcheck -x -P SCRIPTDIR place.sh cairn*)
 fi
 
@@ -101,6 +101,10 @@ if [[ $tier != --quick ]]; then
   "$CAIRN_HOME/scripts/test/cluster.sh"
   "$CAIRN_HOME/scripts/test/beside.sh" "${scripts_after[@]}"
   await_beside
+  if [[ $tier == --all ]]; then
+    section "the chart on Kubernetes"
+    "$CAIRN_HOME/scripts/test/kubernetes.sh"
+  fi
   section "chaos"
   # Fresh seeds each time. However slow the machine is, what is answered must be right.
   "$CAIRN_HOME/scripts/chaos.sh" --rate 30 "${chaos[@]}"

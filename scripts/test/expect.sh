@@ -5,6 +5,8 @@ readonly CALM_SECONDS=60
 
 step() { say "- $*"; }
 
+quietly() { "$@" >/dev/null 2>&1; }
+
 # expect WHAT PATTERN COMMAND...: the command succeeds and prints a line that matches.
 expect() {
   local what=$1 pattern=$2 output

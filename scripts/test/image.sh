@@ -128,6 +128,12 @@ expect_failure "the library for S3" 'cannot reach' inside single bash -c \
   'AWS_ENDPOINT_URL=http://127.0.0.1:1 AWS_REGION=none AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b cairn backup list s3://backups/cairn'
 stop single
 
+step "the only pod of a restored release founds no empty cluster, and stops while it waits"
+contain cairn-0 "${variables[@]}" -- /usr/bin/cairn-pod --bootstrapped 1 "$DOMAIN"
+calmly grep -q 'waits for the cluster' "$work/cairn-0.out"
+stop cairn-0
+[[ ! -e $work/volumes/cairn-0/cairn-0 ]] || die "a pod that waits has made a data directory"
+
 step "three pods found a cluster with TLS"
 "$CAIRN_HOME/scripts/cairn" cert ca --dir="$work/tls" >/dev/null
 "$CAIRN_HOME/scripts/cairn" cert peer tls --dir="$work/tls" --hosts="*.$DOMAIN,$DOMAIN,localhost,127.0.0.1" >/dev/null
