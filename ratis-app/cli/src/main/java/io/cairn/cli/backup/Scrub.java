@@ -27,6 +27,10 @@ final class Scrub {
     private final Map<Object, Optional<String>> results = new HashMap<>();
 
     private final Set<String> checked = new HashSet<>();
+
+    /** By name: backups that were opened in this round, and whether they held the right state. */
+    private final Map<String, Boolean> opened = new HashMap<>();
+
     private long bytesRead;
 
     /** @param backups all in the store, since clusters share files with their predecessors */
@@ -43,7 +47,7 @@ final class Scrub {
 
     /** Reads a backup that turned out to be corrupt, and records, if it may, which files are damaged. */
     static void recordDamage(BackupStore store, String name) {
-        examine(store, name, Scrub::check);
+        examine(store, name, Scrub::condemn);
     }
 
     private interface Examination {
@@ -69,6 +73,15 @@ final class Scrub {
     void trust(StoredBackup backup) {
         backup.files().forEach(file -> results.put(store.copyOf(backup, file), Optional.empty()));
         checked.add(backup.name());
+        opened.put(backup.name(), true);
+    }
+
+    /** If no file explains why a backup is corrupt, the backup as a whole is. */
+    private void condemn(StoredBackup backup) throws IOException {
+        check(backup);
+        if (backup.problem().isEmpty() && scrubRecord(backup).damage().isEmpty()) {
+            opened.put(backup.name(), false);
+        }
     }
 
     /** Reads the backups that were read longest ago, and begins no further one once {@code bytes} have been read. */
@@ -135,6 +148,11 @@ final class Scrub {
             if (result != null) {
                 damage.compute(file.name(), (name, known) -> result.orElse(null));
             }
+        }
+        Boolean good = opened.get(backup.name());
+        if (good != null) {
+            damage.compute(
+                    ScrubRecord.ALL_FILES, (name, known) -> good ? null : "did not open to the state that was saved");
         }
         if (!checked.contains(backup.name())) {
             return new ScrubRecord(before.verified(), before.checked(), damage);

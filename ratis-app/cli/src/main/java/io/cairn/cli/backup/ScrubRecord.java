@@ -20,7 +20,10 @@ record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<St
     /** For a {@code verified} file that is itself damaged: the backup is the next to be read. */
     static final ScrubRecord LOST = new ScrubRecord(Optional.empty(), Optional.of(Instant.EPOCH), Map.of());
 
-    /** Together they keep the file below the 4 KiB that a restore accepts. */
+    /** Stands for damage that is not that of a single file. Only opening the backup clears it. */
+    static final String ALL_FILES = DataFile.FOLDER;
+
+    /** Together they keep the file below the 4 KiB that the restore of any build accepts. */
     private static final int DAMAGE_MAX = 16;
 
     private static final int REASON_MAX = 160;
@@ -49,6 +52,9 @@ record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<St
         damage.entrySet().stream()
                 .limit(DAMAGE_MAX)
                 .forEach(file -> lines.add("damaged " + file.getKey() + " " + oneLine(file.getValue())));
+        if (damage.size() > DAMAGE_MAX) {
+            lines.add("damaged " + ALL_FILES + " more than " + DAMAGE_MAX + " were damaged");
+        }
         return new BackupText(lines).encode();
     }
 

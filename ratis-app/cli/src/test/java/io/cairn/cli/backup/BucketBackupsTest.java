@@ -17,6 +17,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -355,5 +357,39 @@ class BucketBackupsTest {
         assertEquals(
                 2,
                 RestoreSource.fetch(backups, named, folder.resolve("fetched")).highestRevision());
+    }
+
+    private StoredBackup stored(long revision) throws IOException {
+        return BackupStore.named(backups.list(), name(revision).text()).orElseThrow();
+    }
+
+    @Test
+    void shouldNotCallABackupGoodThatFailedToOpenAlthoughItsChecksumsMatch() throws IOException {
+        upload(1, "a");
+
+        Scrub.recordDamage(backups, name(1).text());
+        assertFalse(stored(1).isGood());
+        Scrub scrub = new Scrub(backups, backups.list(), bucket.now);
+        scrub.rotate(backups.list(), Scrub.BYTES_MIN);
+        scrub.record();
+        assertFalse(stored(1).isGood(), "checksums do not clear it");
+
+        Scrub.recordIntact(backups, name(1).text());
+        assertTrue(stored(1).isGood());
+    }
+
+    @Test
+    void shouldNotForgetDamageThatDoesNotFitIntoTheRecord() throws IOException {
+        String[] files = IntStream.range(10, 30).mapToObj(i -> i + ".sst").toArray(String[]::new);
+        upload(1, files);
+        Stream.of(files).forEach(file -> bucket.corrupt(key(file)));
+        Scrub.recordDamage(backups, name(1).text());
+
+        upload(2, Arrays.copyOf(files, 16));
+        Scrub scrub = new Scrub(backups, backups.list(), bucket.now);
+        scrub.trust(stored(2));
+        scrub.record();
+
+        assertFalse(stored(1).isGood());
     }
 }

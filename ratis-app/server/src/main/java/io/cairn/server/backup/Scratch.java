@@ -7,6 +7,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** A temporary directory next to a file, on the same file system. Deleted on close and on JVM shutdown. */
 final class Scratch implements AutoCloseable {
@@ -14,8 +15,9 @@ final class Scratch implements AutoCloseable {
     private final Thread whenEnding = new Thread(this::abandon, "abandon-scratch");
 
     Scratch(Path beside) {
+        // Not the process id: containers that share a volume have the same.
         this.folder = FileTrees.parent(beside)
-                .resolve(".cairn-scratch-" + ProcessHandle.current().pid());
+                .resolve(".cairn-scratch-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE));
         Runtime.getRuntime().addShutdownHook(whenEnding);
     }
 
