@@ -3,6 +3,7 @@ package io.cairn.server.config;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ final class Layers {
     private static final String DATA_DEFAULT = "data";
 
     private final Map<Setting, SettingValue> given = new EnumMap<>(Setting.class);
+    private final Map<Setting, SettingValue> replaced = new EnumMap<>(Setting.class);
     private final Set<String> warnings = new LinkedHashSet<>();
     private final String dataFolder;
     private final @Nullable String cgroupMemory;
@@ -30,6 +32,26 @@ final class Layers {
     /** Overrides any earlier value; call in order of increasing precedence. */
     void put(Setting setting, String text, String origin) {
         given.put(setting, new SettingValue(setting, text.strip(), origin));
+    }
+
+    /** The values that were given so far. */
+    Map<Setting, SettingValue> given() {
+        return new EnumMap<>(given);
+    }
+
+    /** Warns of each of these earlier values that another has replaced since, and remembers it. */
+    void warnOfReplaced(Map<Setting, SettingValue> earlier) {
+        earlier.forEach((setting, value) -> {
+            if (!value.text().equals(get(setting).text())) {
+                replaced.put(setting, value);
+                warn(setting.flag() + " " + value.origin() + " is ignored: the value "
+                        + get(setting).origin() + " wins");
+            }
+        });
+    }
+
+    Optional<SettingValue> replaced(Setting setting) {
+        return Optional.ofNullable(replaced.get(setting));
     }
 
     void putIfAbsent(Setting setting, String text, String origin) {

@@ -41,6 +41,9 @@ public final class PeerConfigReader {
             values.translateName();
             Optional<EarlierStart> earlier =
                     directories.apply(layers.get(Setting.DATA_DIR).path());
+            if (earlier.isEmpty()) {
+                refuseAbandoning(layers, directories);
+            }
             earlier.ifPresent(start -> start.complete(layers));
             values.translate();
             return new ConfigAssembly(
@@ -48,6 +51,17 @@ public final class PeerConfigReader {
                     .config();
         } finally {
             layers.warnings().forEach(warnings);
+        }
+    }
+
+    /** Earlier builds preferred ETCD_DATA_DIR to etcd's file. Ignoring it now could found a new, empty cluster. */
+    private static void refuseAbandoning(Layers layers, Function<Path, Optional<EarlierStart>> directories)
+            throws ConfigException {
+        SettingValue ignored = layers.replaced(Setting.DATA_DIR).orElse(null);
+        if (ignored != null && directories.apply(ignored.path()).isPresent()) {
+            throw new ConfigException("--data-dir " + ignored.origin() + " is " + ignored.text()
+                    + ", which holds a peer's data, but another directory "
+                    + layers.get(Setting.DATA_DIR).origin() + " wins; make them agree");
         }
     }
 
@@ -64,7 +78,9 @@ public final class PeerConfigReader {
         layers = new Layers(env);
         if (file.isEtcds()) {
             SettingSources.etcdEnvironment(env, layers);
+            Map<Setting, SettingValue> variables = layers.given();
             SettingSources.file(file, layers);
+            layers.warnOfReplaced(variables);
         } else {
             SettingSources.file(file, layers);
             SettingSources.etcdEnvironment(env, layers);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -275,5 +276,26 @@ final class EtcdStartTest {
                         "--client-cert-auth=true (from the command line): has no effect: --listen-client-urls has no https:// URL",
                         "--peer-trusted-ca-file=ca.pem (from the command line): has no effect: --listen-peer-urls has no https:// URL"),
                 warnings);
+    }
+
+    /** Earlier builds preferred the variable, so the data may be where it points. */
+    @Test
+    void shouldNotAbandonTheDataDirectoryThatAVariableNames() throws Exception {
+        String[] args = {"--config-file=" + Files.writeString(folder.resolve("etcd.yaml"), "data-dir: /of/file\n")};
+        Map<String, String> env = Map.of("ETCD_DATA_DIR", "/of/variable");
+
+        PeerConfigReader.read(args, env, warnings::add);
+        assertEquals(1, warnings.size(), warnings::toString);
+        assertTrue(warnings.get(0).startsWith("--data-dir from ETCD_DATA_DIR is ignored"), warnings::toString);
+
+        ConfigException refused = assertThrows(
+                ConfigException.class,
+                () -> PeerConfigReader.read(
+                        args,
+                        env,
+                        warnings::add,
+                        directory -> Optional.of(new EarlierStart("n1", "cairn", null))
+                                .filter(start -> directory.endsWith("variable"))));
+        assertTrue(String.valueOf(refused.getMessage()).contains("/of/variable"), refused.getMessage());
     }
 }
