@@ -11,6 +11,7 @@ import io.cairn.client.admin.Members.MemberList;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -26,7 +27,8 @@ final class ResetCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) {
-        long clusterId = confirmedByMajority(client).header().clusterId();
+        MemberList members = confirmedByMajority(client);
+        long clusterId = members.header().clusterId();
         List<Map<String, String>> report =
                 StoreProcess.recover(console(), List.of("reset", "--dir=" + directory, "--cluster=" + clusterId));
         String aside = report.get(0).getOrDefault("moved_to", "");
@@ -34,8 +36,21 @@ final class ResetCommand extends ClientCommand {
             print(new Json().put("moved_to", aside));
         } else {
             console().line("moved the files to " + aside + "; start the peer, and delete that folder once it is ready");
+            console()
+                    .line("it needs its name and URLs, and the settings of a first start: "
+                            + joinFlags(members, report.get(0)));
         }
         return ExitCode.OK;
+    }
+
+    /** Later starts need none of them, so they may have been dropped from the peer's settings. */
+    private static String joinFlags(MemberList members, Map<String, String> report) {
+        String cluster = members.members().stream()
+                .filter(member -> !member.name().isEmpty())
+                .map(member -> member.name() + "=" + member.peerUrls().get(0))
+                .collect(Collectors.joining(","));
+        return "--initial-cluster-state=existing --initial-cluster=" + cluster + " --initial-cluster-token="
+                + report.getOrDefault("token", "TOKEN");
     }
 
     private static MemberList confirmedByMajority(CairnClient client) {

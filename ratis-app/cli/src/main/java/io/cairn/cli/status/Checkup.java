@@ -207,8 +207,9 @@ record Checkup(
                                 .map(cluster -> cluster.getValue() + " to " + Long.toHexString(cluster.getKey()))
                                 .collect(Collectors.joining(", ")),
                 "correct --endpoints, also that of your clients. If they should be one cluster, save a backup of each,"
-                        + " then start the peers of one on new, empty data directories with"
-                        + " --initial-cluster-state=existing and the other's members in --initial-cluster");
+                        + " then move the peers of one to the other, one at a time: run `cairn member add` there unless it lists"
+                        + " the peer, and start it on an empty data directory with --initial-cluster-state=existing and that"
+                        + " cluster's members and token");
     }
 
     /** For a cluster without findings. */

@@ -38,6 +38,25 @@ public final class DataDirectory implements AutoCloseable {
     /** Marker file: this peer applied an entry differently from the others. Names the entry. */
     private static final String DIVERGED = "diverged";
 
+    private static final String RAFT = "raft";
+    private static final String STORE = "store";
+    private static final String DAMAGED_STORE = "store.damaged";
+    private static final String CHECKPOINTS = "checkpoints";
+    private static final String INCOMING = "incoming";
+    private static final String FOUNDING = "founding";
+
+    private static final Set<String> STATE = Set.of(
+            IdentityFile.NAME,
+            RAFT,
+            STORE,
+            DAMAGED_STORE,
+            CHECKPOINTS,
+            INCOMING,
+            FOUNDING,
+            RestoredStore.DIRECTORY,
+            SUSPECT,
+            DIVERGED);
+
     private final Path path;
     private final FileChannel lockFile;
     private final IdentityFile identityFile;
@@ -153,7 +172,7 @@ public final class DataDirectory implements AutoCloseable {
             throw new StartRefused(
                     "a restore into the data directory " + path + " has not finished; wait for it, or run it again");
         }
-        if (!others.isEmpty() && !new IdentityFile(path).exists()) {
+        if (!others.isEmpty() && !new IdentityFile(path).exists() && !DirectoryReset.isComplete(path)) {
             throw new StartRefused("the data directory " + path + " has no identity but holds " + others.get(0)
                     + (DirectoryReset.isOfPeer(path)
                             ? ": this peer must not vote with these files. " + Remedy.reset(path)
@@ -172,7 +191,12 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    static boolean isIgnoredWhenNew(String name) {
+    /** Whether this entry of a data directory is part of what its peer knows. */
+    static boolean isState(String name) {
+        return STATE.contains(name);
+    }
+
+    private static boolean isIgnoredWhenNew(String name) {
         return IGNORED_WHEN_NEW.contains(name) || OF_INSTALLERS.contains(name) || DirectoryReset.isSetAside(name);
     }
 
@@ -259,7 +283,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Where a damaged store is kept until there is a good one. */
     Path damagedStore() {
-        return path.resolve("store.damaged");
+        return path.resolve(DAMAGED_STORE);
     }
 
     Path path() {
@@ -272,7 +296,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** The file with what the founders of a restored cluster agreed on. */
     Path founding() {
-        return path.resolve("founding");
+        return path.resolve(FOUNDING);
     }
 
     /** After a crash in a founding: deletes its results if it had not taken effect, or else its input. */
@@ -286,19 +310,19 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     public Path raft() {
-        return path.resolve("raft");
+        return path.resolve(RAFT);
     }
 
     public Path store() {
-        return path.resolve("store");
+        return path.resolve(STORE);
     }
 
     public Path checkpoints() {
-        return path.resolve("checkpoints");
+        return path.resolve(CHECKPOINTS);
     }
 
     public Path incoming() {
-        return path.resolve("incoming");
+        return path.resolve(INCOMING);
     }
 
     @Override

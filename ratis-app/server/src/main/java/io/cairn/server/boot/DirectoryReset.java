@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Empties a stopped peer's data directory without deleting anything. The files move to a folder inside it, because the
+ * Sets the state in a stopped peer's data directory aside, without deleting anything. It moves to a folder inside it, because the
  * directory itself may be a mount point.
  */
 public final class DirectoryReset {
@@ -42,6 +42,13 @@ public final class DirectoryReset {
                         && Stream.of("raft", "store").map(directory::resolve).anyMatch(Files::isDirectory);
     }
 
+    /** Whether a reset has left no state, so that any other files in the directory were there beside a peer's. */
+    static boolean isComplete(Path directory) throws IOException {
+        List<String> names = DataDirectory.entries(directory);
+        return names.stream().anyMatch(DirectoryReset::isSetAside)
+                && names.stream().noneMatch(DataDirectory::isState);
+    }
+
     /** Whether this entry of a data directory holds the files of an earlier reset. */
     static boolean isSetAside(String name) {
         return name.startsWith(PREFIX);
@@ -67,7 +74,7 @@ public final class DirectoryReset {
 
     private static Path setAside(Path directory) throws IOException {
         List<String> names = DataDirectory.entries(directory).stream()
-                .filter(name -> !DataDirectory.isIgnoredWhenNew(name))
+                .filter(DataDirectory::isState)
                 .toList();
         int number = 1;
         while (Files.exists(directory.resolve(PREFIX + number))) {

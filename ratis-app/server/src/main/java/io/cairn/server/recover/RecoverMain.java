@@ -1,5 +1,6 @@
 package io.cairn.server.recover;
 
+import io.cairn.server.boot.DataDirectory;
 import io.cairn.server.boot.DirectoryReset;
 import io.cairn.server.boot.StartRefused;
 import io.cairn.server.offline.Failure;
@@ -62,7 +63,9 @@ public final class RecoverMain {
     private static void reset(Flags flags, Report report) throws IOException, Failure {
         Path directory = Path.of(flags.one("dir")).toAbsolutePath();
         try {
-            report.put("moved_to", DirectoryReset.run(directory, Long.parseLong(flags.one("cluster"))));
+            Path aside = DirectoryReset.run(directory, Long.parseLong(flags.one("cluster")));
+            report.put("moved_to", aside);
+            DataDirectory.earlierStart(aside).ifPresent(start -> report.put("token", start.token()));
         } catch (StartRefused e) {
             throw new Failure(String.valueOf(e.getMessage()));
         } catch (AccessDeniedException e) {

@@ -87,4 +87,16 @@ class DirectoryResetTest {
         String path = "/a b/it's $HOME;*";
         assertEquals(path, Shell.tried("printf %s " + Remedy.quoted(path)).said());
     }
+
+    /** The operator is told to delete the folder afterwards. */
+    @Test
+    void shouldLeaveFilesThatAreNotThePeersInPlace() throws Exception {
+        member("log").close();
+        Path backups = Files.createDirectory(data.resolve("backups"));
+
+        DirectoryReset.run(data, CLUSTER);
+
+        assertTrue(Files.isDirectory(backups));
+        DataDirectory.open(data, "n1", "t").close();
+    }
 }
