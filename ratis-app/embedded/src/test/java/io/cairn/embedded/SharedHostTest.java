@@ -16,15 +16,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Embedded peers share their JVM and machine with each other and with the application. */
 class SharedHostTest {
-    /** Threads shared by all futures in this JVM. They outlive the code that started them. */
-    private static final List<String> JDK_THREADS =
-            List.of("CompletableFutureDelayScheduler", "ForkJoinPool.commonPool-");
+    /**
+     * Daemon threads that the whole JVM shares, and that outlive the code that started them: the JDK's for futures, and Ratis'
+     * timers, of which a leadership transfer starts one if the leader happens to close first.
+     */
+    private static final Pattern SHARED_THREADS =
+            Pattern.compile("CompletableFutureDelayScheduler|ForkJoinPool\\.commonPool-.*|timer\\d");
 
     /** Several, because the work in progress when a peer closes varies. */
     private static final int CLUSTERS = 3;
@@ -103,7 +107,7 @@ class SharedHostTest {
                 left = threads().stream()
                         .filter(thread -> !before.contains(thread))
                         .map(Thread::getName)
-                        .filter(name -> JDK_THREADS.stream().noneMatch(name::startsWith))
+                        .filter(SHARED_THREADS.asMatchPredicate().negate())
                         .toList();
             } while (!left.isEmpty() && System.nanoTime() - deadline < 0);
             assertEquals(List.of(), left);
