@@ -82,6 +82,9 @@ final class BackupStaging {
         } catch (CliException e) {
             if (String.valueOf(e.getMessage()).contains(CORRUPT)) {
                 Scrub.recordDamage(store, FolderBackups.name(found.path()));
+                throw new CliException(
+                        ExitCode.ERROR,
+                        e.getMessage() + "; `cairn backup list " + store.location() + "` shows the others there");
             }
             throw e;
         }

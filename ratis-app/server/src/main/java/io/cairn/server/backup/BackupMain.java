@@ -3,6 +3,7 @@ package io.cairn.server.backup;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Flags;
 import io.cairn.server.offline.NewMembers;
+import io.cairn.server.offline.ParentProcess;
 import io.cairn.server.offline.Report;
 import io.cairn.server.snapshotfile.SnapshotReader.Options;
 import io.cairn.statemachine.FaultException;
@@ -24,6 +25,7 @@ public final class BackupMain {
     private BackupMain() {}
 
     public static void main(String[] args) {
+        ParentProcess.follow();
         try {
             run(args, new Report(System.out));
         } catch (CorruptCheckpointException e) {

@@ -41,6 +41,10 @@ public final class RestoreTarget implements AutoCloseable {
         if (!Files.isDirectory(path)) {
             throw new StartRefused(path + " is a file, not a directory");
         }
+        if (new IdentityFile(path).exists() && Files.exists(path.resolve(RestoredStore.DIRECTORY))) {
+            throw new StartRefused(
+                    path + " already holds a finished restore. Start its peer, or choose an empty directory");
+        }
         Optional<String> found = DataDirectory.contents(path).stream()
                 .filter(name -> !name.equals(RestoredStore.DIRECTORY))
                 .findFirst();

@@ -169,7 +169,7 @@ public final class RestoredFounding implements AutoCloseable {
                     + difference(own, answer)
                     + ". To join that cluster, run `" + Remedy.resetCommand(directory.path())
                     + "` with its --endpoints, and start this peer with its --initial-cluster and token. To replace it, stop all its members, then"
-                    + " restore the same backup into an empty directory on each");
+                    + " start each on a directory that was restored like this one and has not run yet");
         }
     }
 

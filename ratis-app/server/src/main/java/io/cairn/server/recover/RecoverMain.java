@@ -5,6 +5,7 @@ import io.cairn.server.boot.DirectoryReset;
 import io.cairn.server.boot.StartRefused;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Flags;
+import io.cairn.server.offline.ParentProcess;
 import io.cairn.server.offline.Report;
 import io.cairn.statemachine.FaultException;
 import java.io.IOException;
@@ -27,6 +28,7 @@ public final class RecoverMain {
     private RecoverMain() {}
 
     public static void main(String[] args) {
+        ParentProcess.follow();
         try {
             run(args, new Report(System.out));
         } catch (Failure | IOException | FaultException | IllegalArgumentException | ArithmeticException e) {

@@ -94,7 +94,8 @@ class RestoreBackupTest {
     void shouldNotRestoreOverAFinishedRestore() throws Exception {
         restore("a", "n1", "t");
 
-        assertThrows(Failure.class, () -> restore("a", "n1", "t"));
+        Failure failure = assertThrows(Failure.class, () -> restore("a", "n1", "t"));
+        assertTrue(String.valueOf(failure.getMessage()).contains("holds a finished restore"), failure.getMessage());
         DataDirectory.open(folder.resolve("a/n1"), "n1", "t").close();
     }
 

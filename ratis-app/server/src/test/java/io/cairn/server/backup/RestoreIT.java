@@ -14,12 +14,14 @@ import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
 import io.cairn.testkit.EtcdClient;
+import io.cairn.testkit.PeerJvm;
 import io.cairn.testkit.PeerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -151,6 +153,25 @@ class RestoreIT {
         cluster.start().assertSameState();
         assertEquals(SampleBackup.KEYS, cluster.peer(2).client().all("key").size());
         assertTrue(Files.notExists(cluster.peer(1).data().resolve("cairn-restore")), "the copy is deleted");
+    }
+
+    @Test
+    void shouldEndWithTheCommandLineThatStartedIt() throws Exception {
+        // Reading it blocks, which stands for a long restore.
+        Path manifest = backup.resolve("manifest");
+        Files.delete(manifest);
+        assertEquals(
+                0, new ProcessBuilder("mkfifo", manifest.toString()).start().waitFor());
+        List<String> command = new ArrayList<>(PeerJvm.command(BackupMain.class.getName()));
+        command.addAll(List.of("verify", "--path=" + backup));
+        Process process = new ProcessBuilder(command).start();
+        try {
+            process.getOutputStream().close();
+
+            assertTrue(process.waitFor(30, TimeUnit.SECONDS), "it still runs");
+        } finally {
+            process.destroyForcibly();
+        }
     }
 
     private static String crashAt(String point) {
