@@ -35,9 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupIT {
     private static final Duration SAVE_WITHIN = Duration.ofMinutes(5);
     private static final Duration VERB_WITHIN = Duration.ofMinutes(5);
-    /** Longer than a peer would need to start and be elected, if it were allowed to. */
-    private static final Duration NOTHING_HAPPENS_FOR = Duration.ofSeconds(6);
-
     private static final long BUMP = 1_000_000;
 
     /** Enough that tables outweigh the small files that are new in every backup. */
@@ -163,15 +160,10 @@ class BackupIT {
     private void assertStaysOut(Cluster cluster, Path restored) throws Exception {
         PeerProcess old = cluster.peer(3);
         old.start();
-        long until = System.nanoTime() + NOTHING_HAPPENS_FOR.toNanos();
-        while (System.nanoTime() < until && old.alive()) {
-            Await.pause();
-        }
-        assertFalse(old.alive() && old.status().getReady(), "an old member takes part in the new cluster");
+        Await.until("it says why it stays out", () -> old.logged().contains("another cluster answers there"));
+        assertFalse(old.status().getReady(), "an old member takes part in the new cluster");
         cluster.peer(1).client().put("while-the-old-one-runs", "x");
-        if (old.alive()) {
-            old.kill();
-        }
+        old.kill();
         Files.move(old.data(), folder.resolve("n3.old"));
         Files.move(restored, old.data());
     }
