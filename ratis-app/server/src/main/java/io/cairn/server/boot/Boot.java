@@ -122,7 +122,7 @@ public final class Boot {
                 : decider() + " to fix the list of founders";
     }
 
-    private static boolean isRestored(HelloResponse answer) {
+    static boolean isRestored(HelloResponse answer) {
         return !answer.getRestoredData().isEmpty();
     }
 

@@ -108,10 +108,7 @@ public final class Invited {
                     return answer;
                 }
                 some = answer;
-            } else if (some == null
-                    && answer != null
-                    && answer.getClusterId() == 0
-                    && !answer.getRestoredData().isEmpty()) {
+            } else if (some == null && answer != null && answer.getClusterId() == 0 && Boot.isRestored(answer)) {
                 // It cannot found its cluster before this peer has opened its port and answered.
                 some = answer;
             }

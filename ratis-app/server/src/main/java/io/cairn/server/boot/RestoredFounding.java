@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +105,7 @@ public final class RestoredFounding implements AutoCloseable {
      */
     void run(Founder me, Introductions introductions, Consumer<String> waitingFor)
             throws IOException, StartRefused, InterruptedException {
-        RestoredData own = description();
+        RestoredData own = Objects.requireNonNull(data, "only a restored directory founds this way");
         while (true) {
             Round round = introductions.ask(own.options().members());
             Optional<RestoredCluster> proposed = proposalWith(me, round);

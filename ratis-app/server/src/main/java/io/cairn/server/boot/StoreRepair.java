@@ -1,5 +1,6 @@
 package io.cairn.server.boot;
 
+import io.cairn.server.disk.FileTrees;
 import io.cairn.server.raft.storage.LogFiles;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.checkpoint.Checkpoint;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -57,7 +57,7 @@ final class StoreRepair {
                 LOG.error("the live store is damaged: {}", fault.getMessage());
             }
         }
-        delete(directory.damagedStore());
+        FileTrees.delete(directory.damagedStore());
         Files.move(directory.store(), directory.damagedStore(), StandardCopyOption.ATOMIC_MOVE);
         return Store.open(directory.store(), options);
     }
@@ -100,7 +100,7 @@ final class StoreRepair {
                     "no checkpoint can be used: replaying the log from entry {}",
                     store.position().index() + 1);
         }
-        delete(directory.damagedStore());
+        FileTrees.delete(directory.damagedStore());
         directory.trust();
     }
 
@@ -167,17 +167,6 @@ final class StoreRepair {
     private void setAside(List<Checkpoint> bad) throws IOException {
         for (Checkpoint checkpoint : bad) {
             checkpoints.setAside(checkpoint);
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(folder)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
         }
     }
 
