@@ -1,5 +1,6 @@
 package io.cairn.server.recover;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -23,6 +24,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -146,9 +148,10 @@ class RecoverTest {
         Path n1 = sample.make("n1", 5, 9, 1);
         OutputStream out = new ByteArrayOutputStream() {
             @Override
-            public void flush() throws IOException {
+            public void flush() {
                 if (toString(StandardCharsets.UTF_8).endsWith("writing the state down\t0\t1\n")) {
-                    refuseTables(folder.resolve("new"));
+                    // PrintStream would swallow an IOException.
+                    assertDoesNotThrow(() -> refuseTables(folder.resolve("new/m1/cairn-restore/replay/store/live-1")));
                 }
             }
         };
@@ -170,18 +173,12 @@ class RecoverTest {
      * Creates a directory under every name RocksDB may give a new table. Plain files would not work: RocksDB deletes
      * them as obsolete on a background thread some time after opening.
      */
-    private static void refuseTables(Path scratch) throws IOException {
-        Path live;
-        try (Stream<Path> files = Files.walk(scratch)) {
-            live = files.filter(f -> f.endsWith("CURRENT"))
-                    .findFirst()
-                    .orElseThrow()
-                    .resolveSibling("");
-        }
+    private static void refuseTables(Path database) throws IOException {
         for (int number = 1; number <= TABLES; number++) {
-            Path table = live.resolve(String.format("%06d.sst", number));
-            if (!Files.exists(table)) {
-                Files.createDirectory(table);
+            try {
+                Files.createDirectory(database.resolve(String.format("%06d.sst", number)));
+            } catch (FileAlreadyExistsException table) {
+                // A background compaction may create one at any moment.
             }
         }
     }
