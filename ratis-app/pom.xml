@@ -17,18 +17,21 @@
   <description>Everything a peer and its operator need, in one folder</description>
 
   <modules>
+    <module>common</module>
     <module>api</module>
-    <module>testkit</module>
-    <module>chaos</module>
-    <module>client</module>
     <module>tls</module>
+    <module>log</module>
+    <module>etcd</module>
     <module>server</module>
+    <module>client</module>
     <module>cli</module>
     <module>embedded</module>
     <module>junit</module>
     <module>spring</module>
     <module>bom</module>
-    <module>conformance</module>
+    <module>testing/testkit</module>
+    <module>testing/chaos</module>
+    <module>testing/conformance</module>
   </modules>
 
   <dependencies>

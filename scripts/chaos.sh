@@ -19,7 +19,7 @@ set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
-readonly CHAOS_LIB=$CAIRN_HOME/ratis-app/chaos/target/cairn-chaos/lib
+readonly CHAOS_LIB=$CAIRN_HOME/ratis-app/testing/chaos/target/cairn-chaos/lib
 readonly MAIN_CLASS=io.cairn.chaos.run.ChaosMain
 
 case ${1:-} in
@@ -57,13 +57,13 @@ clean_up() {
 # The only variable of ours that a run's processes inherit.
 export CONTROL_BIN=${CAIRN_ETCD_BIN:-/usr/bin}
 if [[ " $* " =~ " --system etcd "|" --restarts " && ! -x $CONTROL_BIN/etcd ]]; then
-  die "no etcd in $CONTROL_BIN: set CAIRN_ETCD_BIN to the folder that has it"
+  die "no etcd in $CONTROL_BIN: set CAIRN_ETCD_BIN to the directory that has it"
 fi
 
 # Without the lock, clean_up would unmount the disks of a concurrent run.
 mkdir -p "$CAIRN_DATA/chaos"
 exec {lock}>"$CAIRN_DATA/chaos/.lock"
-flock -n "$lock" || die "another chaos.sh runs here, in $CAIRN_DATA/chaos; wait for it, or set CAIRN_DATA to another folder"
+flock -n "$lock" || die "another chaos.sh runs here, in $CAIRN_DATA/chaos; wait for it, or set CAIRN_DATA to another directory"
 
 child=
 trap clean_up EXIT

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Stops local peers: stop-cluster.sh [NAME...] [--purge]
-# Stops all peers if none is named. Each hands over leadership, takes a checkpoint and exits. --purge then permanently
+# Stops all peers if none is named. Each hands over leadership, takes a snapshot and exits. --purge then permanently
 # deletes their data and logs.
 set -euo pipefail
 # shellcheck source=lib/common.sh
@@ -10,7 +10,7 @@ source "$CAIRN_HOME/scripts/lib/lock.sh"
 # shellcheck source=lib/tls.sh
 source "$CAIRN_HOME/scripts/lib/tls.sh"
 
-# A clean stop hands over leadership and takes a checkpoint; that has its own, shorter deadline in the peer.
+# A clean stop hands over leadership and takes a snapshot; that has its own, shorter deadline in the peer.
 readonly STOP_SECONDS=30
 
 # A removed founder cannot restart as a founder; it must join like any other peer.
@@ -21,7 +21,7 @@ forget_founder() {
   fi
 }
 
-# CAIRN_DATA may name a folder that holds other things, so only what a peer or start-cluster.sh made is deleted.
+# CAIRN_DATA may name a directory that holds other things, so only what a peer or start-cluster.sh made is deleted.
 is_peer_data() {
   [[ ! -e $1 || -f $1/identity ]] || [[ -d $1 && -z $(find -H "$1" -mindepth 1 ! -name lock ! -name identity.tmp ! -name lost+found -print -quit) ]]
 }

@@ -5,8 +5,8 @@
 #   --quick   only the build and the unit tests: needs a JDK and Maven, but neither root nor the ports of a cluster
 #   --all     also the tests tagged "slow", the container image, the chart on Kubernetes, backups in S3, moving from and to etcd, and a
 #             long chaos campaign (CHAOS_MINUTES, 45 by default)
-# CAIRN_ETCD_BIN, a folder with etcd and etcdctl, adds the tests that compare with etcd.
-# OLDER_ETCD, the folder that test/older-etcd.sh prints, repeats those of moving from etcd with 3.4 to 3.6.
+# CAIRN_ETCD_BIN, a directory with etcd and etcdctl, adds the tests that compare with etcd.
+# OLDER_ETCD, the directory that test/older-etcd.sh prints, repeats those of moving from etcd with 3.4 to 3.6.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"

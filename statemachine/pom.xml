@@ -13,13 +13,17 @@
 
   <artifactId>cairn-statemachine</artifactId>
   <name>Cairn state machine</name>
-  <description>What is replicated: commands, the store, checkpoints. No Ratis, no gRPC, no clock, no threads</description>
+  <description>What is replicated: commands, the store, snapshots. No Ratis, no gRPC, no clock, no threads</description>
 
   <properties>
     <java.module.name>io.cairn.statemachine</java.module.name>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-common</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>

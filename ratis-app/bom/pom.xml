@@ -31,6 +31,11 @@
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
+        <artifactId>cairn-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
         <artifactId>cairn-statemachine</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -2,7 +2,7 @@
 # Measures recovery: bench.sh recovery [--keys 10k,1M,10M] [--short]
 # For each key count, on a fresh three-peer cluster with incompressible 256 B values, measures apply gaps and snapshot
 # time under write load, the restart time of a killed peer, and the recovery time of a peer whose directory was deleted.
-# Compares with a plain copy of the same files and, if CAIRN_ETCD_BIN names the folder with etcd and etcdctl, with the
+# Compares with a plain copy of the same files and, if CAIRN_ETCD_BIN names the directory with etcd and etcdctl, with the
 # restart and recovery of an etcd member (member remove, delete the directory, member add). One system runs at a time.
 # Prints every figure and the medians. Stop your local cluster first: the peers use its ports.
 set -euo pipefail
@@ -146,7 +146,7 @@ snapshots_under_load() {
 
 # gaps true|false: the leader's histogram since startup, including the initial fill.
 gaps() {
-  page "$(http_port "$leader")" /metrics | awk -v want="cairn_apply_gap_seconds_bucket{checkpoint=\"$1\",le=\"" '
+  page "$(http_port "$leader")" /metrics | awk -v want="cairn_apply_gap_seconds_bucket{snapshot=\"$1\",le=\"" '
     index($1, want) == 1 {
       bound = substr($1, length(want) + 1); sub(/"}.*/, "", bound)
       if ($2 > before) printf "%s%d %s", (before ? ", " : ""), $2 - before, (bound == "+Inf" ? "longer" : "up to " bound * 1000 " ms")
@@ -178,8 +178,8 @@ kill_peer() {
 logged_ms() { date +%s%3N -d "$(grep -F "$2" "$CAIRN_DATA/$1.log" | tail -n 1 | cut -d' ' -f1)"; }
 
 fetch_ms() {
-  grep -F 'fetched and verified the checkpoint' "$CAIRN_DATA/$1.log" >/dev/null || { say 0; return; }
-  say $(($(logged_ms "$1" 'fetched and verified the checkpoint') - $(logged_ms "$1" 'are here in own checkpoints')))
+  grep -F 'fetched and verified the snapshot' "$CAIRN_DATA/$1.log" >/dev/null || { say 0; return; }
+  say $(($(logged_ms "$1" 'fetched and verified the snapshot') - $(logged_ms "$1" 'are here in own snapshots')))
 }
 
 # back NAME: starts it and prints the milliseconds until it is ready.

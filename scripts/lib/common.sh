@@ -6,7 +6,7 @@ readonly CAIRN_HOME
 readonly OLDEST_JDK=17
 readonly LOCAL_PEERS="n1 n2 n3 n4 n5"
 
-# In an unpacked distribution everything is beside this folder; in a checkout Maven puts it together.
+# In an unpacked distribution everything is beside this directory; in a checkout Maven puts it together.
 if [[ -d $CAIRN_HOME/lib ]]; then
   CAIRN_DIST=$CAIRN_HOME
 else
@@ -37,7 +37,7 @@ help_of() { awk 'NR > 1 { if (!/^#/) exit; sub(/^# ?/, ""); print }' "$1"; }
 
 # ---- Java ----
 
-# The major version of the Java in a folder, or 0. Reading its release file is faster than starting it.
+# The major version of the Java in a directory, or 0. Reading its release file is faster than starting it.
 java_major() {
   local home=$1 version=
   if [[ -r $home/release ]]; then

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A three-member etcd on loopback to compare with. Sourced after common.sh; needs the folder of its programs in CAIRN_ETCD_BIN.
+# A three-member etcd on loopback to compare with. Sourced after common.sh; needs the directory of its programs in CAIRN_ETCD_BIN.
 
 readonly ETCD_ENDPOINTS=127.0.0.1:24379,127.0.0.1:25379,127.0.0.1:26379
 readonly ETCD_READY_SECONDS=30
@@ -11,7 +11,7 @@ etcd_flags=()
 # require_etcd: sets CAIRN_ETCD_BIN, if it is not set, to the current release.
 require_etcd() {
   [[ -n ${CAIRN_ETCD_BIN:-} ]] || CAIRN_ETCD_BIN=$("$CAIRN_HOME/scripts/test/etcd.sh")
-  [[ -n $CAIRN_ETCD_BIN ]] || die "there is no etcd to compare with: set CAIRN_ETCD_BIN to the folder that has it, or install Go"
+  [[ -n $CAIRN_ETCD_BIN ]] || die "there is no etcd to compare with: set CAIRN_ETCD_BIN to the directory that has it, or install Go"
 }
 
 # etcdctl ARGUMENT...: against all members.

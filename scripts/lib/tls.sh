@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The certificates that start-cluster.sh --secure creates in the data folder. If they exist, the cluster uses TLS.
+# The certificates that start-cluster.sh --secure creates in the data directory. If they exist, the cluster uses TLS.
 # Sourced after common.sh.
 
 readonly TLS=$CAIRN_DATA/tls
@@ -35,7 +35,7 @@ client_tls() {
 # Creates the certificates atomically, readable only by this user.
 make_certificates() {
   local folder cert=("$CAIRN_HOME/scripts/cairn" cert)
-  [[ ! -e $TLS ]] || die "$TLS exists but has no ca.pem; move it away, or set CAIRN_DATA to another folder" 2
+  [[ ! -e $TLS ]] || die "$TLS exists but has no ca.pem; move it away, or set CAIRN_DATA to another directory" 2
   folder=$(mktemp -d "$TLS.XXXXXX")
   # Chained with && because set -e has no effect in a subshell followed by ||.
   (

@@ -2,7 +2,7 @@
 # Tests scheduled backup and restore with real S3 servers: SeaweedFS, and rclone with a private CA. The server hangs
 # during an upload and 'cairn backup schedule' is killed; the next schedule continues, and a cluster restored from its
 # backup must have the same hash. Also covers damaged and foreign objects, wrong credentials and a full disk.
-# Needs the ports of n1 and n2 and those of the S3 servers, and 'weed' and 'rclone' in PATH or in the folder WEED_BIN.
+# Needs the ports of n1 and n2 and those of the S3 servers, and 'weed' and 'rclone' in PATH or in the directory WEED_BIN.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

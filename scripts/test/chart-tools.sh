@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fetches the tools that check the Helm chart: Helm, and the Kubernetes, cert-manager and Prometheus operator schemas.
-# Prints their folder. On failure it warns and prints nothing, and the chart check is skipped.
+# Prints their directory. On failure it warns and prints nothing, and the chart check is skipped.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

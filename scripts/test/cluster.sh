@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs operator commands against three peers in a private data folder and checks the output. Needs the ports of n1 to
+# Runs operator commands against three peers in a private data directory and checks the output. Needs the ports of n1 to
 # n3. If etcdctl is in CAIRN_ETCD_BIN or PATH, also tests every endpoint with it.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
@@ -153,7 +153,7 @@ done
 expect "get on the wiped peer" '^yes$' cairn --endpoints="$(endpoint "$follower")" get after-failover
 calmly hashes_equal
 
-step "a stop is clean, however the folder is spelled"
+step "a stop is clean, however the directory is spelled"
 CAIRN_DATA=$(realpath --relative-to=. "$CAIRN_DATA")/ three_stop
 [[ -z $(compgen -G "$CAIRN_DATA/n?.pid") ]] || die "a stopped cluster leaves no pid behind"
 

@@ -43,7 +43,7 @@ mount -t proc proc "$root/proc"
 step "dpkg installs it"
 cp "$package" "$root/cairn.deb"
 inside dpkg --install /cairn.deb >"$work/install.out" 2>&1
-expect "the folder of the data" '^cairn 700$' inside stat -c '%U %a' /var/lib/cairn
+expect "the directory of the data" '^cairn 700$' inside stat -c '%U %a' /var/lib/cairn
 if command -v systemd-analyze >/dev/null; then
   said=$(inside systemd-analyze verify "$UNIT" "${UNIT%.service}-backup.service" 2>&1 | grep -F cairn) || true
   [[ -z $said ]] || die "systemd-analyze verify: $said"

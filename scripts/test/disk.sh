@@ -9,7 +9,7 @@ readonly SCRIPTS=$CAIRN_HOME/scripts
 readonly ENDPOINT=127.0.0.1:24379
 # A slow machine may need most of this, because the restart backoff grows to 30 s.
 readonly WITHIN_SECONDS=180
-# Free space low enough for writes to be rejected, but enough for a checkpoint.
+# Free space low enough for writes to be rejected, but enough for a snapshot.
 readonly ALMOST=$((24 << 20))
 readonly HTTP_HOST=127.0.0.1 HTTP_PORT=24381
 # Deleting a nonexistent key of this size consumes only log space.

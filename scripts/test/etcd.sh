@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the reference etcd, etcdctl and etcdutl from the Go module proxy, at the version in etcd/go.mod, and prints
-# their folder. Without Go it warns and prints nothing, and the comparison is skipped.
+# their directory. Without Go it warns and prints nothing, and the comparison is skipped.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fetches what a Kubernetes node is made of, and an etcd and an S3 server for its test. Installs nothing.
-# Prints their folder. On failure it warns and prints nothing, and the test is skipped.
+# Prints their directory. On failure it warns and prints nothing, and the test is skipped.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

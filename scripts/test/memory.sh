@@ -101,6 +101,6 @@ step "n3 catches up from a snapshot, while the writes go on"
 start n3
 load --clients=8 --val-size=1100000 --key-space=300
 calmly ready n3
-expect "the catch-up" "installed the checkpoint" cat "$directory/n3.log"
+expect "the catch-up" "installed the snapshot" cat "$directory/n3.log"
 running "${NAMES[@]}"
 say "passed: three peers in $LIMIT_MIB MiB each"

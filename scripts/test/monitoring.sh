@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the alert rules and the dashboard: monitoring.sh PORT, the HTTP port of a peer that runs with TLS, and so has all metrics.
-# Needs 'promtool' in PATH or in the folder PROMETHEUS_BIN.
+# Needs 'promtool' in PATH or in the directory PROMETHEUS_BIN.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Gets the older releases of etcd that Cairn imports from, and prints the folder that has 3.4/etcd, 3.5/etcd and 3.6/etcd.
+# Gets the older releases of etcd that Cairn imports from, and prints the directory that has 3.4/etcd, 3.5/etcd and 3.6/etcd.
 # On failure it warns and prints nothing, and only the release of etcd.sh is tried.
 set -euo pipefail
 # shellcheck source=../lib/common.sh

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fetches Playwright, which drives the browser for page.sh, from the npm registry and prints its folder. On failure it
+# Fetches Playwright, which drives the browser for page.sh, from the npm registry and prints its directory. On failure it
 # warns and prints nothing, and the page test is skipped.
 set -euo pipefail
 # shellcheck source=../lib/common.sh

@@ -48,14 +48,14 @@ tls:
 backup:
   # Runs 'cairn backup schedule' in a pod of its own.
   enabled: false
-  # s3://BUCKET/PREFIX, or this folder on the volume of that pod.
+  # s3://BUCKET/PREFIX, or this directory on the volume of that pod.
   target: /var/lib/cairn/backups
   every: 6h
   keep: {hourly: 24, daily: 7, weekly: 4}
   # A secret whose keys become variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL.
   # They are also files in /s3: for a private CA, add its certificate as ca.crt, and AWS_CA_BUNDLE=/s3/ca.crt.
   secret: ""
-  # For S3, room for two backups, which are verified here first. For a folder, room for all that are kept.
+  # For S3, room for two backups, which are verified here first. For a directory, room for all that are kept.
   storage: {size: 20Gi, className: ""}
   resources:
     requests: {cpu: 100m, memory: 512Mi}

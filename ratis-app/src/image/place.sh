@@ -7,7 +7,7 @@ JAVA=$ROOT/usr/lib/java/bin/java
 [[ $(<"$ROOT/usr/lib/java/release") =~ JAVA_VERSION=\"([0-9]+) ]]
 JAVA_MAJOR=${BASH_REMATCH[1]}
 
-# By name: the archive of classes fits only the class path that it was made with, and the order of a folder may change.
+# By name: the archive of classes fits only the class path that it was made with, and the order of a directory may change.
 jars=("$HOME_FOLDER"/lib/*.jar)
 CLASS_PATH=$(IFS=: && printf '%s' "${jars[*]}")
 

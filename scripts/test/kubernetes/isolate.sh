@@ -43,7 +43,7 @@ end_isolation() {
   done
 }
 
-# Inside: hides or protects all that a node writes to outside of its own folder.
+# Inside: hides or protects all that a node writes to outside of its own directory.
 confine_mounts() {
   local folder controllers setting
   for folder in /run /var/log /var/lib; do

@@ -27,7 +27,7 @@ delete_pods() {
 
 delete_claims() { kubectl delete persistentvolumeclaim --wait=false "$@" >/dev/null; }
 
-# volume_of CLAIM: prints its folder.
+# volume_of CLAIM: prints its directory.
 volume_of() { say "$work/volumes/$(kubectl get persistentvolumeclaim "$1" --output='jsonpath={.spec.volumeName}')"; }
 
 # logged POD PATTERN

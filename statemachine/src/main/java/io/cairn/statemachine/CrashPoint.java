@@ -46,20 +46,20 @@ public enum CrashPoint {
     ENTRY_ANSWERED,
     CONFIGURATION_APPLIED,
 
-    CHECKPOINT_BEGUN,
-    /** All checkpoint files exist; none is fsynced. */
-    CHECKPOINT_LINKED,
+    SNAPSHOT_BEGUN,
+    /** All snapshot files exist; none is fsynced. */
+    SNAPSHOT_LINKED,
     /** All its files are durable; there is no manifest. */
-    CHECKPOINT_SYNCED,
-    CHECKPOINT_LISTED,
-    /** The checkpoint has its final name; the directory is not fsynced. */
-    CHECKPOINT_RENAMED,
-    CHECKPOINT_DURABLE,
-    /** Old checkpoints are renamed, but not yet deleted. */
+    SNAPSHOT_SYNCED,
+    SNAPSHOT_LISTED,
+    /** The snapshot has its final name; the directory is not fsynced. */
+    SNAPSHOT_RENAMED,
+    SNAPSHOT_DURABLE,
+    /** Old snapshots are renamed, but not yet deleted. */
     RETIRE_RENAMED,
     RETIRED,
 
-    /** The checkpoint may be reported to the log; no purge was requested yet. */
+    /** The snapshot may be reported to the log; no purge was requested yet. */
     PURGE_ALLOWED,
     /** The configuration is durable outside the log. */
     PURGE_ASKED,
@@ -68,7 +68,7 @@ public enum CrashPoint {
     INSTALL_BEGUN,
     INSTALL_PART_WRITTEN,
     INSTALL_VERIFIED,
-    /** The received directory is now a checkpoint, but the rename is not durable. */
+    /** The received directory is now a snapshot, but the rename is not durable. */
     INSTALL_RENAMED,
     INSTALL_FINISHED,
     /** The store's next generation exists alongside the live one. */

@@ -1,5 +1,7 @@
 package io.cairn.statemachine;
 
+import io.cairn.common.Bytes;
+
 /**
  * A change to one key, as reported to watches.
  *

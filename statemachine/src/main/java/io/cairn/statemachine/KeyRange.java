@@ -1,5 +1,6 @@
 package io.cairn.statemachine;
 
+import io.cairn.common.Bytes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package io.cairn.statemachine;
 
+import io.cairn.common.Bytes;
+
 /**
  * A key as it was after one change.
  *

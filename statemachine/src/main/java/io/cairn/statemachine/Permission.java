@@ -1,5 +1,7 @@
 package io.cairn.statemachine;
 
+import io.cairn.common.Bytes;
+
 /**
  * The access that a role grants to a range of keys.
  *

@@ -1,7 +1,7 @@
 package io.cairn.statemachine;
 
 /**
- * A position in the Raft log, such as the last entry applied or covered by a checkpoint.
+ * A position in the Raft log, such as the last entry applied or covered by a snapshot.
  *
  * @param term term of the entry at the index; 0 only at the start
  * @param index from 1; 0: before the first entry

@@ -1,8 +1,10 @@
 package io.cairn.statemachine;
 
+import io.cairn.common.Bytes;
+
 /**
  * Executes the custom commands of an application that embeds Cairn. Its state is the store: its writes are applied in
- * log order on every peer, are included in checkpoints and backups, and can be read and watched by clients.
+ * log order on every peer, are included in snapshots and backups, and can be read and watched by clients.
  *
  * <p>Every peer runs every command in log order and must produce the same changes and result. {@link #apply} must
  * therefore depend only on its arguments, not on the clock, randomness, files, the network or mutable fields. Peers are

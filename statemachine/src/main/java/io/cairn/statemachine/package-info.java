@@ -1,4 +1,4 @@
-/** What a Cairn cluster replicates: values shared by commands, store and checkpoints. */
+/** What a Cairn cluster replicates: values shared by commands, store and snapshots. */
 @NullMarked
 package io.cairn.statemachine;
 

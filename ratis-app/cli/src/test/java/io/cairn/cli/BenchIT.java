@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
         disabledReason = "SKIPPED: no etcd to measure; pass -Dcairn.etcd.bin=<directory>")
 class BenchIT {
     @Test
-    void shouldRunEveryWorkloadWithoutErrors(@TempDir Path folder) throws IOException {
-        try (RealEtcd etcd = new RealEtcd(folder)) {
+    void shouldRunEveryWorkloadWithoutErrors(@TempDir Path directory) throws IOException {
+        try (RealEtcd etcd = new RealEtcd(directory)) {
             for (String kind : List.of("put", "get", "txn", "mixed", "range", "list", "watch", "renew")) {
                 // On a busy machine a run this short can end before its first response.
                 Await.passes(() -> {

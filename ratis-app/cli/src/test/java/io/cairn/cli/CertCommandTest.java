@@ -18,18 +18,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CertCommandTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private CommandLineRun cert(String... args) {
         String[] all = new String[args.length + 2];
         all[0] = "cert";
         System.arraycopy(args, 0, all, 1, args.length);
-        all[args.length + 1] = "--dir=" + folder;
+        all[args.length + 1] = "--dir=" + directory;
         return CommandLineRun.of(all);
     }
 
     private X509Certificate certificate(String name) throws IOException {
-        return Pem.certificates(Files.readAllBytes(folder.resolve(name))).get(0);
+        return Pem.certificates(Files.readAllBytes(directory.resolve(name))).get(0);
     }
 
     @Test
@@ -47,7 +47,7 @@ class CertCommandTest {
         for (String key : new String[] {"ca.key", "n1.key", "client.key"}) {
             assertEquals(
                     "rw-------",
-                    PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(key))),
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(key))),
                     key);
         }
 
@@ -70,7 +70,7 @@ class CertCommandTest {
                 Set.of(
                         certificate("a.pem").getSerialNumber(),
                         certificate("b.pem").getSerialNumber()),
-                Pem.revoked(Files.readAllBytes(folder.resolve("crl.pem"))));
+                Pem.revoked(Files.readAllBytes(directory.resolve("crl.pem"))));
         assertEquals(ExitCode.ERROR, cert("revoke", "c").exitCode());
     }
 

@@ -122,7 +122,7 @@ final class FakeCairn implements AutoCloseable {
         moved = true;
     }
 
-    /** As a peer that was killed before its first checkpoint, and has no leader to replay its log. */
+    /** As a peer that was killed before its first snapshot, and has no leader to replay its log. */
     void forgetMembers() {
         listsMembers = false;
     }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
         disabledReason = "SKIPPED: locks were NOT compared with etcdctl; pass -Dcairn.etcd.bin=<directory>")
 class LockQueueIT {
     private static final Duration WITHIN = Duration.ofSeconds(60);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     @TempDir
     static Path dir;
@@ -85,7 +85,7 @@ class LockQueueIT {
         long deadline = System.nanoTime() + WITHIN.toNanos();
         while (!condition.call()) {
             assertTrue(System.nanoTime() - deadline < 0, what);
-            TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 

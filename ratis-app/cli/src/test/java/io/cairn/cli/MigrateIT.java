@@ -50,7 +50,7 @@ class MigrateIT {
     private static final long STALL_SECONDS = 6;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private RealEtcd old;
     private RealEtcd young;
@@ -59,8 +59,8 @@ class MigrateIT {
 
     @BeforeEach
     void start() throws IOException {
-        old = new RealEtcd(Files.createDirectory(folder.resolve("old")));
-        young = new RealEtcd(Files.createDirectory(folder.resolve("new")));
+        old = new RealEtcd(Files.createDirectory(directory.resolve("old")));
+        young = new RealEtcd(Files.createDirectory(directory.resolve("new")));
         source = CairnClient.connect(endpoint(old));
         target = CairnClient.connect(endpoint(young));
     }
@@ -210,7 +210,7 @@ class MigrateIT {
     private void restartTarget(String... flags) {
         target.close();
         young.stop();
-        young = new RealEtcd(folder.resolve("new"), flags);
+        young = new RealEtcd(directory.resolve("new"), flags);
         target = CairnClient.connect(endpoint(young));
     }
 

@@ -13,9 +13,9 @@ final class ReferenceEtcd implements AutoCloseable {
     private final RealEtcd etcd;
     private final Etcdctl etcdctl;
 
-    ReferenceEtcd(Path folder) {
-        etcd = new RealEtcd(folder);
-        etcdctl = new Etcdctl(endpoint(), folder);
+    ReferenceEtcd(Path directory) {
+        etcd = new RealEtcd(directory);
+        etcdctl = new Etcdctl(endpoint(), directory);
     }
 
     String endpoint() {

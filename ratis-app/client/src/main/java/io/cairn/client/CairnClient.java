@@ -117,7 +117,7 @@ public final class CairnClient implements AutoCloseable {
         return auth;
     }
 
-    /** Backups to local folders. */
+    /** Backups to local directories. */
     public Backups backups() {
         return backups;
     }
@@ -206,7 +206,7 @@ public final class CairnClient implements AutoCloseable {
          */
         public Builder trust(Path authorities) {
             Tls so = tls();
-            this.tls = new Tls(authorities, so.certificate(), so.key(), so.trustsAnybody());
+            this.tls = new Tls(authorities, so.certificate(), so.key(), so.skipsVerification());
             return this;
         }
 
@@ -219,12 +219,12 @@ public final class CairnClient implements AutoCloseable {
          */
         public Builder certificate(Path certificate, Path key) {
             Tls so = tls();
-            this.tls = new Tls(so.authorities(), certificate, key, so.trustsAnybody());
+            this.tls = new Tls(so.authorities(), certificate, key, so.skipsVerification());
             return this;
         }
 
         /** Enables TLS without verifying the server. For experiments only: allows man-in-the-middle attacks. */
-        public Builder trustAnybody() {
+        public Builder insecureSkipVerify() {
             Tls so = tls();
             this.tls = new Tls(so.authorities(), so.certificate(), so.key(), true);
             return this;

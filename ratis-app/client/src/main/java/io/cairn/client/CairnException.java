@@ -49,7 +49,7 @@ public final class CairnException extends RuntimeException {
         /** The call was cancelled or its thread interrupted. */
         CANCELLED,
         /** The response to a write was lost, and the cluster no longer has it. See {@link #applied()}. */
-        ANSWER_LOST,
+        RESPONSE_LOST,
         /** Any other failure, with the server's message. */
         INTERNAL
     }
@@ -75,7 +75,7 @@ public final class CairnException extends RuntimeException {
     }
 
     /** Whether the failure is transient: the call may succeed later or on another endpoint. */
-    public boolean isPassing() {
+    public boolean isTransient() {
         return switch (kind) {
             case UNAVAILABLE, NO_LEADER, OVERLOADED, TIMEOUT -> true;
             default -> false;

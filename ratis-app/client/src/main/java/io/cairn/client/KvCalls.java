@@ -111,7 +111,7 @@ final class KvCalls {
             result.after(
                     calls.anywhere(inSession, request, session::headers, Effect.ONCE, deadline.left()),
                     (answer, failure) -> {
-                        if (neverApplied(failure, Kind.ANSWER_LOST)) {
+                        if (neverApplied(failure, Kind.RESPONSE_LOST)) {
                             sendIn(sessions.open(deadline));
                             return;
                         }

@@ -195,7 +195,7 @@ public final class Watch implements AutoCloseable {
             }
             Endpoint endpoint = connections.endpoints().get(position);
             CairnException why = Errors.of(Calls.lost(status), true, false, endpoint.text());
-            if (why.isPassing()) {
+            if (why.isTransient()) {
                 connections.failOver(position);
                 openAgain();
             } else {

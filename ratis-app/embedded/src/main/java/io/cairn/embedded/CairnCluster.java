@@ -1,8 +1,8 @@
 package io.cairn.embedded;
 
 import io.cairn.client.CairnClient;
+import io.cairn.common.Bytes;
 import io.cairn.server.PeerFaults;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CairnCluster implements AutoCloseable {
     /** Startup takes a second or two, but far longer on a loaded machine. */
-    private static final Duration READY_WITHIN = Duration.ofMinutes(2);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
     private final Builder builder;
-    private final Path folder;
+    private final Path directory;
     private final LoopbackPorts ports = new LoopbackPorts();
     private final Map<String, Map<String, String>> addresses;
     private final Map<String, CairnPeer> running = new TreeMap<>();
@@ -49,11 +49,11 @@ public final class CairnCluster implements AutoCloseable {
     /** Member ids of the peers that are cut off or paused. */
     private final Set<Long> isolated = ConcurrentHashMap.newKeySet();
 
-    private CairnCluster(Builder builder, Path folder) {
+    private CairnCluster(Builder builder, Path directory) {
         this.builder = builder;
-        this.folder = folder;
+        this.directory = directory;
         this.addresses = ClusterAddresses.in(
-                folder,
+                directory,
                 IntStream.rangeClosed(1, builder.peers).mapToObj(i -> "n" + i).toList(),
                 ports);
         this.client = CairnClient.connect(endpoints().toArray(String[]::new));
@@ -98,7 +98,7 @@ public final class CairnCluster implements AutoCloseable {
     /** Returns the leader's name, ignoring cut-off and paused peers. Waits if an election is in progress. */
     public String leader() throws InterruptedException {
         long began = System.nanoTime();
-        while (System.nanoTime() - began < READY_WITHIN.toNanos()) {
+        while (System.nanoTime() - began < READY_TIMEOUT.toNanos()) {
             for (CairnPeer peer : peers()) {
                 if (peer.isLeader() && peer.isReady() && isReachable(peer)) {
                     return peer.name();
@@ -178,7 +178,7 @@ public final class CairnCluster implements AutoCloseable {
         faults.fillDisk(true);
         long began = System.nanoTime();
         while (!faults.isDiskFull()) {
-            if (System.nanoTime() - began > READY_WITHIN.toNanos()) {
+            if (System.nanoTime() - began > READY_TIMEOUT.toNanos()) {
                 throw new IllegalStateException(name + " does not look at its disk");
             }
             Thread.sleep(1);
@@ -212,12 +212,12 @@ public final class CairnCluster implements AutoCloseable {
         if (running.containsKey(name)) {
             throw new IllegalStateException(name + " runs: stop it first");
         }
-        delete(folder.resolve(name));
+        delete(directory.resolve(name));
     }
 
     /** Starts a stopped peer and waits until it has caught up. */
     public void start(String name) throws InterruptedException {
-        begin(name).awaitReady(READY_WITHIN);
+        begin(name).awaitReady(READY_TIMEOUT);
     }
 
     private Map<String, String> addresses(String name) {
@@ -233,7 +233,7 @@ public final class CairnCluster implements AutoCloseable {
         if (running.containsKey(name)) {
             throw new IllegalArgumentException(name + " runs");
         }
-        CairnPeer.Builder peer = CairnPeer.builder(name, folder.resolve(name));
+        CairnPeer.Builder peer = CairnPeer.builder(name, directory.resolve(name));
         own.forEach(peer::setting);
         peer.setting(
                 "initial-cluster",
@@ -263,21 +263,21 @@ public final class CairnCluster implements AutoCloseable {
         synchronized (this) {
             running.clear();
         }
-        if (builder.folder == null) {
-            delete(folder);
+        if (builder.directory == null) {
+            delete(directory);
         }
     }
 
-    private static void delete(Path folder) {
-        if (!Files.exists(folder)) {
+    private static void delete(Path directory) {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> all = Files.walk(folder)) {
+        try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + folder, e);
+            throw new UncheckedIOException("cannot delete " + directory, e);
         }
     }
 
@@ -287,7 +287,7 @@ public final class CairnCluster implements AutoCloseable {
         private final Map<String, String> settings = new LinkedHashMap<>(Map.of("election-timeout", "500ms"));
 
         private int peers = 1;
-        private @Nullable Path folder;
+        private @Nullable Path directory;
         private @Nullable StateMachine application;
 
         private Builder() {}
@@ -306,7 +306,7 @@ public final class CairnCluster implements AutoCloseable {
          * number of peers. Default: a temporary directory that is deleted on close.
          */
         public Builder data(Path data) {
-            this.folder = data;
+            this.directory = data;
             return this;
         }
 
@@ -329,12 +329,12 @@ public final class CairnCluster implements AutoCloseable {
          * @throws IllegalStateException if the cluster cannot start; the message says why
          */
         public CairnCluster start() {
-            CairnCluster cluster = new CairnCluster(this, folder == null ? temporary() : folder);
+            CairnCluster cluster = new CairnCluster(this, directory == null ? temporary() : directory);
             try {
                 List<CairnPeer> begun =
                         cluster.addresses.keySet().stream().map(cluster::begin).toList();
                 for (CairnPeer peer : begun) {
-                    peer.awaitReady(READY_WITHIN);
+                    peer.awaitReady(READY_TIMEOUT);
                 }
                 return cluster;
             } catch (InterruptedException e) {

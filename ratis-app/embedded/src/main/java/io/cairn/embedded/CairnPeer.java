@@ -1,17 +1,18 @@
 package io.cairn.embedded;
 
+import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.Role;
+import io.cairn.common.Bytes;
+import io.cairn.common.HostPort;
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.log.MemoryPlan;
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.server.Peer;
 import io.cairn.server.PeerFaults;
-import io.cairn.server.boot.DataDirectory;
-import io.cairn.server.boot.StartRefused;
-import io.cairn.server.budget.MemoryPlan;
 import io.cairn.server.config.ConfigException;
-import io.cairn.server.config.HostPort;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
-import io.cairn.server.thread.DaemonThreads;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.StateMachine;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CairnPeer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CairnPeer.class);
-    private static final long LOOK_EVERY_MILLIS = 10;
+    private static final long POLL_INTERVAL_MILLIS = 10;
 
     private final PeerConfig config;
     private final Peer peer;
@@ -91,12 +92,12 @@ public final class CairnPeer implements AutoCloseable {
     }
 
     public String name() {
-        return config.name();
+        return config.log().name();
     }
 
     /** This peer's client endpoints, as {@code host:port}; never empty. */
     public List<String> endpoints() {
-        return config.listenClient().stream().map(HostPort::hostPort).toList();
+        return config.etcd().clients().listen().stream().map(HostPort::hostPort).toList();
     }
 
     /** Whether this peer has caught up and serves clients. */
@@ -130,7 +131,7 @@ public final class CairnPeer implements AutoCloseable {
                 throw new IllegalStateException(name() + " is not ready after " + within + ": it "
                         + peer.info().status().getReason());
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
         }
     }
 
@@ -226,10 +227,11 @@ public final class CairnPeer implements AutoCloseable {
             try {
                 PeerConfig config = PeerConfigReader.read(flags, Map.of(), LOG::warn, DataDirectory::earlierStart);
                 Stop stop = new Stop(onStop);
-                return new CairnPeer(config, Peer.start(config, application, stop::because), stop);
+                return new CairnPeer(
+                        config, Peer.start(config, application, new MetricRegistry(), stop::because), stop);
             } catch (ConfigException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
-            } catch (StartRefused e) {
+            } catch (StartRefusedException e) {
                 throw new IllegalStateException(e.getMessage(), e);
             }
         }

@@ -23,13 +23,13 @@ final class ClusterAddresses {
     private ClusterAddresses() {}
 
     /**
-     * Loads the addresses saved in the folder, or allocates new ones.
+     * Loads the addresses saved in the directory, or allocates new ones.
      *
      * @return the listen settings by peer name
      */
-    static Map<String, Map<String, String>> in(Path folder, List<String> names, LoopbackPorts ports) {
+    static Map<String, Map<String, String>> in(Path directory, List<String> names, LoopbackPorts ports) {
         try {
-            Path file = folder.resolve(FILE);
+            Path file = directory.resolve(FILE);
             return Files.exists(file) ? read(file, names) : choose(file, names, ports);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,8 +1,8 @@
 package io.cairn.embedded;
 
-import io.cairn.server.NoStateMachineException;
-import io.cairn.server.contract.Unavailable;
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.application.NoStateMachineException;
 import io.cairn.statemachine.command.Outcome;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +37,14 @@ public final class SubmitException extends RuntimeException {
         } else if (failure instanceof NoStateMachineException refused) {
             answer.completeExceptionally(
                     new SubmitException(refused.getMessage() + "; the command did not run", true, null));
-        } else if (failure instanceof Unavailable unavailable) {
+        } else if (failure instanceof UnavailableException unavailable) {
             answer.completeExceptionally(of(unavailable));
         } else {
             answer.completeExceptionally(new SubmitException("unexpected: " + failure, false, failure));
         }
     }
 
-    private static SubmitException of(Unavailable unavailable) {
+    private static SubmitException of(UnavailableException unavailable) {
         boolean unknown = switch (unavailable.reason()) {
             case TIMED_OUT, OUTCOME_LOST, LEADER_CHANGED -> true;
             default -> false;

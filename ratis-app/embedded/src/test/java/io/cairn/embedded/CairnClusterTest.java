@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.KeyValue;
+import io.cairn.common.Bytes;
 import io.cairn.embedded.examples.Counter;
-import io.cairn.statemachine.Bytes;
 import io.cairn.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -136,14 +136,14 @@ class CairnClusterTest {
     }
 
     @Test
-    void shouldKeepItsFilesWhereItIsToldTo(@TempDir Path folder) {
-        CairnCluster.Builder builder = CairnCluster.builder().peers(3).data(folder);
+    void shouldKeepItsFilesWhereItIsToldTo(@TempDir Path directory) {
+        CairnCluster.Builder builder = CairnCluster.builder().peers(3).data(directory);
         try (CairnCluster cluster = builder.start();
                 CairnCluster other = CairnCluster.start(1)) {
             cluster.client().kv().put("k", "kept");
             assertTrue(other.client().kv().get("k").isEmpty(), "another cluster");
         }
-        assertTrue(Files.isDirectory(folder.resolve("n1")));
+        assertTrue(Files.isDirectory(directory.resolve("n1")));
         try (CairnCluster again = builder.start()) {
             assertEquals("kept", value(again.client(), "k"));
         }
@@ -153,7 +153,7 @@ class CairnClusterTest {
     }
 
     @Test
-    void shouldSayWhatIsWrong(@TempDir Path folder) throws Exception {
+    void shouldSayWhatIsWrong(@TempDir Path directory) throws Exception {
         IllegalArgumentException wrong = assertThrows(
                 IllegalArgumentException.class,
                 () -> CairnCluster.builder().setting("election-timeout", "soon").start());
@@ -162,7 +162,7 @@ class CairnClusterTest {
             String taken = "http://" + cluster.endpoints().get(0);
             IllegalStateException refused = assertThrows(
                     IllegalStateException.class,
-                    () -> CairnPeer.builder("n1", folder)
+                    () -> CairnPeer.builder("n1", directory)
                             .setting("listen-client-urls", taken)
                             .start());
             assertTrue(String.valueOf(refused.getMessage()).contains("cannot listen on"), refused.getMessage());

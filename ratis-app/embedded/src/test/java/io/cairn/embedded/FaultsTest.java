@@ -12,7 +12,7 @@ import io.cairn.client.GetOptions;
 import io.cairn.client.KeyRange;
 import io.cairn.client.Kv;
 import io.cairn.client.concurrency.HeldLock;
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.testkit.Await;

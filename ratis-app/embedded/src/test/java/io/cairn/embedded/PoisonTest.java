@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
+import io.cairn.common.Bytes;
 import io.cairn.embedded.examples.Counter;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.testkit.Await;
 import java.nio.file.Path;

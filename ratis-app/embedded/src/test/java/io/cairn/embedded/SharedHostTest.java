@@ -35,7 +35,7 @@ class SharedHostTest {
 
     /** Like several etcd members on one machine, configured with only client and peer addresses. */
     @Test
-    void shouldServeMetricsElsewhereWhenTheUsualPortIsTaken(@TempDir Path folder) throws Exception {
+    void shouldServeMetricsElsewhereWhenTheUsualPortIsTaken(@TempDir Path directory) throws Exception {
         try (ServerSocket taken = new ServerSocket();
                 LoopbackPorts ports = new LoopbackPorts()) {
             try {
@@ -44,7 +44,7 @@ class SharedHostTest {
                 assertFalse(taken.isBound());
             }
             Map<String, String> free = ports.addresses(List.of("alone")).get("alone");
-            try (CairnPeer peer = CairnPeer.builder("alone", folder)
+            try (CairnPeer peer = CairnPeer.builder("alone", directory)
                     .setting(LoopbackPorts.CLIENT, free.get(LoopbackPorts.CLIENT))
                     .setting(LoopbackPorts.PEER, free.get(LoopbackPorts.PEER))
                     .start()) {

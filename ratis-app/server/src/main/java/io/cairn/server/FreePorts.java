@@ -1,7 +1,7 @@
 package io.cairn.server;
 
-import io.cairn.server.boot.StartRefused;
-import io.cairn.server.config.HostPort;
+import io.cairn.common.HostPort;
+import io.cairn.log.StartRefusedException;
 import io.cairn.server.config.PeerConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,19 +26,19 @@ final class FreePorts {
 
     private FreePorts() {}
 
-    static void require(PeerConfig config) throws StartRefused {
-        for (Path file : config.clientSockets()) {
+    static void require(PeerConfig config) throws StartRefusedException {
+        for (Path file : config.etcd().clients().sockets()) {
             requireSocket(file);
         }
         // Keep all sockets bound until the end, to detect duplicate addresses and overlaps with a wildcard address.
         List<ServerSocket> held = new ArrayList<>();
         try {
-            for (HostPort endpoint : config.listenClient()) {
+            for (HostPort endpoint : config.etcd().clients().listen()) {
                 held.add(listen("--listen-client-urls", endpoint));
             }
-            held.add(listen("--listen-peer-urls", config.listenPeer()));
-            if (config.httpAsked()) {
-                for (HostPort endpoint : config.listenHttp()) {
+            held.add(listen("--listen-peer-urls", config.log().address().listen()));
+            if (config.etcd().http().explicit()) {
+                for (HostPort endpoint : config.etcd().http().listen()) {
                     held.add(listen("--listen-metrics-urls", endpoint));
                 }
             }
@@ -47,7 +47,7 @@ final class FreePorts {
         }
     }
 
-    private static void requireSocket(Path file) throws StartRefused {
+    private static void requireSocket(Path file) throws StartRefusedException {
         try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             if (isAbandonedSocket(file)) {
                 Files.delete(file);
@@ -55,7 +55,7 @@ final class FreePorts {
             socket.bind(UnixDomainSocketAddress.of(file));
             Files.delete(file);
         } catch (IOException e) {
-            throw new StartRefused("cannot listen on " + file + " (--listen-client-urls): " + e.getMessage());
+            throw new StartRefusedException("cannot listen on " + file + " (--listen-client-urls): " + e.getMessage());
         }
     }
 
@@ -72,7 +72,7 @@ final class FreePorts {
         }
     }
 
-    private static ServerSocket listen(String flag, HostPort endpoint) throws StartRefused {
+    private static ServerSocket listen(String flag, HostPort endpoint) throws StartRefusedException {
         ServerSocket socket = null;
         try {
             socket = new ServerSocket();
@@ -83,8 +83,8 @@ final class FreePorts {
             if (socket != null) {
                 close(socket);
             }
-            throw new StartRefused("cannot listen on " + endpoint.hostPort() + " (" + flag + "): " + e.getMessage()
-                    + "; " + advice(endpoint));
+            throw new StartRefusedException("cannot listen on " + endpoint.hostPort() + " (" + flag + "): "
+                    + e.getMessage() + "; " + advice(endpoint));
         }
     }
 

@@ -1,13 +1,13 @@
 package io.cairn.server;
 
-import io.cairn.server.boot.DataDirectory;
-import io.cairn.server.boot.StartRefused;
+import io.cairn.common.HostPort;
+import io.cairn.log.FailStop.Removed;
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.bootstrap.DataDirectory;
+import io.cairn.log.disk.StartSpace;
 import io.cairn.server.config.ConfigException;
-import io.cairn.server.config.HostPort;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
-import io.cairn.server.contract.FailStop.Removed;
-import io.cairn.server.disk.StartRoom;
 import java.io.IOException;
 import java.security.Security;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public final class PeerMain {
     private static final int EXIT_REMOVED = 4;
 
     /** Out of disk space; a restart succeeds once space has been freed. */
-    private static final int EXIT_NO_ROOM = 5;
+    private static final int EXIT_NO_SPACE = 5;
 
     /** Shorter than a restart, and still spares the name service most reconnection attempts. */
     private static final String NAME_CACHE_SECONDS = "1";
@@ -51,7 +51,7 @@ public final class PeerMain {
         }
         try {
             run(PeerConfigReader.read(args, System.getenv(), LOG::warn, DataDirectory::earlierStart));
-        } catch (ConfigException | StartRefused e) {
+        } catch (ConfigException | StartRefusedException e) {
             refuse(e.getMessage(), EXIT_REFUSED);
         }
     }
@@ -71,17 +71,17 @@ public final class PeerMain {
         SLF4JBridgeHandler.install();
     }
 
-    private static void run(PeerConfig config) throws StartRefused {
+    private static void run(PeerConfig config) throws StartRefusedException {
         for (HostPort endpoint : config.offLoopback()) {
             LOG.warn(
                     "!!! {} can be reached from other machines and there is no TLS: whoever reaches it can read and"
                             + " change everything !!!",
                     endpoint.hostPort());
         }
-        refuseWithoutRoom(config);
+        refuseWithoutSpace(config);
         Peer peer = start(config);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(peer), "stop"));
-        LOG.info("{} started, data in {}", config.name(), config.dataDir());
+        LOG.info("{} started, data in {}", config.log().name(), config.log().dataDir());
         SystemdNotice.sendWhen(peer::serves);
         waitForEver();
     }
@@ -93,21 +93,21 @@ public final class PeerMain {
         }
     }
 
-    private static Peer start(PeerConfig config) throws StartRefused {
+    private static Peer start(PeerConfig config) throws StartRefusedException {
         try {
             return Peer.start(config, PeerMain::failStop);
-        } catch (StartRefused e) {
+        } catch (StartRefusedException e) {
             if (e.getCause() instanceof IOException) {
-                refuseWithoutRoom(config);
+                refuseWithoutSpace(config);
             }
             throw e;
         }
     }
 
-    private static void refuseWithoutRoom(PeerConfig config) {
-        String lacking = StartRoom.lacking(config.dataDir());
+    private static void refuseWithoutSpace(PeerConfig config) {
+        String lacking = StartSpace.lacking(config.log().dataDir());
         if (lacking != null) {
-            refuse(lacking, EXIT_NO_ROOM);
+            refuse(lacking, EXIT_NO_SPACE);
         }
     }
 
@@ -126,7 +126,7 @@ public final class PeerMain {
 
     private static void failStop(String what, Throwable cause) {
         if (STOPPED.compareAndSet(false, true)) {
-            boolean fault = !(cause instanceof StartRefused) && !(cause instanceof Removed);
+            boolean fault = !(cause instanceof StartRefusedException) && !(cause instanceof Removed);
             if (fault) {
                 LOG.error("details of the fault", cause);
             } else {

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 final class SystemdNotice {
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotice.class);
 
-    private static final long LOOK_EVERY_MILLIS = 100;
+    private static final long POLL_INTERVAL_MILLIS = 100;
 
     private SystemdNotice() {}
 
@@ -24,7 +24,7 @@ final class SystemdNotice {
         }
         try {
             while (!serves.getAsBoolean()) {
-                TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
             }
             new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
         } catch (IOException e) {

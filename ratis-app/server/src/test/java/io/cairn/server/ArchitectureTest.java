@@ -12,10 +12,11 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Dependency rules within the server and around the state machine. */
+/** Dependency rules within and between the modules of a peer; Maven enforces the coarse ones. */
 class ArchitectureTest {
     private static JavaClasses all;
 
@@ -23,24 +24,25 @@ class ArchitectureTest {
     static void importClasses() {
         all = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages("io.cairn.server", "io.cairn.statemachine");
+                .importPackages(
+                        "io.cairn.common", "io.cairn.statemachine", "io.cairn.log", "io.cairn.etcd", "io.cairn.server");
     }
 
     /** A rule that matches no classes would pass vacuously. */
     @Test
-    void shouldSeeBothModules() {
-        assertTrue(all.contain("io.cairn.server.raft.ConsensusLog"));
+    void shouldSeeTheModules() {
+        assertTrue(all.contain("io.cairn.log.ratis.RatisLog"));
         assertTrue(all.contain("io.cairn.statemachine.store.Store"));
     }
 
     @Test
     void shouldKeepRatisInsideTheAdapter() {
         noClasses()
-                .that(resideInAPackage("io.cairn..").and(outside("io.cairn.server.raft..")))
+                .that(resideInAPackage("io.cairn..").and(outside("io.cairn.log.ratis..")))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
-                .because("raft/ is the only importer of Ratis and of what it shades")
+                .because("ratis/ is the only importer of Ratis and of what it shades")
                 .check(all);
     }
 
@@ -52,7 +54,7 @@ class ArchitectureTest {
                 .and()
                 .arePublic()
                 .and()
-                .resideInAnyPackage("io.cairn.server.raft", "..raft.model")
+                .resideInAnyPackage("io.cairn.log.ratis", "io.cairn.log.raft")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
@@ -62,7 +64,7 @@ class ArchitectureTest {
     @Test
     void shouldKeepGrpcInsideTheClientPort() {
         noClasses()
-                .that(outside("io.cairn.server.etcd..", "io.cairn.server.admin..", "io.cairn.server.gateway.."))
+                .that(outside("io.cairn.etcd.."))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.grpc..")
@@ -91,7 +93,7 @@ class ArchitectureTest {
                         "org.apache.ratis..",
                         "io.grpc..",
                         "com.google.protobuf..",
-                        "io.cairn.server..",
+                        "io.cairn.log..",
                         "io.cairn.api..",
                         "java.net..",
                         "java.time..")
@@ -120,8 +122,9 @@ class ArchitectureTest {
     @Test
     void shouldHaveNoCyclesBetweenPackages() {
         slices().matching("io.cairn.server.(*)..").should().beFreeOfCycles().check(all);
-        slices().matching("io.cairn.server.etcd.(*)").should().beFreeOfCycles().check(all);
-        slices().matching("io.cairn.server.raft.(*)").should().beFreeOfCycles().check(all);
+        slices().matching("io.cairn.etcd.(*)..").should().beFreeOfCycles().check(all);
+        slices().matching("io.cairn.log.(*)..").should().beFreeOfCycles().check(all);
+        slices().matching("io.cairn.log.ratis.(*)").should().beFreeOfCycles().check(all);
         slices().matching("io.cairn.statemachine.(*)..")
                 .should()
                 .beFreeOfCycles()
@@ -129,22 +132,30 @@ class ArchitectureTest {
     }
 
     @Test
-    void shouldLetNobodyDependOnTheWiring() {
+    void shouldLetNoPartDependOnTheCodeThatAssemblesIt() {
+        for (String assembly : List.of("io.cairn.server", "io.cairn.etcd")) {
+            noClasses()
+                    .that(inPackagesBelow(assembly))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage(assembly)
+                    .check(all);
+        }
         noClasses()
-                .that(inPackagesBelow("io.cairn.server"))
+                .that(outside("io.cairn.log.node", "io.cairn.server"))
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.cairn.server")
+                .resideInAPackage("io.cairn.log.node")
                 .check(all);
     }
 
     @Test
     void shouldKeepRepairsIndependentOfTheAdapter() {
         noClasses()
-                .that(inPackagesBelow("io.cairn.server.raft"))
+                .that(inPackagesBelow("io.cairn.log.ratis"))
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.cairn.server.raft")
+                .resideInAPackage("io.cairn.log.ratis")
                 .check(all);
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.server.boot.StartRefused;
+import io.cairn.log.StartRefusedException;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.testkit.Ports;
@@ -30,7 +30,7 @@ final class FreePortsTest {
     @Test
     void shouldRefuseOneAddressForTwoUrls() throws Exception {
         PeerConfig config = listeningOn("https://127.0.0.1:" + first, "http://127.0.0.1:" + first);
-        String why = assertThrows(StartRefused.class, () -> FreePorts.require(config))
+        String why = assertThrows(StartRefusedException.class, () -> FreePorts.require(config))
                 .getMessage();
         assertTrue(why.startsWith("cannot listen on 127.0.0.1:" + first + " (--listen-client-urls)"), why);
     }
@@ -38,7 +38,7 @@ final class FreePortsTest {
     @Test
     void shouldSayThatAnAddressIsNotOfThisMachine() throws Exception {
         PeerConfig config = listeningOn("https://192.0.2.1:" + first);
-        String why = assertThrows(StartRefused.class, () -> FreePorts.require(config))
+        String why = assertThrows(StartRefusedException.class, () -> FreePorts.require(config))
                 .getMessage();
         assertTrue(why.contains("192.0.2.1 is not an address of this machine"), why);
     }

@@ -3,6 +3,7 @@ package io.cairn.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.testkit.Checkout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,22 +96,10 @@ class TidyTest {
 
     private static List<Path> sources(String below) throws IOException {
         List<Path> found = new ArrayList<>();
-        for (String module : List.of(
-                "statemachine",
-                "ratis-app/api",
-                "ratis-app/chaos",
-                "ratis-app/client",
-                "ratis-app/server",
-                "ratis-app/cli",
-                "ratis-app/embedded",
-                "ratis-app/junit",
-                "ratis-app/spring",
-                "ratis-app/testkit",
-                "ratis-app/tls",
-                "ratis-app/conformance")) {
-            Path folder = root().resolve(module).resolve(below);
-            if (Files.isDirectory(folder)) {
-                try (Stream<Path> files = Files.walk(folder)) {
+        for (String module : modules()) {
+            Path directory = Checkout.ROOT.resolve(module).resolve(below);
+            if (Files.isDirectory(directory)) {
+                try (Stream<Path> files = Files.walk(directory)) {
                     files.filter(f -> f.toString().endsWith(".java")).forEach(found::add);
                 }
             }
@@ -119,12 +108,11 @@ class TidyTest {
         return found;
     }
 
-    private static Path root() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.exists(folder.resolve("statemachine/pom.xml"))) {
-            folder = folder.getParent();
-            assertTrue(folder != null, "no sources around the working directory");
-        }
-        return folder;
+    private static List<String> modules() throws IOException {
+        Stream<String> inApp = Pattern.compile("<module>(.*)</module>")
+                .matcher(Files.readString(Checkout.ROOT.resolve("ratis-app/pom.xml")))
+                .results()
+                .map(module -> "ratis-app/" + module.group(1));
+        return Stream.concat(Stream.of("statemachine"), inApp).toList();
     }
 }

@@ -34,7 +34,7 @@ final class CairnConfigImport
         try (CairnClient client = keys.cluster.client().build()) {
             source.reload(client);
         } catch (CairnException e) {
-            if (!keys.location.isOptional() || !e.isPassing()) {
+            if (!keys.location.isOptional() || !e.isTransient()) {
                 throw new IllegalStateException("cannot import " + keys + ": " + e.getMessage(), e);
             }
         }

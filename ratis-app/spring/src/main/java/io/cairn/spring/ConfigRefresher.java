@@ -21,7 +21,7 @@ final class ConfigRefresher implements SmartLifecycle {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     /** Bounded because a listener may ignore interrupts. */
-    private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Supplier<CairnClient> client;
     private final ConfigurableEnvironment environment;
@@ -92,7 +92,7 @@ final class ConfigRefresher implements SmartLifecycle {
         ending.forEach(Thread::interrupt);
         try {
             for (Thread thread : ending) {
-                thread.join(STOP_WITHIN.toMillis());
+                thread.join(STOP_TIMEOUT.toMillis());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

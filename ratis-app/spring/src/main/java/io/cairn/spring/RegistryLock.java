@@ -61,13 +61,13 @@ final class RegistryLock implements Lock {
     }
 
     /** False also when this thread had the lock and has lost it. */
-    private boolean tryLock(Duration patience) throws InterruptedException {
+    private boolean tryLock(Duration timeout) throws InterruptedException {
         SharedLock lock = registry.use(name);
         int uses = 1;
         try {
             int lost = lock.releaseIfLost();
             uses += lost;
-            if (lost == 0 && lock.tryLock(patience)) {
+            if (lost == 0 && lock.tryLock(timeout)) {
                 uses = 0;
             }
             return uses == 0;

@@ -38,9 +38,9 @@ final class SharedLock {
         return users > 0;
     }
 
-    boolean tryLock(Duration patience) throws InterruptedException {
+    boolean tryLock(Duration timeout) throws InterruptedException {
         long began = System.nanoTime();
-        long nanos = TimeUnit.NANOSECONDS.convert(patience);
+        long nanos = TimeUnit.NANOSECONDS.convert(timeout);
         if (!local.tryLock(nanos, TimeUnit.NANOSECONDS)) {
             return false;
         }

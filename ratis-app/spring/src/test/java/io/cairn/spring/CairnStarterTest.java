@@ -186,7 +186,7 @@ class CairnStarterTest {
                     new FutureTask<>(() -> registry.obtain("orders/1").tryLock());
             new Thread(neighbour).start();
             assertFalse(neighbour.get(WITHIN_SECONDS, TimeUnit.SECONDS));
-            assertTrue(registry.obtain("orders").tryLock(), "another one, though a folder of it in the store");
+            assertTrue(registry.obtain("orders").tryLock(), "another one, though a directory of it in the store");
             registry.obtain("orders").unlock();
             registry.obtain("orders/1").unlock();
             assertFalse(theirs.tryLock(10, TimeUnit.MILLISECONDS));

@@ -1,9 +1,9 @@
 package io.cairn.statemachine.backup;
 
-import io.cairn.statemachine.checkpoint.Checkpoint;
-import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
-import io.cairn.statemachine.checkpoint.Manifest;
-import io.cairn.statemachine.checkpoint.Verification;
+import io.cairn.statemachine.snapshot.CorruptSnapshotException;
+import io.cairn.statemachine.snapshot.Manifest;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.Verification;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A backup directory: a checkpoint ({@code manifest} and {@code files/}), {@code state}, and {@code verified} once it
+ * A backup directory: a snapshot ({@code manifest} and {@code files/}), {@code state}, and {@code verified} once it
  * has passed verification. Not thread-safe.
  *
  * @param verifiedMillis time of the last successful verification, in epoch milliseconds; -1 if never
@@ -28,13 +28,13 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
 
     private static final String AT = "verified ";
 
-    private static final Set<String> ALWAYS = Set.of(Manifest.NAME, Checkpoint.FILES, BackupState.NAME);
+    private static final Set<String> ALWAYS = Set.of(Manifest.NAME, Snapshot.FILES, BackupState.NAME);
 
     /**
      * Reads a backup's metadata and checks file names and sizes, but not contents.
      *
-     * @throws CorruptCheckpointException names the bad file
-     * @throws NoSuchFileException there is no such folder
+     * @throws CorruptSnapshotException names the bad file
+     * @throws NoSuchFileException there is no such directory
      */
     public static Backup open(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
@@ -57,18 +57,18 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
         try {
             return Long.parseLong(at);
         } catch (NumberFormatException e) {
-            throw new CorruptCheckpointException(VERIFIED, "is malformed: " + e.getMessage(), e);
+            throw new CorruptSnapshotException(VERIFIED, "is malformed: " + e.getMessage(), e);
         }
     }
 
     public Path files() {
-        return directory.resolve(Checkpoint.FILES);
+        return directory.resolve(Snapshot.FILES);
     }
 
     /**
      * Reads all files and compares them with their checksums.
      *
-     * @throws CorruptCheckpointException names the first bad file
+     * @throws CorruptSnapshotException names the first bad file
      */
     public void checkContents() throws IOException {
         Verification.contents(files(), manifest);

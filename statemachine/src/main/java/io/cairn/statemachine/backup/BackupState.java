@@ -1,7 +1,7 @@
 package io.cairn.statemachine.backup;
 
 import io.cairn.statemachine.Restore;
-import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
+import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.List;
  * Describes the state in a backup, as reported by the source peer. Stored in a checksummed file.
  *
  * @param peer name of the source peer
- * @param revision of the files, which may be later than what their checkpoint claims
+ * @param revision of the files, which may be later than what their snapshot claims
  * @param compactedRevision of the files; -1 before the first compaction
  * @param hash etcd's HashKV at the revision
  * @param lineage the restores that led to the cluster, newest first
@@ -51,10 +51,10 @@ public record BackupState(String peer, long revision, long compactedRevision, in
                 Long.parseLong(fields[4]));
     }
 
-    static BackupState decode(byte[] bytes) throws CorruptCheckpointException {
+    static BackupState decode(byte[] bytes) throws CorruptSnapshotException {
         List<String> values = CheckedText.decode(NAME, bytes, LINES);
         if (!values.get(0).equals(FORMAT)) {
-            throw new CorruptCheckpointException(NAME, "has format " + values.get(0) + ", this build reads " + FORMAT);
+            throw new CorruptSnapshotException(NAME, "has format " + values.get(0) + ", this build reads " + FORMAT);
         }
         try {
             return new BackupState(
@@ -68,7 +68,7 @@ public record BackupState(String peer, long revision, long compactedRevision, in
                             .map(BackupState::restore)
                             .toList());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new CorruptCheckpointException(NAME, "is malformed: " + e.getMessage(), e);
+            throw new CorruptSnapshotException(NAME, "is malformed: " + e.getMessage(), e);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.cairn.statemachine.backup;
 
-import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
+import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,17 +30,17 @@ public final class CheckedText {
      * @param prefixes what the lines begin with, in order
      * @return the rest of each of these lines, then any further lines in full
      */
-    public static List<String> decode(String name, byte[] bytes, String... prefixes) throws CorruptCheckpointException {
+    public static List<String> decode(String name, byte[] bytes, String... prefixes) throws CorruptSnapshotException {
         String text = new String(bytes, StandardCharsets.UTF_8);
         int end = text.lastIndexOf(SUM);
         if (end < 0 || !text.substring(end).equals(SUM + sum(text.substring(0, end)) + "\n")) {
-            throw new CorruptCheckpointException(name, "its checksum does not match");
+            throw new CorruptSnapshotException(name, "its checksum does not match");
         }
         String[] lines = text.substring(0, end).split("\n");
         List<String> values = new ArrayList<>();
         for (int i = 0; i < prefixes.length; i++) {
             if (i >= lines.length || !lines[i].startsWith(prefixes[i])) {
-                throw new CorruptCheckpointException(name, "has no line '" + prefixes[i] + "' where it should be");
+                throw new CorruptSnapshotException(name, "has no line '" + prefixes[i] + "' where it should be");
             }
             values.add(lines[i].substring(prefixes[i].length()));
         }
@@ -52,11 +52,11 @@ public final class CheckedText {
         String name = String.valueOf(file.getFileName());
         try {
             if (Files.size(file) > MAX_BYTES) {
-                throw new CorruptCheckpointException(name, "is larger than " + MAX_BYTES + " bytes");
+                throw new CorruptSnapshotException(name, "is larger than " + MAX_BYTES + " bytes");
             }
             return Files.readAllBytes(file);
         } catch (NoSuchFileException e) {
-            throw new CorruptCheckpointException(name, "is missing", e);
+            throw new CorruptSnapshotException(name, "is missing", e);
         }
     }
 

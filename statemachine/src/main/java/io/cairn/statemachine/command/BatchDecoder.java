@@ -1,7 +1,7 @@
 package io.cairn.statemachine.command;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.command.BatchCodec.UnknownCommandException;

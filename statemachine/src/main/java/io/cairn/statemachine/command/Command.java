@@ -1,6 +1,6 @@
 package io.cairn.statemachine.command;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.command.Operation.DeleteRange;
 import io.cairn.statemachine.command.Operation.Put;

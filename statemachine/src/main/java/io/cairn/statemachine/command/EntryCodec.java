@@ -1,8 +1,8 @@
 package io.cairn.statemachine.command;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.command.BatchCodec.MalformedBatchException;
 import io.cairn.statemachine.command.BatchCodec.UnknownCommandException;
 import java.nio.BufferUnderflowException;

@@ -1,7 +1,7 @@
 package io.cairn.statemachine.command;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import io.cairn.statemachine.command.Command.PublishMember;
 import io.cairn.statemachine.command.Command.UserCommand;
 import io.cairn.statemachine.command.Outcome.Reason;
-import io.cairn.statemachine.command.Right;
+import io.cairn.statemachine.command.RequiredPermission;
 import io.cairn.statemachine.store.State.LeaseTable;
 import io.cairn.statemachine.store.State.MetaState;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,9 +50,9 @@ final class Access {
             return null;
         }
         if (command instanceof UserCommand asked) {
-            return refuse(state, asked.by(), Right.of(asked.command()));
+            return refuse(state, asked.by(), RequiredPermission.of(asked.command()));
         }
-        return isOfPeers(command) ? null : refuse(state, null, Right.of(command));
+        return isOfPeers(command) ? null : refuse(state, null, RequiredPermission.of(command));
     }
 
     /**
@@ -78,7 +78,7 @@ final class Access {
      * @param who null if unauthenticated
      */
     @Nullable
-    Reason refuse(State state, @Nullable Principal who, Right right) {
+    Reason refuse(State state, @Nullable Principal who, RequiredPermission right) {
         if (tokenKey == null) {
             return null;
         }
@@ -92,17 +92,18 @@ final class Access {
         return who == null ? Reason.NO_USER : Reason.PERMISSION_DENIED;
     }
 
-    private static boolean allows(UserRights rights, @Nullable Principal who, Right right, LeaseTable leases) {
-        if (right instanceof Right.Execute execute) {
+    private static boolean allows(
+            UserRights rights, @Nullable Principal who, RequiredPermission right, LeaseTable leases) {
+        if (right instanceof RequiredPermission.Execute execute) {
             return rights.allow(execute.operation(), leases);
         }
-        if (who == null || right instanceof Right.Admin) {
+        if (who == null || right instanceof RequiredPermission.Admin) {
             return rights.admin();
         }
-        if (right instanceof Right.WriteLease lease) {
+        if (right instanceof RequiredPermission.WriteLease lease) {
             return rights.mayWriteAll(lease.id(), leases);
         }
-        return !(right instanceof Right.ReadLease lease) || rights.mayReadAll(lease.id(), leases);
+        return !(right instanceof RequiredPermission.ReadLease lease) || rights.mayReadAll(lease.id(), leases);
     }
 
     private @Nullable UserRights rights(State state, String user) {

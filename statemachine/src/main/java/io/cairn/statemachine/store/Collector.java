@@ -1,8 +1,8 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.store.RowKeys.IndexValue;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;

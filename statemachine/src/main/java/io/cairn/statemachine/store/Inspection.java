@@ -32,7 +32,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         if (!Files.isDirectory(files)) {
             throw new IOException(files + " is no directory");
         }
-        return Peek.inspect(files);
+        return ReadOnlyStore.inspect(files);
     }
 
     /**
@@ -42,7 +42,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      * @throws IOException they cannot be read
      */
     public static void verify(Path files) throws IOException {
-        Peek.verify(files);
+        ReadOnlyStore.verify(files);
     }
 
     /**

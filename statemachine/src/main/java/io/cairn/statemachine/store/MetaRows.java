@@ -62,7 +62,7 @@ final class MetaRows {
             return StoreMetadata.EMPTY;
         }
         byte[] membership = rows.read(Family.META, MEMBERSHIP);
-        Origins origins = readOrigins(rows);
+        DedupTable origins = readOrigins(rows);
         Membership members = membership == null ? Membership.NONE : parse(membership, MembershipCodec::decode);
         return parse(
                 applied,
@@ -81,8 +81,8 @@ final class MetaRows {
                 : parse(appliedRow, in -> new StoredState(readPosition(in), in.readFixed64(), in.readFixed64()));
     }
 
-    private static Origins readOrigins(Rows rows) {
-        Map<Long, OriginRow> origins = new HashMap<>();
+    private static DedupTable readOrigins(Rows rows) {
+        Map<Long, DedupEntry> origins = new HashMap<>();
         try (Scan scan = rows.scan(Family.META, AFTER_ORIGINS)) {
             for (boolean more = scan.seek(ORIGIN); more; more = scan.next()) {
                 byte[] key = scan.key();
@@ -90,11 +90,11 @@ final class MetaRows {
                 origins.put(id, parse(scan.value(), in -> readOrigin(id, in)));
             }
         }
-        return new Origins(origins);
+        return new DedupTable(origins);
     }
 
-    private static OriginRow readOrigin(long id, ByteReader in) {
-        return new OriginRow(id, in.readFixed64(), in.readFixed64(), in.readFixed64());
+    private static DedupEntry readOrigin(long id, ByteReader in) {
+        return new DedupEntry(id, in.readFixed64(), in.readFixed64(), in.readFixed64());
     }
 
     /** Adds the changed rows to the batch, and always the applied row. */
@@ -113,14 +113,14 @@ final class MetaRows {
         batch.put(meta, FORMAT_ROW, new ByteWriter().writeVarint(FORMAT).toArray());
     }
 
-    private static void writeOrigins(WriteBatch batch, ColumnFamilyHandle meta, Origins before, Origins after)
+    private static void writeOrigins(WriteBatch batch, ColumnFamilyHandle meta, DedupTable before, DedupTable after)
             throws RocksDBException {
-        for (OriginRow row : after.rows().values()) {
+        for (DedupEntry row : after.rows().values()) {
             if (!row.equals(before.row(row.origin()))) {
                 batch.put(meta, originKey(row.origin()), originValue(row));
             }
         }
-        for (OriginRow row : before.rows().values()) {
+        for (DedupEntry row : before.rows().values()) {
             if (after.row(row.origin()) == null) {
                 batch.delete(meta, originKey(row.origin()));
             }
@@ -163,7 +163,7 @@ final class MetaRows {
         return key;
     }
 
-    private static byte[] originValue(OriginRow row) {
+    private static byte[] originValue(DedupEntry row) {
         return new ByteWriter()
                 .writeFixed64(row.incarnation())
                 .writeFixed64(row.nonce())

@@ -40,16 +40,16 @@ final class NativeLibrary {
 
     private static void unpackAndLoad() {
         try {
-            Path folder = Files.createTempDirectory("cairn-rocksdb-");
-            NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
-            try (var files = Files.newDirectoryStream(folder)) {
+            Path directory = Files.createTempDirectory("cairn-rocksdb-");
+            NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+            try (var files = Files.newDirectoryStream(directory)) {
                 for (Path file : files) {
                     Files.delete(file);
                 }
             }
-            Files.delete(folder);
+            Files.delete(directory);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot unpack RocksDB's native library into the temporary folder", e);
+            throw new UncheckedIOException("cannot unpack RocksDB's native library into the temporary directory", e);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupNote;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
@@ -15,7 +15,7 @@ import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.command.Right;
+import io.cairn.statemachine.command.RequiredPermission;
 import io.cairn.statemachine.store.View.Events;
 import io.cairn.statemachine.store.View.HashResult;
 import io.cairn.statemachine.store.View.KeyChange;
@@ -81,7 +81,7 @@ final class PinnedView implements View {
     }
 
     @Override
-    public Outcome.@Nullable Reason refuse(@Nullable Principal who, Right right) {
+    public Outcome.@Nullable Reason refuse(@Nullable Principal who, RequiredPermission right) {
         return access.refuse(rows(), who, right);
     }
 

@@ -111,6 +111,6 @@ public final class Seed {
                 revision,
                 beginning.compact() ? revision : before.compactedRevision(),
                 membership,
-                Origins.NONE.with(membership));
+                DedupTable.NONE.with(membership));
     }
 }

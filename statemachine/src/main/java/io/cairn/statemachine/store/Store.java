@@ -128,7 +128,7 @@ public final class Store implements AutoCloseable {
                 new Overlay(new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision()));
         EntryLimit limit = EntryLimit.of(overlay.meta(), metadata.membership().configuration(), entryBytesMax);
         Execution execution = new Execution(overlay, metadata.membership(), access, position, limit, application);
-        Origins origins = metadata.origins();
+        DedupTable origins = metadata.origins();
         List<Applied> applied = new ArrayList<>(batches.size());
         for (Batch batch : batches) {
             Applied.Why refused = origins.refuse(batch);
@@ -137,7 +137,7 @@ public final class Store implements AutoCloseable {
             } else {
                 applied.add(new Applied.Executed(execution.execute(batch)));
                 origins = origins.with(
-                        new OriginRow(batch.origin(), batch.incarnation(), batch.nonce(), batch.sequence()));
+                        new DedupEntry(batch.origin(), batch.incarnation(), batch.nonce(), batch.sequence()));
             }
         }
         access = execution.access();
@@ -154,7 +154,7 @@ public final class Store implements AutoCloseable {
             return;
         }
         Membership membership = metadata.membership().with(configuration);
-        Origins origins = metadata.origins().with(membership);
+        DedupTable origins = metadata.origins().with(membership);
         write(
                 null,
                 new StoreMetadata(position, metadata.revision(), metadata.compactedRevision(), membership, origins));
@@ -255,7 +255,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** A peer's batch deduplication row in the newest published state; null if it is not a member. */
-    public @Nullable OriginRow origin(long id) {
+    public @Nullable DedupEntry origin(long id) {
         return current().metadata().origins().row(id);
     }
 
@@ -279,7 +279,7 @@ public final class Store implements AutoCloseable {
             view.database().flush();
             checkpoint.createCheckpoint(directory.toAbsolutePath().toString());
         } catch (RocksDBException e) {
-            throw new IOException("cannot write a checkpoint to " + directory + ": " + e.getMessage(), e);
+            throw new IOException("cannot write a snapshot to " + directory + ": " + e.getMessage(), e);
         }
     }
 
@@ -428,7 +428,7 @@ public final class Store implements AutoCloseable {
         if (!Files.isDirectory(files)) {
             throw new IOException(files + " is no directory");
         }
-        return Peek.state(files);
+        return ReadOnlyStore.state(files);
     }
 
     /** Flushes and closes the store; open views keep the database open. Apply thread. */

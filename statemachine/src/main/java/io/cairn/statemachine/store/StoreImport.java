@@ -1,6 +1,6 @@
 package io.cairn.statemachine.store;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
@@ -132,7 +132,7 @@ public final class StoreImport implements AutoCloseable {
         attachLeases();
         auth.changes().forEach((key, row) -> row.ifPresent(value -> put(Family.META, key.array(), value)));
         long last = Math.max(revision, compactedRevision);
-        StoreMetadata all = new StoreMetadata(POSITION, last, compactedRevision, Membership.NONE, Origins.NONE);
+        StoreMetadata all = new StoreMetadata(POSITION, last, compactedRevision, Membership.NONE, DedupTable.NONE);
         try {
             MetaRows.writeFormat(batch, database.handle(Family.META));
             MetaRows.write(batch, database.handle(Family.META), StoreMetadata.EMPTY, all);

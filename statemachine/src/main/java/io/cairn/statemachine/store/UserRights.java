@@ -1,6 +1,6 @@
 package io.cairn.statemachine.store;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.Permission.Type;

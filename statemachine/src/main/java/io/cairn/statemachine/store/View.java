@@ -1,8 +1,8 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupNote;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
@@ -16,7 +16,7 @@ import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.command.Right;
+import io.cairn.statemachine.command.RequiredPermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -70,7 +70,7 @@ public interface View extends AutoCloseable {
      *
      * @param who null if unauthenticated
      */
-    Outcome.@Nullable Reason refuse(@Nullable Principal who, Right right);
+    Outcome.@Nullable Reason refuse(@Nullable Principal who, RequiredPermission right);
 
     /** An identity token for this view's users and roles, replaced whenever they may have changed. Cheap. */
     Object usersAndRoles();

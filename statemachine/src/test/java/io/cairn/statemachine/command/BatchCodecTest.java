@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupNote;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.command.BatchCodec.MalformedBatchException;
 import io.cairn.statemachine.command.BatchCodec.UnknownCommandException;
 import io.cairn.statemachine.command.Command.Compact;

@@ -2,7 +2,7 @@ package io.cairn.statemachine.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Command.LeaseGrant;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
@@ -39,7 +39,7 @@ import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.Outcome.Reason;
-import io.cairn.statemachine.command.Right;
+import io.cairn.statemachine.command.RequiredPermission;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -212,9 +212,9 @@ class AccessTest {
         assertEquals(Reason.LEASE_NOT_FOUND, by(EVE, new LeaseRevoke(9)));
         assertNull(by(EVE, new LeaseGrant(9, 10)));
         try (View view = fixture.store.view()) {
-            assertEquals(Reason.PERMISSION_DENIED, view.refuse(EVE, new Right.ReadLease(7)));
-            assertNull(view.refuse(EVE, new Right.ReadLease(9)));
-            assertNull(view.refuse(ROOT, new Right.ReadLease(7)));
+            assertEquals(Reason.PERMISSION_DENIED, view.refuse(EVE, new RequiredPermission.ReadLease(7)));
+            assertNull(view.refuse(EVE, new RequiredPermission.ReadLease(9)));
+            assertNull(view.refuse(ROOT, new RequiredPermission.ReadLease(7)));
         }
     }
 
@@ -261,15 +261,15 @@ class AccessTest {
             fixture.applyOne(ENABLE);
             try (View then = fixture.store.view()) {
                 by(ROOT, new DeleteUser("eve"));
-                assertNull(before.refuse(null, Right.read(KeyRange.all())));
-                assertNull(then.refuse(EVE, Right.read(new KeyRange(E, F))));
-                assertEquals(Reason.NO_USER, then.refuse(null, Right.read(KeyRange.single(E))));
-                assertEquals(Reason.PERMISSION_DENIED, then.refuse(EVE, Right.ADMIN));
+                assertNull(before.refuse(null, RequiredPermission.read(KeyRange.all())));
+                assertNull(then.refuse(EVE, RequiredPermission.read(new KeyRange(E, F))));
+                assertEquals(Reason.NO_USER, then.refuse(null, RequiredPermission.read(KeyRange.single(E))));
+                assertEquals(Reason.PERMISSION_DENIED, then.refuse(EVE, RequiredPermission.ADMIN));
             }
         }
         try (View after = fixture.store.view()) {
-            assertEquals(Reason.LOGGED_OUT, after.refuse(EVE, Right.read(new KeyRange(E, F))));
-            assertEquals(Reason.LOGGED_OUT, after.refuse(EVE, Right.USER));
+            assertEquals(Reason.LOGGED_OUT, after.refuse(EVE, RequiredPermission.read(new KeyRange(E, F))));
+            assertEquals(Reason.LOGGED_OUT, after.refuse(EVE, RequiredPermission.USER));
         }
     }
 
@@ -313,8 +313,8 @@ class AccessTest {
         assertEquals(ENABLE.key(), fixture.store.tokenKey());
         assertNotNull(steady.store.tokenKey());
         try (View view = fixture.store.view()) {
-            assertNull(view.refuse(EVE, Right.read(KeyRange.single(E))));
-            assertEquals(Reason.PERMISSION_DENIED, view.refuse(EVE, Right.read(KeyRange.single(W))));
+            assertNull(view.refuse(EVE, RequiredPermission.read(KeyRange.single(E))));
+            assertEquals(Reason.PERMISSION_DENIED, view.refuse(EVE, RequiredPermission.read(KeyRange.single(W))));
         }
         steady.close();
         restarting.close();

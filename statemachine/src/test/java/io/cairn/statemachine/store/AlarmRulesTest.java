@@ -31,13 +31,13 @@ class AlarmRulesTest {
             new Txn(List.of(), List.of(), List.of(new Txn(List.of(), List.of(), List.of(Fixture.put("a", "2")))));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Fixture fixture;
 
     @BeforeEach
     void open() throws IOException {
-        fixture = new Fixture(folder);
+        fixture = new Fixture(directory);
         fixture.applyOne(PUT);
         fixture.applyOne(Fixture.put("b", "1"));
     }

@@ -2,7 +2,7 @@ package io.cairn.statemachine.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.command.AuthCommand;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.Permission.Type;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Member;
@@ -77,7 +77,7 @@ class BatchRulesTest {
         assertInstanceOf(Applied.Executed.class, apply(ORIGIN, 2, NONCE, 5));
         assertEquals(skipped(Applied.Why.DUPLICATE), apply(ORIGIN, 2, NONCE, 4));
         assertInstanceOf(Applied.Executed.class, apply(ORIGIN, 3, NONCE + 1, 1));
-        assertEquals(new OriginRow(ORIGIN, 3, NONCE + 1, 1), fixture.store.origin(ORIGIN));
+        assertEquals(new DedupEntry(ORIGIN, 3, NONCE + 1, 1), fixture.store.origin(ORIGIN));
         assertEquals(4, fixture.all().get(0).modRevision(), "three puts");
         assertEquals(new Position(1, fixture.index), fixture.store.position(), "skipped ones count as applied");
     }
@@ -128,7 +128,7 @@ class BatchRulesTest {
         fixture.store.applyConfiguration(fixture.next(), joint);
         assertEquals(List.of(5L, 6L, ORIGIN), members().stream().map(Member::id).toList());
         assertEquals(List.of("http://host5:2380"), members().get(0).peerUrls());
-        assertEquals(new OriginRow(6, 0, 0, 0), fixture.store.origin(6));
+        assertEquals(new DedupEntry(6, 0, 0, 0), fixture.store.origin(6));
         assertInstanceOf(Applied.Executed.class, apply(6, 1, 1, 1));
 
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(ORIGIN, 5));
@@ -153,7 +153,7 @@ class BatchRulesTest {
     void shouldKeepMembersAndOriginsOverARestart() throws Exception {
         fixture.applyOne(publish(ORIGIN, "n1"));
         List<Member> before = members();
-        OriginRow row = fixture.store.origin(ORIGIN);
+        DedupEntry row = fixture.store.origin(ORIGIN);
         fixture.close();
         fixture = new Fixture(directory);
         assertEquals(before, members());

@@ -37,13 +37,13 @@ class ClusterRulesTest {
     private static final Participant OLD = new Participant(Fixture.ORIGIN, "host161:2380", true);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Fixture fixture;
 
     @BeforeEach
     void open() throws IOException {
-        fixture = new Fixture(folder);
+        fixture = new Fixture(directory);
     }
 
     @AfterEach
@@ -162,7 +162,7 @@ class ClusterRulesTest {
         fixture.applyOne(new SetAlarm(alarm, true));
         List<Invitation> before = invitations();
         fixture.close();
-        fixture = new Fixture(folder);
+        fixture = new Fixture(directory);
         assertEquals(before, invitations());
         assertEquals(List.of(alarm), fixture.store.alarms());
     }
@@ -182,7 +182,7 @@ class ClusterRulesTest {
         accept(new NoteBackup(new BackupNote(0, 90)));
         accept(add(NEW, true, "http://b:2380"));
         fixture.close();
-        fixture = new Fixture(folder);
+        fixture = new Fixture(directory);
         assertEquals(new BackupNote(1000, 90), backups(), "a new interval does not make the last backup forgotten");
     }
 

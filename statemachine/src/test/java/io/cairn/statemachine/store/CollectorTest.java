@@ -4,7 +4,7 @@ import static io.cairn.statemachine.store.Fixture.delete;
 import static io.cairn.statemachine.store.Fixture.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.command.Command.Compact;
 import java.nio.file.Path;

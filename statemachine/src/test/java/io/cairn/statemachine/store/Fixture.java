@@ -1,6 +1,6 @@
 package io.cairn.statemachine.store;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.KeyRange;
@@ -43,7 +43,7 @@ final class Fixture implements AutoCloseable {
         if (index == 0) {
             store.applyConfiguration(next(), configuration(ORIGIN));
         } else {
-            OriginRow row = store.origin(ORIGIN);
+            DedupEntry row = store.origin(ORIGIN);
             sequence = row == null ? 0 : row.sequence();
         }
     }

@@ -18,7 +18,7 @@ class FlushTest {
     private static final int WITHIN_SECONDS = 60;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /**
      * By default a flush waits until it would not stall writers. Under load that never happens, and the log keeps
@@ -27,7 +27,7 @@ class FlushTest {
      */
     @Test
     void shouldNotWaitForQuiet() throws IOException, RocksDBException {
-        Database database = Database.open(folder, StoreOptions.DEFAULTS, true);
+        Database database = Database.open(directory, StoreOptions.DEFAULTS, true);
         write(database);
         database.flush();
         for (ColumnFamilyHandle family : database.handles()) {
@@ -50,7 +50,7 @@ class FlushTest {
     /** A checkpoint asks for a flush while the previous one is still under way. */
     @Test
     void shouldAcceptWritesWhileTwoMemtablesWaitToBeFlushed() throws IOException, RocksDBException {
-        Database database = Database.open(folder, StoreOptions.DEFAULTS, true);
+        Database database = Database.open(directory, StoreOptions.DEFAULTS, true);
         database.rocks().pauseBackgroundWork();
         try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true).setWaitForFlush(false);
                 WriteOptions impatient = new WriteOptions().setNoSlowdown(true)) {

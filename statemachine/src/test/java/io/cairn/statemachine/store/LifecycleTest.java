@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.statemachine.Bytes;
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Position;

@@ -1,7 +1,7 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteWriter;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;

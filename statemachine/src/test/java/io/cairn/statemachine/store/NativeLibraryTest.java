@@ -14,7 +14,7 @@ import org.rocksdb.Options;
 
 class NativeLibraryTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     /** A process that exits as if killed, without running shutdown hooks. */
     static final class Killed {
@@ -30,8 +30,8 @@ class NativeLibraryTest {
 
     @Test
     void shouldLeaveNothingBehindWhenTheProcessIsKilled() throws Exception {
-        Path output = folder.resolve("output");
-        Path temporary = Files.createDirectory(folder.resolve("temporary"));
+        Path output = directory.resolve("output");
+        Path temporary = Files.createDirectory(directory.resolve("temporary"));
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Djava.io.tmpdir=" + temporary,

@@ -12,22 +12,22 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RocksFailuresTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void shouldTakeAWrongManifestNumberForDamage() throws IOException {
-        Database.open(folder, StoreOptions.DEFAULTS, true).release();
-        Path current = folder.resolve("CURRENT");
+        Database.open(directory, StoreOptions.DEFAULTS, true).release();
+        Path current = directory.resolve("CURRENT");
         Files.writeString(current, Files.readString(current).replace("MANIFEST-0", "MANIFEST-2"));
         FaultException fault =
-                assertThrows(FaultException.class, () -> Database.open(folder, StoreOptions.DEFAULTS, false));
+                assertThrows(FaultException.class, () -> Database.open(directory, StoreOptions.DEFAULTS, false));
         assertTrue(fault.isDamage());
     }
 
     @Test
     void shouldNotTakeALockedStoreForDamaged() throws IOException {
-        Database first = Database.open(folder, StoreOptions.DEFAULTS, true);
-        assertThrows(IOException.class, () -> Database.open(folder, StoreOptions.DEFAULTS, false));
+        Database first = Database.open(directory, StoreOptions.DEFAULTS, true);
+        assertThrows(IOException.class, () -> Database.open(directory, StoreOptions.DEFAULTS, false));
         first.release();
     }
 }

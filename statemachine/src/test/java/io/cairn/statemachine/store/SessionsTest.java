@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
@@ -43,13 +43,13 @@ class SessionsTest {
     private static final Put PUT = Fixture.put("a", "1");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Fixture fixture;
 
     @BeforeEach
     void open() throws IOException {
-        fixture = new Fixture(folder.resolve("store"));
+        fixture = new Fixture(directory.resolve("store"));
         assertFalse(fixture.store.hasSessions());
         assertEquals(new Outcome.SessionOpened(1, 0), fixture.applyOne(new OpenSession(NONCE)));
         assertTrue(fixture.store.hasSessions());
@@ -89,15 +89,15 @@ class SessionsTest {
     @Test
     void shouldRememberAfterARestartAndInASnapshot() throws IOException {
         Outcome first = fixture.applyOne(write(1, PUT));
-        fixture.store.writeCheckpoint(folder.resolve("snapshot"));
-        try (Fixture other = new Fixture(folder.resolve("other"))) {
-            assertTrue(other.store.install(folder.resolve("snapshot")));
+        fixture.store.writeCheckpoint(directory.resolve("snapshot"));
+        try (Fixture other = new Fixture(directory.resolve("other"))) {
+            assertTrue(other.store.install(directory.resolve("snapshot")));
             other.index = fixture.index;
             other.sequence = fixture.sequence;
             assertEquals(first, other.applyOne(write(1, PUT)));
         }
         fixture.close();
-        fixture = new Fixture(folder.resolve("store"));
+        fixture = new Fixture(directory.resolve("store"));
         assertEquals(first, fixture.applyOne(write(1, PUT)));
     }
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.StateMachine;
@@ -38,13 +38,13 @@ class StateMachineTest {
     private static final long ENTRY_BYTES_MAX = 100_000;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Fixture fixture;
 
     @BeforeEach
     void open() throws IOException {
-        fixture = new Fixture(folder, ENTRY_BYTES_MAX);
+        fixture = new Fixture(directory, ENTRY_BYTES_MAX);
     }
 
     @AfterEach

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "backup",
-        description = "Copies of the cluster's state in a folder or an S3-compatible store",
+        description = "Copies of the cluster's state in a directory or an S3-compatible store",
         subcommands = {
             BackupCommand.Save.class,
             BackupListCommand.class,
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             BackupCommand.Unschedule.class
         })
 public final class BackupCommand extends CommandGroup {
-    static final String TARGET = "folder of backups, or s3://BUCKET/PREFIX";
+    static final String TARGET = "directory of backups, or s3://BUCKET/PREFIX";
 
     @Command(
             name = "save",
@@ -42,7 +42,7 @@ public final class BackupCommand extends CommandGroup {
                     "Saves the state of the connected peer as a new backup in TARGET, sharing files with earlier ones there,"
                             + " after it has opened a scratch copy and compared its hash with the peer's")
     static final class Save extends ClientCommand {
-        @Parameters(paramLabel = "TARGET", description = TARGET + "; a folder is made if need be")
+        @Parameters(paramLabel = "TARGET", description = TARGET + "; a directory is made if need be")
         private String target = "";
 
         @Option(
@@ -102,7 +102,7 @@ public final class BackupCommand extends CommandGroup {
         @Parameters(
                 paramLabel = "BACKUP",
                 description =
-                        "a backup, a folder of backups or s3://BUCKET/PREFIX (the newest counts), or a snapshot file of"
+                        "a backup, a directory of backups or s3://BUCKET/PREFIX (the newest counts), or a snapshot file of"
                                 + " etcdctl snapshot save, of Cairn or of etcd")
         private String source = "";
 
@@ -150,7 +150,7 @@ public final class BackupCommand extends CommandGroup {
         @Parameters(
                 paramLabel = "BACKUP",
                 description =
-                        "a backup, a folder of backups or s3://BUCKET/PREFIX (the newest counts), or a snapshot file of"
+                        "a backup, a directory of backups or s3://BUCKET/PREFIX (the newest counts), or a snapshot file of"
                                 + " etcdctl snapshot save, of Cairn or of etcd")
         private String source = "";
 

@@ -29,7 +29,7 @@ final class BackupLoop {
     static final int ONCE_ATTEMPTS = 6;
 
     /** How often to look up while waiting: clocks jump, machines get suspended, and clusters get restored. */
-    private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
 
     /** A backup is due soon if at most 1/SOON of the interval is left. */
     private static final int SOON = 10;
@@ -98,7 +98,7 @@ final class BackupLoop {
                 round(schedule.every().dividedBy(SOON));
                 return;
             } catch (TransientFailure | CairnException e) {
-                if (attempt == ONCE_ATTEMPTS || e instanceof CairnException call && !call.isPassing()) {
+                if (attempt == ONCE_ATTEMPTS || e instanceof CairnException call && !call.isTransient()) {
                     throw e;
                 }
                 backOff(e, ONCE_RETRY_MIN.multipliedBy(1L << (attempt - 1)));
@@ -183,7 +183,7 @@ final class BackupLoop {
         List<BackupName> good = backups.good();
         Duration left = schedule.untilNext(good, time.now());
         while (!left.isZero() && !isReplaced(backups.clusterId())) {
-            time.sleep(min(left, LOOK_EVERY));
+            time.sleep(min(left, POLL_INTERVAL));
             left = schedule.untilNext(good, time.now());
         }
     }

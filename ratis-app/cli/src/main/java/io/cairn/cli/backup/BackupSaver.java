@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /** Saves the state of the connected peer as a verified backup. */
 final class BackupSaver {
-    private static final Duration UPDATE_EVERY = Duration.ofMillis(200);
+    private static final Duration UPDATE_INTERVAL = Duration.ofMillis(200);
     private static final int PERCENT = 100;
 
     private final CairnClient client;
@@ -40,7 +40,7 @@ final class BackupSaver {
     /** @param proof the verification result */
     record Made(BackupSaved saved, Map<String, String> proof, Added added) {
         String name() {
-            return FolderBackups.name(saved.directory());
+            return DirectoryBackups.name(saved.directory());
         }
 
         void describe(Consumer<String> lines) {
@@ -91,17 +91,18 @@ final class BackupSaver {
     }
 
     private BackupSaved receive(Peer peer, BackupTarget target) throws IOException {
-        ProgressLine line = new ProgressLine(console, UPDATE_EVERY);
+        ProgressLine line = new ProgressLine(console, UPDATE_INTERVAL);
         long start = System.nanoTime();
         try {
             return client.backups()
                     .save(
                             peer.endpoint(),
-                            target.folder(),
+                            target.directory(),
                             timeout,
                             (done, total) -> line.update(() -> progress(peer, done, total, System.nanoTime() - start)));
         } catch (IOException e) {
-            throw new IOException("cannot write the backup to " + target.folder() + ": " + BackupStaging.reason(e), e);
+            throw new IOException(
+                    "cannot write the backup to " + target.directory() + ": " + BackupStaging.reason(e), e);
         } finally {
             line.end();
         }

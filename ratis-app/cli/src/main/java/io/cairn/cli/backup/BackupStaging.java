@@ -28,7 +28,7 @@ final class BackupStaging {
                     + " last, and needs room for two; default: $XDG_CACHE_HOME/cairn or ~/.cache/cairn")
     private @Nullable Path staging;
 
-    private Path folder() {
+    private Path directory() {
         String cache = System.getenv(CACHE_VARIABLE);
         return staging != null
                 ? staging
@@ -38,7 +38,9 @@ final class BackupStaging {
     }
 
     BackupTarget open(String target) throws IOException {
-        return S3Address.is(target) ? BucketTarget.open(address(target), folder()) : new FolderTarget(Path.of(target));
+        return S3Address.is(target)
+                ? BucketTarget.open(address(target), directory())
+                : new DirectoryTarget(Path.of(target));
     }
 
     static S3Address address(String target) {
@@ -56,8 +58,10 @@ final class BackupStaging {
                 return fetched(source, work);
             }
             RestoreSource found = RestoreSource.local(Path.of(source));
-            Path folder = found.path().toAbsolutePath().normalize().getParent();
-            return folder == null ? work.apply(found) : recordingDamage(new FolderBackups(folder), found, work);
+            Path directory = found.path().toAbsolutePath().normalize().getParent();
+            return directory == null
+                    ? work.apply(found)
+                    : recordingDamage(new DirectoryBackups(directory), found, work);
         } catch (IOException e) {
             throw failure(e);
         }
@@ -66,7 +70,7 @@ final class BackupStaging {
     private <T> T fetched(String source, Function<RestoreSource, T> work) throws IOException {
         S3Address address = address(source);
         try (BucketBackups store = BucketBackups.open(address);
-                StagingFolder fetched = StagingFolder.toFetch(folder(), address)) {
+                StagingDirectory fetched = StagingDirectory.toFetch(directory(), address)) {
             try {
                 return recordingDamage(store, RestoreSource.fetch(store, address, fetched.path()), work);
             } finally {
@@ -81,7 +85,7 @@ final class BackupStaging {
             return work.apply(found);
         } catch (CliException e) {
             if (String.valueOf(e.getMessage()).contains(CORRUPT)) {
-                Scrub.recordDamage(store, FolderBackups.name(found.path()));
+                Scrub.recordDamage(store, DirectoryBackups.name(found.path()));
                 throw new CliException(
                         ExitCode.ERROR,
                         e.getMessage() + "; `cairn backup list " + store.location() + "` shows the others there");
@@ -90,11 +94,11 @@ final class BackupStaging {
         }
     }
 
-    /** Records that the backup that was downloaded to this path is intact. In a folder, its verification has done so. */
+    /** Records that the backup that was downloaded to this path is intact. In a directory, its verification has done so. */
     static void recordIntact(String source, Path path) {
         if (S3Address.is(source)) {
             try (BackupStore store = BackupStore.open(source)) {
-                Scrub.recordIntact(store, FolderBackups.name(path));
+                Scrub.recordIntact(store, DirectoryBackups.name(path));
             } catch (IOException e) {
                 throw failure(e);
             }
@@ -120,7 +124,7 @@ final class BackupStaging {
         return tells ? Objects.requireNonNull(e.getMessage()) : e.toString();
     }
 
-    /** A path in the staging folder means nothing to the user, who named the store. */
+    /** A path in the staging directory means nothing to the user, who named the store. */
     static String named(String source, Map<String, String> proof) {
         String path = proof.getOrDefault("path", "");
         return S3Address.is(source)

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The backups in a folder or a bucket, of any number of clusters. Not thread-safe. Every failure is an
+ * The backups in a directory or a bucket, of any number of clusters. Not thread-safe. Every failure is an
  * {@link IOException} with a one-line message for the operator.
  */
 interface BackupStore extends AutoCloseable {
@@ -20,7 +20,7 @@ interface BackupStore extends AutoCloseable {
     static BackupStore open(String location) throws IOException {
         return S3Address.is(location)
                 ? BucketBackups.open(BackupStaging.address(location))
-                : new FolderBackups(Path.of(location));
+                : new DirectoryBackups(Path.of(location));
     }
 
     static Optional<StoredBackup> named(List<StoredBackup> backups, String name) {

@@ -8,14 +8,14 @@ import java.util.function.Consumer;
  * Where backups are stored. A backup is good only once it is complete and verified. Not thread-safe. Every failure is
  * an {@link IOException} with a one-line message for the operator.
  */
-sealed interface BackupTarget extends AutoCloseable permits FolderTarget, BucketTarget {
-    /** A local folder of backups. Save and verify a backup there before {@link #add}. */
-    Path folder();
+sealed interface BackupTarget extends AutoCloseable permits DirectoryTarget, BucketTarget {
+    /** A local directory of backups. Save and verify a backup there before {@link #add}. */
+    Path directory();
 
     BackupStore store();
 
     /**
-     * Adds a verified backup from {@link #folder} to the {@link #store}, and repairs damaged files that it shares.
+     * Adds a verified backup from {@link #directory} to the {@link #store}, and repairs damaged files that it shares.
      *
      * @param steps is told of each repair
      */
@@ -28,7 +28,7 @@ sealed interface BackupTarget extends AutoCloseable permits FolderTarget, Bucket
      * What was added.
      *
      * @param path as an operator names it
-     * @param uploadedFiles that the store did not have yet; 0 for a folder
+     * @param uploadedFiles that the store did not have yet; 0 for a directory
      * @param uploadedBytes of these files
      */
     record Added(String path, int uploadedFiles, long uploadedBytes) {

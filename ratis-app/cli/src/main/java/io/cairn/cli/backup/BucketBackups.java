@@ -157,27 +157,27 @@ final class BucketBackups implements BackupStore {
      * Downloads a backup. Does not verify it against its manifest. Leaves out the {@code verified} file: a restore does
      * not need it, and would refuse a damaged one.
      *
-     * @param into the parent folder for the download
-     * @return the backup's folder, in the local layout
+     * @param into the parent directory for the download
+     * @return the backup's directory, in the local layout
      */
     Path fetch(BackupName backup, Path into) throws IOException {
         String name = backup.text();
         if (!names().contains(name)) {
             throw new IOException("there is no backup " + name + " in " + address);
         }
-        Path folder = into.resolve(name);
-        Files.createDirectories(folder.resolve(DataFile.FOLDER));
-        Files.write(folder.resolve(BackupText.STATE), text(name, BackupText.STATE));
+        Path directory = into.resolve(name);
+        Files.createDirectories(directory.resolve(DataFile.DIRECTORY));
+        Files.write(directory.resolve(BackupText.STATE), text(name, BackupText.STATE));
         byte[] manifest = text(name, BackupText.MANIFEST);
         if (BackupManifest.decode(manifest).isEmpty()) {
             manifest = objects.readManifest(name, BucketObjects.INTENT).orElse(manifest);
         }
-        Files.write(folder.resolve(BackupText.MANIFEST), manifest);
+        Files.write(directory.resolve(BackupText.MANIFEST), manifest);
         for (DataFile file :
                 BackupManifest.decode(manifest).map(BackupManifest::files).orElse(List.of())) {
-            objects.download(file, file.in(folder));
+            objects.download(file, file.in(directory));
         }
-        return folder;
+        return directory;
     }
 
     private byte[] text(String name, String text) throws IOException {

@@ -37,7 +37,7 @@ final class BucketObjects {
         this.address = address;
         this.bucket = bucket;
         this.texts = address.prefix() + "backups/";
-        this.data = address.prefix() + DataFile.FOLDER + "/";
+        this.data = address.prefix() + DataFile.DIRECTORY + "/";
     }
 
     S3Address address() {

@@ -5,29 +5,29 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** An object store. Backups are made and verified in a local folder, then uploaded: a slow store never holds up a peer. */
+/** An object store. Backups are made and verified in a local directory, then uploaded: a slow store never holds up a peer. */
 final class BucketTarget implements BackupTarget {
     private final BucketBackups store;
-    private final StagingFolder staging;
+    private final StagingDirectory staging;
 
-    BucketTarget(BucketBackups store, StagingFolder staging) {
+    BucketTarget(BucketBackups store, StagingDirectory staging) {
         this.store = store;
         this.staging = staging;
     }
 
-    /** @param staging where a folder for this address is made */
+    /** @param staging where a directory for this address is made */
     static BucketTarget open(S3Address address, Path staging) throws IOException {
-        StagingFolder folder = StagingFolder.toUpload(staging, address);
+        StagingDirectory directory = StagingDirectory.toUpload(staging, address);
         try {
-            return new BucketTarget(BucketBackups.open(address), folder);
+            return new BucketTarget(BucketBackups.open(address), directory);
         } catch (IOException | RuntimeException e) {
-            folder.close();
+            directory.close();
             throw e;
         }
     }
 
     @Override
-    public Path folder() {
+    public Path directory() {
         return staging.path();
     }
 

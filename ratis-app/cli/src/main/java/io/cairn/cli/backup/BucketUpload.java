@@ -21,7 +21,7 @@ final class BucketUpload {
     BucketUpload(BucketObjects objects, Path backup, Consumer<String> steps) {
         this.objects = objects;
         this.backup = backup;
-        this.name = FolderBackups.name(backup);
+        this.name = DirectoryBackups.name(backup);
         this.steps = steps;
     }
 

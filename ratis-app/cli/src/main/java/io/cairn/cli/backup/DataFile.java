@@ -9,10 +9,10 @@ import java.util.regex.Pattern;
 /**
  * A file of a backup's database, as its manifest lists it. Different contents almost never have the same {@link #key}.
  *
- * @param name its name in the backup's {@link #FOLDER}
+ * @param name its name in the backup's {@link #DIRECTORY}
  */
 record DataFile(String name, long size, int crc32c) {
-    static final String FOLDER = "files";
+    static final String DIRECTORY = "files";
     static final String MISSING = "is missing";
 
     private static final Pattern LINE = Pattern.compile("([0-9a-f]{8}) (\\d{1,18}) ([A-Za-z0-9_-][A-Za-z0-9._-]*)");
@@ -39,6 +39,6 @@ record DataFile(String name, long size, int crc32c) {
     }
 
     Path in(Path backup) {
-        return backup.resolve(FOLDER).resolve(name);
+        return backup.resolve(DIRECTORY).resolve(name);
     }
 }

@@ -35,7 +35,7 @@ public final class RecoverCommand extends CommandGroup {
                 "last_index",
                 "log_first_index",
                 "applied_index",
-                "checkpoint_index",
+                "snapshot_index",
                 "revision",
                 "unsettled",
                 "lacks");
@@ -87,7 +87,7 @@ public final class RecoverCommand extends CommandGroup {
                         one.getOrDefault("term", ""),
                         one.get("last_index") + " of term " + one.get("last_term"),
                         one.getOrDefault("applied_index", ""),
-                        one.getOrDefault("checkpoint_index", ""),
+                        one.getOrDefault("snapshot_index", ""),
                         one.getOrDefault("revision", ""),
                         one.getOrDefault("unsettled", ""),
                         one.getOrDefault("lacks", ""),

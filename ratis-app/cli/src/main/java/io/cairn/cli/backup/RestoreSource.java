@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param highestRevision of the backups in the same location; 0 if there are none
  */
 record RestoreSource(Path path, long highestRevision) {
-    /** @param path may also be a folder of backups */
+    /** @param path may also be a directory of backups */
     static RestoreSource local(Path path) throws IOException {
         if (!Files.isDirectory(path) || Files.isDirectory(path.resolve("member"))) {
             return new RestoreSource(path, 0);
@@ -22,7 +22,7 @@ record RestoreSource(Path path, long highestRevision) {
         if (Files.exists(path.resolve(BackupText.MANIFEST)) || Files.isDirectory(path.resolve("files"))) {
             return new RestoreSource(path, highestBeside(path));
         }
-        StoredBackup newest = new BackupChoice(path.toString(), new FolderBackups(path).list()).newest();
+        StoredBackup newest = new BackupChoice(path.toString(), new DirectoryBackups(path).list()).newest();
         Path backup = path.resolve(newest.name());
         return new RestoreSource(backup, highestBeside(backup));
     }
@@ -40,7 +40,7 @@ record RestoreSource(Path path, long highestRevision) {
 
     private static long highestBeside(Path backup) throws IOException {
         try (Stream<Path> entries = Files.list(backup.resolve(".."))) {
-            return highest(entries.map(FolderBackups::name));
+            return highest(entries.map(DirectoryBackups::name));
         } catch (AccessDeniedException e) {
             // The others matter only if the clocks are wrong, so they must not prevent a restore.
             return 0;

@@ -38,13 +38,13 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** A bucket of Amazon S3, or of any store that speaks its protocol. */
 final class S3Bucket implements Bucket {
-    private static final Duration CONNECT_WITHIN = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     /** Socket read timeout. */
     private static final Duration SILENT_FOR = Duration.ofSeconds(30);
 
     /** Base timeout per attempt, excluding transfer time. */
-    private static final Duration ATTEMPT_WITHIN = Duration.ofMinutes(1);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(1);
 
     /** A store that is slower than this counts as broken. */
     private static final long BYTES_PER_SECOND_MIN = 64 << 10;
@@ -75,7 +75,7 @@ final class S3Bucket implements Bucket {
 
     private static S3Bucket connect(S3Address address) throws IOException {
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
-                .connectionTimeout(CONNECT_WITHIN)
+                .connectionTimeout(CONNECT_TIMEOUT)
                 .socketTimeout(SILENT_FOR);
         Optional<CaBundle> bundle = CaBundle.configured();
         if (bundle.isPresent()) {
@@ -131,7 +131,7 @@ final class S3Bucket implements Bucket {
 
     private static AwsRequestOverrideConfiguration within(long bytes) {
         return AwsRequestOverrideConfiguration.builder()
-                .apiCallAttemptTimeout(ATTEMPT_WITHIN.plusSeconds(bytes / BYTES_PER_SECOND_MIN))
+                .apiCallAttemptTimeout(ATTEMPT_TIMEOUT.plusSeconds(bytes / BYTES_PER_SECOND_MIN))
                 .build();
     }
 

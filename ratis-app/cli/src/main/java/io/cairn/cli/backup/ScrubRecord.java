@@ -21,7 +21,7 @@ record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<St
     static final ScrubRecord LOST = new ScrubRecord(Optional.empty(), Optional.of(Instant.EPOCH), Map.of());
 
     /** Stands for damage that is not that of a single file. Only opening the backup clears it. */
-    static final String ALL_FILES = DataFile.FOLDER;
+    static final String ALL_FILES = DataFile.DIRECTORY;
 
     /** Together they keep the file below the 4 KiB that the restore of any build accepts. */
     private static final int DAMAGE_MAX = 16;

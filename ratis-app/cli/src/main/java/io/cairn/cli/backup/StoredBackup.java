@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A backup in a folder or a bucket, as its text files and the sizes of its data files describe it.
+ * A backup in a directory or a bucket, as its text files and the sizes of its data files describe it.
  *
- * @param name a {@link BackupName}, unless somebody renamed its folder
+ * @param name a {@link BackupName}, unless somebody renamed its directory
  * @param manifest empty if it is damaged
  * @param state the lines of its {@code state} file; none if that is damaged
  * @param problem why it cannot be restored; empty if no damage is known

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param authorities CA file; empty for none
  * @param certificate client certificate file; empty for none
  * @param key private key file; empty if and only if the certificate is
- * @param trustAnybody whether to use TLS without verifying the server
+ * @param insecureSkipVerify whether to use TLS without verifying the server
  */
 public record ClusterAccess(
         List<String> endpoints,
@@ -28,7 +28,7 @@ public record ClusterAccess(
         String authorities,
         String certificate,
         String key,
-        boolean trustAnybody) {
+        boolean insecureSkipVerify) {
     public ClusterAccess {
         if (certificate.isEmpty() != key.isEmpty()) {
             throw new CliException(ExitCode.BAD_ARGS, "--cert and --key belong together");
@@ -65,18 +65,18 @@ public record ClusterAccess(
         if (!certificate.isEmpty()) {
             builder.certificate(Path.of(certificate), Path.of(key));
         }
-        if (trustAnybody) {
-            builder.trustAnybody();
+        if (insecureSkipVerify) {
+            builder.insecureSkipVerify();
         }
     }
 
     /** TLS context for channels opened without {@link CairnClient}, which hides its own; null for plaintext. */
     public @Nullable SslContext tls() {
-        if (authorities.isEmpty() && certificate.isEmpty() && !trustAnybody) {
+        if (authorities.isEmpty() && certificate.isEmpty() && !insecureSkipVerify) {
             return null;
         }
         try {
-            return new Tls(file(authorities), file(certificate), file(key), trustAnybody).context();
+            return new Tls(file(authorities), file(certificate), file(key), insecureSkipVerify).context();
         } catch (IllegalArgumentException e) {
             throw new CliException(ExitCode.BAD_ARGS, "TLS cannot be set up: " + e.getMessage());
         }

@@ -97,7 +97,7 @@ public final class GlobalOptions {
             names = "--insecure-skip-tls-verify",
             scope = ScopeType.INHERIT,
             description = "speak TLS with whoever answers; for experiments only")
-    private boolean trustAnybody;
+    private boolean insecureSkipVerify;
 
     public List<String> endpoints() {
         if (!endpoints.isEmpty()) {
@@ -132,7 +132,7 @@ public final class GlobalOptions {
                 given(authorities, "CAIRN_CACERT"),
                 given(certificate, "CAIRN_CERT"),
                 given(key, "CAIRN_KEY"),
-                trustAnybody);
+                insecureSkipVerify);
     }
 
     /** Connects to the cluster of this command. */

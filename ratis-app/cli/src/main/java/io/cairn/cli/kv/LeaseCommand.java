@@ -280,7 +280,7 @@ public final class LeaseCommand extends CommandGroup {
                     show.accept(lease);
                     time.sleep(ttlNanos / RENEWALS);
                 } catch (CairnException e) {
-                    if (!e.isPassing() || time.nanos() - renewedAt >= ttlNanos) {
+                    if (!e.isTransient() || time.nanos() - renewedAt >= ttlNanos) {
                         return e;
                     }
                     time.sleep(PAUSE_NANOS);

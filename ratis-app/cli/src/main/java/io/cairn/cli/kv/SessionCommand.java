@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** A command that holds a lock or leads an election until it is interrupted, and then releases it. */
 abstract class SessionCommand extends ClientCommand {
     /** A responsive cluster releases the lock sooner. Otherwise the lock expires with its lease. */
-    private static final Duration RELEASED_WITHIN = Duration.ofSeconds(10);
+    private static final Duration RELEASED_TIMEOUT = Duration.ofSeconds(10);
 
     @Parameters(paramLabel = "name", arity = "0..*", description = "of the lock or the election, and what follows it")
     private List<String> args = new ArrayList<>();
@@ -60,7 +60,7 @@ abstract class SessionCommand extends ClientCommand {
 
     private static void await(CountDownLatch released) {
         try {
-            released.await(RELEASED_WITHIN.toNanos(), TimeUnit.NANOSECONDS);
+            released.await(RELEASED_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -88,7 +88,7 @@ abstract class SessionCommand extends ClientCommand {
     private static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException underWay) {
+        } catch (IllegalStateException inProgress) {
             return;
         }
     }

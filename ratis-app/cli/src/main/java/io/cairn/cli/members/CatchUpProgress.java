@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
  * started again.
  */
 final class CatchUpProgress {
-    private static final Duration POLL_EVERY = Duration.ofSeconds(1);
-    private static final Duration PRINT_EVERY = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration PRINT_INTERVAL = Duration.ofSeconds(10);
     private static final double PERCENT = 100;
 
     private final CairnClient client;
@@ -62,7 +62,7 @@ final class CatchUpProgress {
         try {
             return done.getAsBoolean();
         } catch (CairnException e) {
-            if (e.isPassing()) {
+            if (e.isTransient()) {
                 return false;
             }
             throw e;
@@ -108,13 +108,13 @@ final class CatchUpProgress {
             console.error(line);
             console.flush();
             printed = state;
-            nextPrint = System.nanoTime() + PRINT_EVERY.toNanos();
+            nextPrint = System.nanoTime() + PRINT_INTERVAL.toNanos();
         }
     }
 
     private static void pause() {
         try {
-            TimeUnit.NANOSECONDS.sleep(POLL_EVERY.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CliException(ExitCode.ERROR, "interrupted");

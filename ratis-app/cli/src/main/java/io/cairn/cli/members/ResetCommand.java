@@ -35,7 +35,9 @@ final class ResetCommand extends ClientCommand {
         if (wantsJson()) {
             print(new Json().put("moved_to", aside));
         } else {
-            console().line("moved the files to " + aside + "; start the peer, and delete that folder once it is ready");
+            console()
+                    .line("moved the files to " + aside
+                            + "; start the peer, and delete that directory once it is ready");
             console()
                     .line("it needs its name and URLs, and the settings of a first start: "
                             + joinFlags(members, report.get(0)));

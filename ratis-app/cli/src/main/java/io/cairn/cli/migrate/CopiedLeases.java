@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * only the old cluster knows which clients are alive. Call its methods from one thread.
  */
 final class CopiedLeases implements AutoCloseable {
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Renews after a third of the TTL. The shortest TTLs are a few seconds. */
     private static final int RENEW_AT_PART = 3;
@@ -48,7 +48,7 @@ final class CopiedLeases implements AutoCloseable {
         this.target = clusters.target();
         this.retry = clusters.retry();
         ids(target).forEach(this::renewSoon);
-        clock.scheduleWithFixedDelay(this::renew, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        clock.scheduleWithFixedDelay(this::renew, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     int size() {

@@ -20,7 +20,7 @@ final class CopyCheck {
     private static final int PAGE = 100;
 
     /** Hashing scans the whole store, at a few hundred thousand keys per second. */
-    private static final Duration HASH_WITHIN = Duration.ofMinutes(5);
+    private static final Duration HASH_TIMEOUT = Duration.ofMinutes(5);
 
     private final BothClusters clusters;
 
@@ -69,7 +69,7 @@ final class CopyCheck {
         CairnException last = null;
         for (String endpoint : cluster.endpoints()) {
             try {
-                return cluster.status().hashKv(endpoint, revision, HASH_WITHIN);
+                return cluster.status().hashKv(endpoint, revision, HASH_TIMEOUT);
             } catch (CairnException failure) {
                 last = failure;
             }

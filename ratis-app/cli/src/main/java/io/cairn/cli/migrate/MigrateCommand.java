@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "Can be interrupted and started again. Until it ends nobody else may write to the new cluster."
         })
 public final class MigrateCommand extends ClientCommand {
-    private static final Duration UPDATE_EVERY = Duration.ofMillis(200);
+    private static final Duration UPDATE_INTERVAL = Duration.ofMillis(200);
 
     @Option(names = "--from", required = true, split = ",", paramLabel = "host:port", description = "the old cluster")
     private List<String> from = new ArrayList<>();
@@ -86,7 +86,7 @@ public final class MigrateCommand extends ClientCommand {
     }
 
     private final class Printer implements Migration.Listener {
-        private final ProgressLine line = new ProgressLine(console(), UPDATE_EVERY);
+        private final ProgressLine line = new ProgressLine(console(), UPDATE_INTERVAL);
 
         @Override
         public void at(long revision, long behind) {

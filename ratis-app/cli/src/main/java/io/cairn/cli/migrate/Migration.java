@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Migration {
     /** How often leases without keys are synced. Other leases are copied with their keys. */
-    private static final Duration ALIGN_LEASES_EVERY = Duration.ofSeconds(10);
+    private static final Duration ALIGN_LEASES_INTERVAL = Duration.ofSeconds(10);
 
     /** Before 3.5, etcd does not report an auth revision. */
     private static final long NOT_TOLD = 0;
@@ -104,9 +104,9 @@ final class Migration {
     }
 
     private void follow(SourceChanges changes, Replay replay, CopiedLeases leases) throws InterruptedException {
-        long aligned = System.nanoTime() - ALIGN_LEASES_EVERY.toNanos();
+        long aligned = System.nanoTime() - ALIGN_LEASES_INTERVAL.toNanos();
         while (true) {
-            if (System.nanoTime() - aligned >= ALIGN_LEASES_EVERY.toNanos()) {
+            if (System.nanoTime() - aligned >= ALIGN_LEASES_INTERVAL.toNanos()) {
                 replay.settle();
                 leases.align();
                 aligned = System.nanoTime();

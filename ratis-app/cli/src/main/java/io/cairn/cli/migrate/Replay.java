@@ -116,7 +116,7 @@ final class Replay {
         try {
             return sent.answer().get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof CairnException failure && !failure.isPassing() && !exceedsLimit(failure)) {
+            if (e.getCause() instanceof CairnException failure && !failure.isTransient() && !exceedsLimit(failure)) {
                 throw failure;
             }
             return null;

@@ -63,7 +63,7 @@ final class Retry {
 
     /** A member that is behind does not know the newest revisions yet. */
     private static boolean mayPass(CairnException failure) {
-        return failure.isPassing() || failure.kind() == Kind.FUTURE_REVISION;
+        return failure.isTransient() || failure.kind() == Kind.FUTURE_REVISION;
     }
 
     private void say(String why) {

@@ -42,11 +42,11 @@ final class SourceChanges implements AutoCloseable {
      *
      * @throws CairnException if the old cluster ended the watch; of kind COMPACTED if the next revision is compacted
      */
-    Optional<Change> next(Duration patience) throws InterruptedException {
+    Optional<Change> next(Duration timeout) throws InterruptedException {
         if (ahead.full && ahead.changes.isEmpty()) {
             watchAgain();
         }
-        Change change = ahead.changes.poll(patience.toNanos(), TimeUnit.NANOSECONDS);
+        Change change = ahead.changes.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
         if (change == null) {
             lookAfterWatch();
             return Optional.empty();

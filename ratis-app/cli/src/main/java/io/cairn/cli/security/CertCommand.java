@@ -43,14 +43,14 @@ public final class CertCommand extends CommandGroup {
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
-    /** Writes a certificate and its key into a folder, beside the authority that issued it. */
+    /** Writes a certificate and its key into a directory, beside the authority that issued it. */
     abstract static class Make extends CliCommand {
         @Option(
                 names = "--dir",
                 paramLabel = "folder",
                 defaultValue = "tls",
                 description = "where the certificates are; default: tls")
-        private Path folder = Path.of("tls");
+        private Path directory = Path.of("tls");
 
         abstract int days();
 
@@ -62,7 +62,7 @@ public final class CertCommand extends CommandGroup {
                 throw new CliException(ExitCode.BAD_ARGS, "--days must be at least 1");
             }
             try {
-                Files.createDirectories(folder);
+                Files.createDirectories(directory);
                 make();
                 return ExitCode.OK;
             } catch (NoSuchFileException e) {
@@ -77,7 +77,7 @@ public final class CertCommand extends CommandGroup {
         }
 
         final Path file(String name) {
-            return folder.resolve(name);
+            return directory.resolve(name);
         }
 
         /** Writes the key first. In either order, a peer that reloads in between keeps its old pair. */
@@ -131,7 +131,7 @@ public final class CertCommand extends CommandGroup {
         }
     }
 
-    /** Issues a certificate from the CA in the same folder, replacing any previous one. */
+    /** Issues a certificate from the CA in the same directory, replacing any previous one. */
     abstract static class Issue extends Make {
         @Option(names = "--days", defaultValue = "365", description = "how long it is good; default: 365")
         private int days;

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         })
 public final class RequestsCommand extends ClientCommand {
     /** Feels live, and empties the buffers of the peers before most loads fill them. */
-    private static final Duration POLL_EVERY = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     @Option(names = "--prefix", paramLabel = "prefix", description = "only requests that touch keys with this prefix")
     private String prefix = "";
@@ -67,7 +67,7 @@ public final class RequestsCommand extends ClientCommand {
         long since = System.nanoTime();
         long left = limit;
         while (left > 0 && duration.compareTo(Duration.ofNanos(System.nanoTime() - since)) > 0) {
-            peers.pause(POLL_EVERY);
+            peers.pause(POLL_INTERVAL);
             left -= show(peers.ask(endpoint -> recording.poll(endpoint, false)), left);
         }
         show(peers.ask(endpoint -> recording.poll(endpoint, true)), left);

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BackupChoiceTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path backup(long cluster, long revision, int day, String... lineage) throws IOException {
         BackupName name = BackupName.parse("%019d_202603%02dT120000.000Z".formatted(revision, day))
                 .orElseThrow();
-        return SampleBackups.make(folder, name, cluster, List.of("a.sst"), lineage);
+        return SampleBackups.make(directory, name, cluster, List.of("a.sst"), lineage);
     }
 
     private static String restored(long from, int day) {
@@ -29,7 +29,7 @@ class BackupChoiceTest {
 
     /** Returns the backups that the refusal offers instead. */
     private List<Path> refusal(String reason) {
-        String message = String.valueOf(assertThrows(IOException.class, () -> RestoreSource.local(folder))
+        String message = String.valueOf(assertThrows(IOException.class, () -> RestoreSource.local(directory))
                 .getMessage());
         assertTrue(message.contains(reason), message);
         return message.lines()
@@ -45,7 +45,7 @@ class BackupChoiceTest {
         backup(2, 1029, 3, restored(1, 3));
         Path latest = backup(3, 2004, 4, restored(1, 4));
 
-        assertEquals(new RestoreSource(latest, 2004), RestoreSource.local(folder));
+        assertEquals(new RestoreSource(latest, 2004), RestoreSource.local(directory));
     }
 
     @Test
@@ -84,6 +84,6 @@ class BackupChoiceTest {
 
     @Test
     void shouldSayThatThereIsNone() {
-        assertEquals(List.of(), refusal("there is no backup in " + folder));
+        assertEquals(List.of(), refusal("there is no backup in " + directory));
     }
 }

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BackupDeleteCommandTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path backup(long clusterId, long revision) throws IOException {
-        return SampleBackups.make(folder, BackupNames.of(revision, "2026-01-01T00:00:00Z"), clusterId, List.of("a"));
+        return SampleBackups.make(directory, BackupNames.of(revision, "2026-01-01T00:00:00Z"), clusterId, List.of("a"));
     }
 
     private int delete(String... args) {
-        List<String> all = new ArrayList<>(List.of("backup", "delete", folder.toString()));
+        List<String> all = new ArrayList<>(List.of("backup", "delete", directory.toString()));
         all.addAll(List.of(args));
         return CommandLineRun.of(all.toArray(String[]::new)).exitCode();
     }
@@ -33,33 +33,35 @@ class BackupDeleteCommandTest {
         Path own = backup(1, 1);
         backup(-2, 2);
         backup(-2, 3);
-        Path renamed = Files.move(backup(-2, 4), folder.resolve("before-upgrade"));
+        Path renamed = Files.move(backup(-2, 4), directory.resolve("before-upgrade"));
         Files.writeString(backup(1, 5).resolve("manifest"), "damaged");
-        Set<String> notices = BackupInventory.of(new FolderBackups(folder), 1).notices();
+        Set<String> notices =
+                BackupInventory.of(new DirectoryBackups(directory), 1).notices();
         assertEquals(2, notices.size(), notices.toString());
 
         for (String notice : notices) {
             CommandLineRun run = CommandLineRun.of(
                     notice.substring(notice.indexOf("backup delete ")).split(" "));
             assertEquals(0, run.exitCode(), run.err());
-            assertTrue(run.out().startsWith("deleted " + folder), run.out());
+            assertTrue(run.out().startsWith("deleted " + directory), run.out());
         }
 
-        assertEquals(List.of(own, renamed), FolderBackups.entries(folder));
-        assertEquals(Set.of(), BackupInventory.of(new FolderBackups(folder), 1).notices());
+        assertEquals(List.of(own, renamed), DirectoryBackups.entries(directory));
+        assertEquals(
+                Set.of(), BackupInventory.of(new DirectoryBackups(directory), 1).notices());
     }
 
     @Test
     void shouldDeleteNothingIfTheArgumentsAreUnclear() throws IOException {
         Path backup = backup(1, 1);
-        String name = FolderBackups.name(backup);
-        Path photos = Files.createDirectory(folder.resolve("photos"));
+        String name = DirectoryBackups.name(backup);
+        Path photos = Files.createDirectory(directory.resolve("photos"));
 
         assertEquals(ExitCode.BAD_ARGS, delete());
         assertEquals(ExitCode.BAD_ARGS, delete(name, "--cluster-id=1"));
         assertEquals(ExitCode.BAD_ARGS, delete("--cluster-id=n1"));
         assertEquals(ExitCode.ERROR, delete(name, "photos"));
 
-        assertEquals(List.of(backup, photos), FolderBackups.entries(folder));
+        assertEquals(List.of(backup, photos), DirectoryBackups.entries(directory));
     }
 }

@@ -18,15 +18,16 @@ class BackupListingTest {
     private static final BackupName SECOND = BackupNames.of(13, "2026-01-02T00:00:00Z");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void shouldListTheSameInAFolderAndInABucket() throws IOException {
+    void shouldListTheSameInADirectoryAndInABucket() throws IOException {
         BucketBackups bucket = new BucketBackups(S3Address.parse("s3://bucket"), new MemoryBucket());
-        bucket.upload(SampleBackups.make(folder, FIRST, -2, List.of("a", "bcd"), "later x y", "later z"), step -> {});
-        bucket.upload(SampleBackups.make(folder, SECOND, 7, List.of("a")), step -> {});
+        bucket.upload(
+                SampleBackups.make(directory, FIRST, -2, List.of("a", "bcd"), "later x y", "later z"), step -> {});
+        bucket.upload(SampleBackups.make(directory, SECOND, 7, List.of("a")), step -> {});
 
-        for (BackupStore store : List.of(bucket, new FolderBackups(folder))) {
+        for (BackupStore store : List.of(bucket, new DirectoryBackups(directory))) {
             List<StoredBackup> backups = store.list();
             assertEquals(
                     List.of(FIRST.text(), SECOND.text()),
@@ -42,10 +43,10 @@ class BackupListingTest {
 
     @Test
     void shouldListADamagedBackupWithItsProblem() throws IOException {
-        Path backup = SampleBackups.make(folder, FIRST, 7, List.of("a"));
+        Path backup = SampleBackups.make(directory, FIRST, 7, List.of("a"));
         for (String file : List.of("files/a", "verified", "state", "manifest")) {
             Files.writeString(backup.resolve(file), "x", StandardOpenOption.APPEND);
-            StoredBackup listed = new FolderBackups(folder).list().get(0);
+            StoredBackup listed = new DirectoryBackups(directory).list().get(0);
             assertFalse(listed.isGood());
             assertTrue(listed.problem().orElseThrow().startsWith(file.replace("files/", "") + ": "), listed.toString());
         }

@@ -27,7 +27,7 @@ class BackupLoopTest {
     private static final Duration EVERY = Duration.ofHours(6);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final FakeTime time = new FakeTime();
     private final FakeCluster cluster = new FakeCluster();
@@ -88,7 +88,7 @@ class BackupLoopTest {
                 throw new IOException(fails);
             }
             BackupName name = BackupNames.of(revision++, time.now);
-            SampleBackups.make(target.folder(), name, id, List.of("a.sst"));
+            SampleBackups.make(target.directory(), name, id, List.of("a.sst"));
             made.add(time.slept);
             return name.text();
         }
@@ -100,7 +100,8 @@ class BackupLoopTest {
     }
 
     private BackupLoop loop(KeepRule rule) throws IOException {
-        return new BackupLoop(new BackupSchedule(EVERY, rule), new FolderTarget(folder), cluster, time, steps::add);
+        return new BackupLoop(
+                new BackupSchedule(EVERY, rule), new DirectoryTarget(directory), cluster, time, steps::add);
     }
 
     /** Runs the loop like a process that is stopped after the given time. */
@@ -111,11 +112,11 @@ class BackupLoopTest {
     }
 
     private List<BackupName> good() throws IOException {
-        return BackupInventory.of(new FolderBackups(folder), cluster.id).good();
+        return BackupInventory.of(new DirectoryBackups(directory), cluster.id).good();
     }
 
     private List<Long> revisions() throws IOException {
-        return new FolderBackups(folder)
+        return new DirectoryBackups(directory)
                 .list().stream()
                         .map(backup ->
                                 BackupName.parse(backup.name()).orElseThrow().revision())
@@ -219,7 +220,7 @@ class BackupLoopTest {
     void shouldLetACorruptBackupDisplaceNoGoodOne() throws Exception {
         cron();
         cron();
-        Files.writeString(folder.resolve(good().get(1) + "/files/a.sst"), "A.sst");
+        Files.writeString(directory.resolve(good().get(1) + "/files/a.sst"), "A.sst");
 
         cron();
 
@@ -240,7 +241,7 @@ class BackupLoopTest {
     @Test
     void shouldReplaceACorruptBackupAtOnce() throws Exception {
         cron();
-        Files.delete(folder.resolve(good().get(0) + "/files/a.sst"));
+        Files.delete(directory.resolve(good().get(0) + "/files/a.sst"));
         time.now = time.now.plusSeconds(1);
 
         loop(new KeepRule(2, 0, 0)).once();
@@ -251,7 +252,7 @@ class BackupLoopTest {
     @Test
     void shouldGoOnBesideABackupOfUnknownOriginAndKeepIt() throws Exception {
         cron();
-        Files.writeString(folder.resolve(good().get(0) + "/manifest"), "damaged");
+        Files.writeString(directory.resolve(good().get(0) + "/manifest"), "damaged");
         for (int i = 0; i < 9; i++) {
             cron();
         }

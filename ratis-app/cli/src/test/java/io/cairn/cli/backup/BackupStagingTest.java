@@ -14,20 +14,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BackupStagingTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldRecordDamageThatAVerificationOrRestoreRunsInto() throws IOException {
-        Path backup = SampleBackups.make(folder, BackupNames.of(1, "2026-01-01T00:00:00Z"), 1, List.of("a"));
+        Path backup = SampleBackups.make(directory, BackupNames.of(1, "2026-01-01T00:00:00Z"), 1, List.of("a"));
         Files.writeString(backup.resolve("files/a"), "A");
 
         assertThrows(
                 CliException.class,
-                () -> new BackupStaging().local(folder.toString(), found -> {
+                () -> new BackupStaging().local(directory.toString(), found -> {
                     throw new CliException(ExitCode.ERROR, "the backup is corrupt: a");
                 }));
 
-        assertTrue(
-                new FolderBackups(folder).list().get(0).problem().orElseThrow().startsWith("a: has CRC32C"));
+        assertTrue(new DirectoryBackups(directory)
+                .list()
+                .get(0)
+                .problem()
+                .orElseThrow()
+                .startsWith("a: has CRC32C"));
     }
 }

@@ -23,28 +23,28 @@ class BackupTargetTest {
     private static final BackupName SECOND = BackupNames.of(2, "2025-01-01T00:00:00Z");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<String> steps = new ArrayList<>();
 
     private Path make(String name, Duration ago) throws IOException {
-        Path made = Files.createDirectories(folder.resolve(name).resolve("files"));
+        Path made = Files.createDirectories(directory.resolve(name).resolve("files"));
         Files.createFile(made.resolve("content"));
         FileTime modified = FileTime.from(Instant.now().minus(ago));
         return Files.setLastModifiedTime(made.getParent(), modified);
     }
 
     private Path backup(BackupName name, String... files) throws IOException {
-        return SampleBackups.make(folder, name, SampleBackups.CLUSTER, List.of(files));
+        return SampleBackups.make(directory, name, SampleBackups.CLUSTER, List.of(files));
     }
 
     @Test
     void shouldListOnlyBackups() throws IOException {
-        Files.move(backup(SECOND, "a"), folder.resolve("before-upgrade"));
+        Files.move(backup(SECOND, "a"), directory.resolve("before-upgrade"));
         Files.delete(backup(FIRST, "a").resolve("verified"));
         Files.createFile(make("photos", Duration.ZERO).resolve("manifest"));
 
-        List<StoredBackup> listed = new FolderBackups(folder).list();
+        List<StoredBackup> listed = new DirectoryBackups(directory).list();
 
         assertEquals(
                 List.of(FIRST.text(), "before-upgrade"),
@@ -65,7 +65,7 @@ class BackupTargetTest {
                 make(".deleting-photos-20260101", old),
                 make(SECOND.text(), old));
 
-        new FolderBackups(folder).deleteLeftovers(Set.of(SampleBackups.CLUSTER), steps::add);
+        new DirectoryBackups(directory).deleteLeftovers(Set.of(SampleBackups.CLUSTER), steps::add);
 
         abandoned.forEach(path -> assertFalse(Files.exists(path), path.toString()));
         others.forEach(path -> assertTrue(Files.exists(path), path.toString()));
@@ -75,7 +75,7 @@ class BackupTargetTest {
     @Test
     void shouldNotDeleteAFileThatSomebodyPutIntoABackup() throws IOException {
         Path notes = Files.createFile(backup(FIRST, "a").resolve("files/notes.txt"));
-        FolderBackups store = new FolderBackups(folder);
+        DirectoryBackups store = new DirectoryBackups(directory);
         assertEquals(
                 Optional.of("files/notes.txt: is not in the manifest"),
                 store.list().get(0).problem());
@@ -83,9 +83,9 @@ class BackupTargetTest {
         assertFalse(store.delete(store.list().get(0), steps::add));
         assertTrue(steps.get(0).endsWith("move that away"), steps.get(0));
 
-        Files.move(notes, folder.resolve("notes.txt"));
+        Files.move(notes, directory.resolve("notes.txt"));
         assertTrue(store.delete(store.list().get(0), steps::add));
-        assertEquals(List.of(folder.resolve("notes.txt")), FolderBackups.entries(folder));
+        assertEquals(List.of(directory.resolve("notes.txt")), DirectoryBackups.entries(directory));
     }
 
     @Test
@@ -96,17 +96,17 @@ class BackupTargetTest {
         Files.writeString(Files.createLink(second, first), "SHARED");
         Path third = backup(BackupNames.of(3, "2026-01-02T00:00:00Z"), "shared");
 
-        new FolderTarget(folder).add(third, steps::add);
+        new DirectoryTarget(directory).add(third, steps::add);
 
         assertEquals(List.of("shared", "shared"), List.of(Files.readString(first), Files.readString(second)));
         assertEquals(2, steps.size(), steps.toString());
-        assertEquals(3, FolderBackups.entries(folder).size());
+        assertEquals(3, DirectoryBackups.entries(directory).size());
     }
 
     @Test
-    void shouldNotTakeSomebodysFolderForStaging() throws IOException {
+    void shouldNotTakeSomebodysDirectoryForStaging() throws IOException {
         Path theirs = make("bucket", Duration.ZERO).resolve("files/content");
-        try (StagingFolder staging = StagingFolder.toUpload(folder, S3Address.parse("s3://bucket"))) {
+        try (StagingDirectory staging = StagingDirectory.toUpload(directory, S3Address.parse("s3://bucket"))) {
             Path notes = Files.createFile(staging.path().resolve("notes.txt"));
             staging.clear();
             assertTrue(Files.exists(theirs) && Files.exists(notes));
@@ -116,15 +116,15 @@ class BackupTargetTest {
     @Test
     void shouldStageForOneProcessAtATimeAndKeepOnlyTheLastBackup() throws IOException {
         S3Address address = S3Address.parse("s3://bucket/a/b/");
-        try (StagingFolder staging = StagingFolder.toUpload(folder, address)) {
-            assertEquals(folder.toAbsolutePath().resolve("cairn-staging-bucket_a_b"), staging.path());
-            assertThrows(IOException.class, () -> StagingFolder.toUpload(folder, address));
+        try (StagingDirectory staging = StagingDirectory.toUpload(directory, address)) {
+            assertEquals(directory.toAbsolutePath().resolve("cairn-staging-bucket_a_b"), staging.path());
+            assertThrows(IOException.class, () -> StagingDirectory.toUpload(directory, address));
             for (String name : List.of(FIRST.text(), SECOND.text(), ".saving-1-2")) {
                 Files.createDirectories(staging.path().resolve(name).resolve("files"));
             }
         }
-        try (StagingFolder staging = StagingFolder.toUpload(folder, address);
-                StagingFolder fetched = StagingFolder.toFetch(folder, address)) {
+        try (StagingDirectory staging = StagingDirectory.toUpload(directory, address);
+                StagingDirectory fetched = StagingDirectory.toFetch(directory, address)) {
             assertFalse(Files.exists(staging.path().resolve(FIRST.text())));
             assertFalse(Files.exists(staging.path().resolve(".saving-1-2")));
             assertTrue(Files.exists(staging.path().resolve(SECOND.text())));

@@ -28,7 +28,7 @@ class BucketBackupsTest {
     private static final long OTHER_CLUSTER = 0xcd;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final MemoryBucket bucket = new MemoryBucket();
     private final BucketBackups backups = new BucketBackups(ADDRESS, bucket);
@@ -51,7 +51,7 @@ class BucketBackupsTest {
     }
 
     private Added uploadOf(long cluster, long revision, String... files) throws IOException {
-        return backups.upload(SampleBackups.make(folder, name(revision), cluster, List.of(files)), steps::add);
+        return backups.upload(SampleBackups.make(directory, name(revision), cluster, List.of(files)), steps::add);
     }
 
     private void abandonUpload(long cluster, long revision, String... files) {
@@ -104,7 +104,7 @@ class BucketBackupsTest {
                 listed.stream().map(StoredBackup::name).toList());
         for (StoredBackup backup : listed) {
             assertTrue(backup.isGood(), backup.toString());
-            Path fetched = backups.fetch(BackupName.parse(backup.name()).orElseThrow(), folder.resolve("fetched"));
+            Path fetched = backups.fetch(BackupName.parse(backup.name()).orElseThrow(), directory.resolve("fetched"));
             for (DataFile file : backup.files()) {
                 assertEquals(file.name(), Files.readString(file.in(fetched)));
             }
@@ -211,7 +211,7 @@ class BucketBackupsTest {
         }
         for (String nested : List.of("/backups/nested", "/backups", "/files")) {
             new BucketBackups(S3Address.parse(ADDRESS + nested), bucket)
-                    .upload(SampleBackups.make(folder, name(5), SampleBackups.CLUSTER, List.of("a")), steps::add);
+                    .upload(SampleBackups.make(directory, name(5), SampleBackups.CLUSTER, List.of("a")), steps::add);
         }
         abandonUpload(OTHER_CLUSTER, 6, "theirs");
         List<String> foreign = bucket.keys();
@@ -324,23 +324,23 @@ class BucketBackupsTest {
 
     @Test
     void shouldFetchTheNewestOrTheOneThatIsNamed() throws IOException {
-        assertThrows(IOException.class, () -> RestoreSource.fetch(backups, ADDRESS, folder));
+        assertThrows(IOException.class, () -> RestoreSource.fetch(backups, ADDRESS, directory));
         upload(1, "a", "b");
         upload(2, "b");
-        Path fetched =
-                RestoreSource.fetch(backups, ADDRESS, folder.resolve("fetched")).path();
-        assertEquals(name(2).text(), FolderBackups.name(fetched));
+        Path fetched = RestoreSource.fetch(backups, ADDRESS, directory.resolve("fetched"))
+                .path();
+        assertEquals(name(2).text(), DirectoryBackups.name(fetched));
         for (String file : List.of("manifest", "state", "files/b")) {
             assertArrayEquals(
-                    Files.readAllBytes(folder.resolve(name(2).text()).resolve(file)),
+                    Files.readAllBytes(directory.resolve(name(2).text()).resolve(file)),
                     Files.readAllBytes(fetched.resolve(file)));
         }
         S3Address named = S3Address.parse("s3://bucket/cairn/" + name(1));
-        RestoreSource other = RestoreSource.fetch(backups, named, folder.resolve("fetched"));
+        RestoreSource other = RestoreSource.fetch(backups, named, directory.resolve("fetched"));
         assertEquals(2, other.highestRevision());
         assertEquals("a", Files.readString(other.path().resolve("files/a")));
         S3Address missing = S3Address.parse("s3://bucket/cairn/" + name(9));
-        assertThrows(IOException.class, () -> RestoreSource.fetch(backups, missing, folder));
+        assertThrows(IOException.class, () -> RestoreSource.fetch(backups, missing, directory));
     }
 
     @Test
@@ -356,7 +356,8 @@ class BucketBackupsTest {
         S3Address named = S3Address.parse("s3://bucket/cairn/" + name(1));
         assertEquals(
                 2,
-                RestoreSource.fetch(backups, named, folder.resolve("fetched")).highestRevision());
+                RestoreSource.fetch(backups, named, directory.resolve("fetched"))
+                        .highestRevision());
     }
 
     private StoredBackup stored(long revision) throws IOException {

@@ -19,14 +19,14 @@ class ScrubTest {
     private static final Instant START = Instant.parse("2026-06-01T12:00:00Z");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final MemoryBucket bucket = new MemoryBucket();
     private final BucketBackups store = new BucketBackups(S3Address.parse("s3://bucket"), bucket);
     private Instant now = START;
 
     private void upload(long cluster, long revision, String... files) throws IOException {
-        store.upload(SampleBackups.make(folder, BackupNames.of(revision, now), cluster, List.of(files)), step -> {});
+        store.upload(SampleBackups.make(directory, BackupNames.of(revision, now), cluster, List.of(files)), step -> {});
         now = now.plusSeconds(1);
     }
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** A folder of backups. Names of unfinished ones begin with a dot. */
+/** A directory of backups. Names of unfinished ones begin with a dot. */
 record BackupRoot(Path path) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -64,8 +64,8 @@ record BackupRoot(Path path) {
                 : new FileAttribute<?>[0];
     }
 
-    static void sync(Path fileOrFolder) throws IOException {
-        try (FileChannel channel = FileChannel.open(fileOrFolder, StandardOpenOption.READ)) {
+    static void sync(Path fileOrDirectory) throws IOException {
+        try (FileChannel channel = FileChannel.open(fileOrDirectory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
@@ -83,7 +83,7 @@ record BackupRoot(Path path) {
         }
     }
 
-    /** The folder of an unfinished backup. It is deleted on close and on process exit, unless it was published before. */
+    /** The directory of an unfinished backup. It is deleted on close and on process exit, unless it was published before. */
     static final class Partial implements AutoCloseable {
         private final Path folder;
         private final Thread whenEnding = new Thread(this::abandon, "abandon-backup");
@@ -109,7 +109,7 @@ record BackupRoot(Path path) {
             return folder;
         }
 
-        /** Renames it first, so that a thread that still writes cannot add files to a folder that is being deleted. */
+        /** Renames it first, so that a thread that still writes cannot add files to a directory that is being deleted. */
         private void abandon() {
             Path abandoned = folder.resolveSibling(folder.getFileName() + "-abandoned");
             try {

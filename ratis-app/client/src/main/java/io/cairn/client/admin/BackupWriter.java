@@ -17,13 +17,13 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one backup: syncs all files, writes the manifest last, then publishes the folder by a rename. */
+/** Writes one backup: syncs all files, writes the manifest last, then publishes the directory by a rename. */
 final class BackupWriter implements AutoCloseable {
     static final String MANIFEST = "manifest";
     static final String FILES = "files";
     private static final String STATE = "state";
 
-    /** Keeps a peer from naming files outside the folder. */
+    /** Keeps a peer from naming files outside the directory. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*");
 
     private final BackupRoot root;

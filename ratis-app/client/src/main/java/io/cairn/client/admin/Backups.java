@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Backups of the cluster's state in local folders. A saved backup is complete, durable, and matches the checksums that the
+ * Backups of the cluster's state in local directories. A saved backup is complete, durable, and matches the checksums that the
  * peer sent. Whether it opens and holds the same data as the peer is checked by {@code cairn backup verify}.
  */
 public final class Backups {
@@ -67,7 +67,7 @@ public final class Backups {
     }
 
     /**
-     * Saves the state of the peer at {@code endpoint} to a new folder in {@code root}, named after revision and time. Blocks
+     * Saves the state of the peer at {@code endpoint} to a new directory in {@code root}, named after revision and time. Blocks
      * until it is done. Files that an earlier backup in {@code root} already has are hard-linked instead of sent. A backup
      * that fails or is interrupted by the end of the process is deleted.
      *

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** Files of earlier backups in the same folder, which a new one can link instead of receiving them again. */
+/** Files of earlier backups in the same directory, which a new one can link instead of receiving them again. */
 final class ReusableFiles {
     /** Checksum, size, name: see docs/backup-format.md. */
     private static final Pattern LINE = Pattern.compile("([0-9a-f]{8}) (\\d{1,18}) ([A-Za-z0-9_-][A-Za-z0-9._-]*)");
@@ -113,10 +113,10 @@ final class ReusableFiles {
         }
     }
 
-    /** Reads files that were linked into this folder, so that damage does not spread from backup to backup. */
-    static void check(Path folder, List<BackupFile> linked) throws Damaged {
+    /** Reads files that were linked into this directory, so that damage does not spread from backup to backup. */
+    static void check(Path directory, List<BackupFile> linked) throws Damaged {
         List<BackupFile> damaged = linked.stream()
-                .filter(file -> !isIntact(folder.resolve(file.getName()), file))
+                .filter(file -> !isIntact(directory.resolve(file.getName()), file))
                 .toList();
         if (!damaged.isEmpty()) {
             throw new Damaged(damaged);

@@ -64,32 +64,32 @@ final class ContenderQueue {
      * Joins the queue and waits until all earlier contenders are gone. Leaves the queue on timeout, failure or
      * interrupt. Rejoins if it loses its place.
      *
-     * @param patience how long to wait for other contenders; calls to the cluster may add to it
+     * @param timeout how long to wait for other contenders; calls to the cluster may add to it
      */
-    Optional<LeasedKey> enter(ByteSequence value, Duration ttl, Duration patience) throws InterruptedException {
+    Optional<LeasedKey> enter(ByteSequence value, Duration ttl, Duration timeout) throws InterruptedException {
         long began = System.nanoTime();
         while (true) {
             try {
-                return queue(value, ttl, began, patience);
+                return queue(value, ttl, began, timeout);
             } catch (CairnException e) {
                 // This process or the cluster stalled for too long.
-                if (e.kind() != Kind.TIMEOUT || left(began, patience) <= 0) {
+                if (e.kind() != Kind.TIMEOUT || left(began, timeout) <= 0) {
                     throw e;
                 }
             }
         }
     }
 
-    private static long left(long began, Duration patience) {
-        return TimeUnit.NANOSECONDS.convert(patience) - (System.nanoTime() - began);
+    private static long left(long began, Duration timeout) {
+        return TimeUnit.NANOSECONDS.convert(timeout) - (System.nanoTime() - began);
     }
 
-    private Optional<LeasedKey> queue(ByteSequence value, Duration ttl, long began, Duration patience)
+    private Optional<LeasedKey> queue(ByteSequence value, Duration ttl, long began, Duration timeout)
             throws InterruptedException {
         LeasedKey own = LeasedKey.create(client, name + "/", value, ttl);
         boolean first = false;
         try {
-            first = awaitTurn(own, began, patience);
+            first = awaitTurn(own, began, timeout);
             return first ? Optional.of(own) : Optional.empty();
         } finally {
             if (!first) {
@@ -98,13 +98,13 @@ final class ContenderQueue {
         }
     }
 
-    private boolean awaitTurn(LeasedKey own, long began, Duration patience) throws InterruptedException {
+    private boolean awaitTurn(LeasedKey own, long began, Duration timeout) throws InterruptedException {
         GetOptions previous =
                 GetOptions.DEFAULTS.descending(SortBy.CREATE_REVISION).limit(1).createdBetween(0, own.revision() - 1);
         // Check both atomically: having no predecessor means nothing if our own key is gone.
-        Txn look = Txn.when(own.exists()).then(Op.get(all(), previous));
+        Txn poll = Txn.when(own.exists()).then(Op.get(all(), previous));
         while (true) {
-            TxnResult seen = own.insist(() -> client.kv().async().commit(look));
+            TxnResult seen = own.insist(() -> client.kv().async().commit(poll));
             if (!seen.succeeded() || !own.isAlive()) {
                 throw lostItsPlace(own);
             }
@@ -113,7 +113,7 @@ final class ContenderQueue {
                 return true;
             }
             refuseToWaitForData(before.get());
-            long left = left(began, patience);
+            long left = left(began, timeout);
             if (left <= 0 || !awaitEnd(before.get().key(), seen.header().revision() + 1, own, left)) {
                 return false;
             }

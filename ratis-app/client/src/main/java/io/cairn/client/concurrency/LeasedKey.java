@@ -74,7 +74,7 @@ final class LeasedKey implements AutoCloseable {
             try {
                 return Calls.get(client.leases().async().grant(ttl.toSeconds()));
             } catch (CairnException e) {
-                if (!e.isPassing() || e.applied() == Applied.NO) {
+                if (!e.isTransient() || e.applied() == Applied.NO) {
                     throw e;
                 }
             }
@@ -137,7 +137,7 @@ final class LeasedKey implements AutoCloseable {
             try {
                 return Calls.get(call.get());
             } catch (CairnException e) {
-                if (!(e.isPassing() || e.kind() == Kind.ANSWER_LOST) || !isAlive()) {
+                if (!(e.isTransient() || e.kind() == Kind.RESPONSE_LOST) || !isAlive()) {
                     throw e;
                 }
                 TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
@@ -150,7 +150,7 @@ final class LeasedKey implements AutoCloseable {
         watch = deletion.watch();
         deletion.seen().whenComplete((deleted, failure) -> {
             if (failure instanceof CairnException why && why.kind() == Kind.COMPACTED) {
-                lookAgain();
+                pollAgain();
             } else if (failure instanceof CairnException why) {
                 lose(why);
             } else {
@@ -163,7 +163,7 @@ final class LeasedKey implements AutoCloseable {
     }
 
     /** The watched history was compacted, so checks directly whether the key still exists. */
-    private void lookAgain() {
+    private void pollAgain() {
         if (!isAlive()) {
             return;
         }
@@ -172,7 +172,7 @@ final class LeasedKey implements AutoCloseable {
                 found(found);
             } else if (Calls.cause(failure) instanceof CairnException why) {
                 // The lease's TTL bounds these retries.
-                Runnable next = why.isPassing() ? this::lookAgain : () -> lose(why);
+                Runnable next = why.isTransient() ? this::pollAgain : () -> lose(why);
                 next.run();
             } else {
                 lose(Errors.closed(Calls.cause(failure)));

@@ -20,7 +20,7 @@ final class ListenerThread<T> implements AutoCloseable {
     private static final Duration PAUSE_WITHOUT_SPACE = Duration.ofSeconds(5);
 
     /** Long enough for a resignation to reach the cluster. Bounded because application code may ignore interrupts. */
-    private static final Duration END_WITHIN = Duration.ofSeconds(10);
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
     private final Source<T> source;
     private final Receiver<T> receiver;
@@ -76,7 +76,7 @@ final class ListenerThread<T> implements AutoCloseable {
                 return Optional.of(source.next());
             } catch (CairnException e) {
                 boolean full = e.kind() == Kind.NO_SPACE;
-                if (!e.isPassing() && !full) {
+                if (!e.isTransient() && !full) {
                     ended.accept(e);
                     return Optional.empty();
                 }
@@ -98,7 +98,7 @@ final class ListenerThread<T> implements AutoCloseable {
             return;
         }
         try {
-            thread.join(END_WITHIN.toMillis());
+            thread.join(END_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -38,7 +38,7 @@ public final class Errors {
             entry(
                     "etcdserver: request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers",
                     Kind.TOO_LARGE),
-            entry(SESSION_EXPIRED_TEXT, Kind.ANSWER_LOST),
+            entry(SESSION_EXPIRED_TEXT, Kind.RESPONSE_LOST),
             entry("etcdserver: corrupt cluster", Kind.CORRUPT),
             entry("etcdserver: permission denied", Kind.PERMISSION_DENIED),
             // grpc-java can report a broken connection this way, with code UNKNOWN.
@@ -65,7 +65,7 @@ public final class Errors {
     public static CairnException of(Status status, boolean sent, boolean write, String endpoint) {
         String text = firstLine(status.getDescription());
         if (text.equals(APPLIED_TEXT)) {
-            return new CairnException(Kind.ANSWER_LOST, Applied.YES, text, null);
+            return new CairnException(Kind.RESPONSE_LOST, Applied.YES, text, null);
         }
         Kind kind = kind(status, text);
         Applied applied = !write || !sent || refused(text, kind) ? Applied.NO : Applied.UNKNOWN;
@@ -111,7 +111,7 @@ public final class Errors {
                     TOO_LARGE -> true;
             // "leader changed" can come after the write was sent to others, "no leader" only before.
             case NO_LEADER -> text.equals(NO_LEADER_TEXT);
-            case OVERLOADED, ANSWER_LOST -> BY_TEXT.containsKey(text);
+            case OVERLOADED, RESPONSE_LOST -> BY_TEXT.containsKey(text);
             // Not NO_SPACE: the write that crosses the quota is applied and still gets this error.
             case NO_SPACE, UNAVAILABLE, TIMEOUT, CORRUPT, CANCELLED, INTERNAL -> false;
         };

@@ -139,7 +139,7 @@ public final class Failover<Q, A> {
         String endpoint = connections.endpoints().get(position).text();
         CairnException failure = Errors.of(Calls.lost(status), attempt.sent(), effect != Effect.NONE, endpoint);
         inDoubt |= failure.applied() == Applied.UNKNOWN;
-        if (failure.isPassing()) {
+        if (failure.isTransient()) {
             connections.failOver(position);
         }
         if (!mayTryAgain(failure)) {
@@ -154,7 +154,7 @@ public final class Failover<Q, A> {
 
     private boolean mayTryAgain(CairnException failure) {
         boolean safe = effect != Effect.EACH_TIME || !inDoubt;
-        return safe && failure.isPassing() && !outOfTime();
+        return safe && failure.isTransient() && !outOfTime();
     }
 
     /** Also true if no endpoint could be reached within the connect timeout. */

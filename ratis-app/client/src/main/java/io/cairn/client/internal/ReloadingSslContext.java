@@ -41,7 +41,7 @@ final class ReloadingSslContext extends SslContext {
     }
 
     private @Nullable List<X509Certificate> readAuthorities() throws IOException {
-        return files.trustsAnybody() || files.authorities() == null
+        return files.skipsVerification() || files.authorities() == null
                 ? null
                 : PemFile.read(files.authorities()).certificates();
     }
@@ -55,7 +55,7 @@ final class ReloadingSslContext extends SslContext {
     private SslContext build(@Nullable List<X509Certificate> trusted, @Nullable ClientCertificate own)
             throws SSLException {
         SslContextBuilder builder = GrpcSslContexts.forClient();
-        if (files.trustsAnybody()) {
+        if (files.skipsVerification()) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         } else {
             builder.trustManager(new UnderscoreTrust(trusted));

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authorities trusted CA certificates; null for the system trust store
  * @param certificate the client certificate, paired with {@code key}; null for none
- * @param trustsAnybody whether to skip server verification
+ * @param skipsVerification whether to skip server verification
  */
 public record Tls(
         @Nullable Path authorities,
         @Nullable Path certificate,
         @Nullable Path key,
-        boolean trustsAnybody) {
+        boolean skipsVerification) {
     public static final Tls DEFAULT = new Tls(null, null, null, false);
 
     /** @throws IllegalArgumentException if a file is missing or invalid */

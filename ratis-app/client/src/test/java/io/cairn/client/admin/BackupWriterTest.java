@@ -41,7 +41,7 @@ class BackupWriterTest {
     }
 
     private static SaveBackupResponse head(long revision, BackupFile... files) {
-        StringBuilder manifest = new StringBuilder("cairn checkpoint 1\n");
+        StringBuilder manifest = new StringBuilder("cairn snapshot 1\n");
         for (BackupFile file : files) {
             manifest.append(String.format("%08x %d %s%n", file.getCrc32C(), file.getSize(), file.getName()));
         }

@@ -1,7 +1,7 @@
 package io.cairn.embedded.examples;
 
+import io.cairn.common.Bytes;
 import io.cairn.embedded.CairnCluster;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 

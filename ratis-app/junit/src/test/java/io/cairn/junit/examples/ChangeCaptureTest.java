@@ -20,10 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ChangeCaptureTest {
     @Test
     @Timeout(120)
-    void shouldContinueBehindATornLine(CairnClient client, @TempDir Path folder) throws Exception {
+    void shouldContinueBehindATornLine(CairnClient client, @TempDir Path directory) throws Exception {
         client.kv().put("a", "1");
         client.kv().commit(Txn.when().then(Op.delete("a"), Op.put("b", "2")));
-        Path file = Files.writeString(folder.resolve("changes"), "2 put a=1\n3 delete a");
+        Path file = Files.writeString(directory.resolve("changes"), "2 put a=1\n3 delete a");
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try {
             Future<?> capture = thread.submit(() -> {

@@ -1,13 +1,13 @@
 package io.cairn.server.backup;
 
+import io.cairn.etcd.snapshotfile.SnapshotReader.Options;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Flags;
 import io.cairn.server.offline.NewMembers;
 import io.cairn.server.offline.ParentProcess;
 import io.cairn.server.offline.Report;
-import io.cairn.server.snapshotfile.SnapshotReader.Options;
 import io.cairn.statemachine.FaultException;
-import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
+import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public final class BackupMain {
         ParentProcess.follow();
         try {
             run(args, new Report(System.out));
-        } catch (CorruptCheckpointException e) {
+        } catch (CorruptSnapshotException e) {
             fail("the backup is corrupt: " + e.getMessage());
         } catch (Failure | IOException | FaultException | IllegalArgumentException | ArithmeticException e) {
             fail(Optional.ofNullable(e.getMessage()).orElse(e.toString()));

@@ -1,7 +1,7 @@
 package io.cairn.server.backup;
 
+import io.cairn.etcd.snapshotfile.SnapshotReader;
 import io.cairn.server.offline.Report;
-import io.cairn.server.snapshotfile.SnapshotReader;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;

@@ -1,7 +1,7 @@
 package io.cairn.server.backup;
 
-import io.cairn.server.disk.FileTrees;
-import io.cairn.server.disk.OwnerOnly;
+import io.cairn.log.disk.FileTrees;
+import io.cairn.log.disk.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -11,12 +11,12 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** A temporary directory next to a file, on the same file system. Deleted on close and on JVM shutdown. */
 final class Scratch implements AutoCloseable {
-    private final Path folder;
+    private final Path directory;
     private final Thread whenEnding = new Thread(this::abandon, "abandon-scratch");
 
     Scratch(Path beside) {
         // Not the process id: containers that share a volume have the same.
-        this.folder = FileTrees.parent(beside)
+        this.directory = FileTrees.parent(beside)
                 .resolve(".cairn-scratch-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE));
         Runtime.getRuntime().addShutdownHook(whenEnding);
     }
@@ -24,19 +24,19 @@ final class Scratch implements AutoCloseable {
     /** Returns a path for a new subdirectory. Creates its parent lazily, since a backup may be on read-only storage. */
     Path room(String name) throws IOException {
         try {
-            Path room = OwnerOnly.create(folder).resolve(name);
+            Path room = OwnerOnly.create(directory).resolve(name);
             FileTrees.delete(room);
             return room;
         } catch (AccessDeniedException e) {
-            throw new IOException("temporary files cannot be written to " + folder.getParent(), e);
+            throw new IOException("temporary files cannot be written to " + directory.getParent(), e);
         }
     }
 
     /** Renames the directory first, so that concurrent writers cannot add files during the deletion. */
     private void abandon() {
-        Path abandoned = folder.resolveSibling(folder.getFileName() + "-abandoned");
+        Path abandoned = directory.resolveSibling(directory.getFileName() + "-abandoned");
         try {
-            Files.move(folder, abandoned, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(directory, abandoned, StandardCopyOption.ATOMIC_MOVE);
             FileTrees.delete(abandoned);
         } catch (IOException nothingThere) {
             // Or deletion failed, which cannot be reported during shutdown.
@@ -52,6 +52,6 @@ final class Scratch implements AutoCloseable {
             // The shutdown hook deletes it.
             return;
         }
-        FileTrees.delete(folder);
+        FileTrees.delete(directory);
     }
 }

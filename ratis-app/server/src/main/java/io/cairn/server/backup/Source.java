@@ -1,10 +1,10 @@
 package io.cairn.server.backup;
 
+import io.cairn.etcd.snapshotfile.EtcdDataDirectory;
+import io.cairn.etcd.snapshotfile.SnapshotReader.Options;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.NewMembers;
 import io.cairn.server.offline.Report;
-import io.cairn.server.snapshotfile.EtcdDataDirectory;
-import io.cairn.server.snapshotfile.SnapshotReader.Options;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

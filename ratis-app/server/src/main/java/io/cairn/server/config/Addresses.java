@@ -1,5 +1,6 @@
 package io.cairn.server.config;
 
+import io.cairn.common.HostPort;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

@@ -1,12 +1,14 @@
 package io.cairn.server.config;
 
-import io.cairn.server.config.PeerConfig.Authentication;
-import io.cairn.server.config.PeerConfig.AutoCompaction;
-import io.cairn.server.config.PeerConfig.CorruptionChecks;
-import io.cairn.server.config.PeerConfig.DiskMarks;
-import io.cairn.server.config.PeerConfig.HttpAccess;
-import io.cairn.server.config.PeerConfig.Tracing;
-import io.cairn.server.config.TlsFiles.AllowedCertificates;
+import io.cairn.common.HostPort;
+import io.cairn.etcd.EtcdOptions;
+import io.cairn.etcd.http.HttpOptions;
+import io.cairn.etcd.rpc.ClientAddresses;
+import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.log.DiskMarks;
+import io.cairn.log.LogOptions;
+import io.cairn.tls.endpoint.TlsFiles;
+import io.cairn.tls.endpoint.TlsFiles.AllowedCertificates;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -30,49 +32,10 @@ final class ConfigAssembly {
     PeerConfig config() throws ConfigException {
         flag(Setting.SUPERVISE, "true", "false"); // used by the start script; only validated here
         PeerConfig config = new PeerConfig(
-                Names.checked(given(Setting.NAME), given(Setting.NAME).text()),
-                path(Setting.DATA_DIR),
-                clientPorts(),
-                Addresses.sockets(given(Setting.LISTEN_CLIENT_URLS)),
-                urls(Setting.ADVERTISE_CLIENT_URLS),
-                Addresses.one(given(Setting.LISTEN_PEER_URLS)),
-                reachable(
-                        Setting.INITIAL_ADVERTISE_PEER_URLS, Addresses.one(given(Setting.INITIAL_ADVERTISE_PEER_URLS))),
-                given(Setting.INITIAL_ADVERTISE_PEER_URLS).origin().equals(EarlierStart.ORIGIN),
-                Addresses.byName(given(Setting.INITIAL_CLUSTER)),
-                flag(Setting.INITIAL_CLUSTER_STATE, "existing", "new"),
-                text(Setting.INITIAL_CLUSTER_TOKEN),
-                metricsUrls(),
-                !given(Setting.LISTEN_METRICS_URLS).isDefault(),
-                new HttpAccess(
-                        flag(Setting.ENABLE_GRPC_GATEWAY, "true", "false"),
-                        names(Setting.CORS),
-                        names(Setting.HOST_WHITELIST)),
-                size(Setting.LOG_MAX_BYTES, Limits.LOG_BYTES_MIN),
-                size(Setting.SNAPSHOT_LOG_BYTES, Limits.SNAPSHOT_LOG_BYTES_MIN),
-                snapshotEntries(),
-                snapshotAge(),
-                snapshotKeep(),
-                transferRate(),
-                MemoryLimit.read(layers, maxRequestBytes()),
-                size(Setting.QUOTA_BACKEND_BYTES, 1),
-                diskMarks(),
-                electionTimeout(),
-                AutoCompaction.read(given(Setting.AUTO_COMPACTION_MODE), given(Setting.AUTO_COMPACTION_RETENTION)),
-                CorruptionChecks.read(layers),
-                maxRequestBytes(),
-                maxTxnOps(),
-                maxConcurrentStreams(),
-                watchProgressInterval(),
-                Quantities.duration(given(Setting.WARNING_UNARY_REQUEST_DURATION)),
-                Tracing.read(layers),
-                maxLearners(),
-                Authentication.read(
-                        given(Setting.AUTH_TOKEN_TTL),
-                        given(Setting.BCRYPT_COST),
-                        JwtOptions.read(given(Setting.AUTH_TOKEN), layers::warn)),
+                log(),
+                etcd(),
                 clientTls(),
-                TlsProtocols.read(
+                TlsSettings.protocols(
                         given(Setting.TLS_MIN_VERSION),
                         given(Setting.TLS_MAX_VERSION),
                         given(Setting.CIPHER_SUITES),
@@ -95,6 +58,58 @@ final class ConfigAssembly {
                 Setting.PEER_TRUSTED_CA_FILE,
                 Setting.PEER_CLIENT_CERT_AUTH);
         return config;
+    }
+
+    private LogOptions log() throws ConfigException {
+        SettingValue advertised = given(Setting.INITIAL_ADVERTISE_PEER_URLS);
+        return new LogOptions(
+                Names.checked(given(Setting.NAME), given(Setting.NAME).text()),
+                path(Setting.DATA_DIR),
+                new LogOptions.PeerAddress(
+                        Addresses.one(given(Setting.LISTEN_PEER_URLS)),
+                        reachable(Setting.INITIAL_ADVERTISE_PEER_URLS, Addresses.one(advertised)),
+                        advertised.origin().equals(PeerConfigReader.FROM_DATA_DIRECTORY)),
+                new LogOptions.InitialCluster(
+                        Addresses.byName(given(Setting.INITIAL_CLUSTER)),
+                        flag(Setting.INITIAL_CLUSTER_STATE, "existing", "new"),
+                        text(Setting.INITIAL_CLUSTER_TOKEN)),
+                new LogOptions.SnapshotOptions(
+                        size(Setting.LOG_MAX_BYTES, Limits.LOG_BYTES_MIN),
+                        size(Setting.SNAPSHOT_LOG_BYTES, Limits.SNAPSHOT_LOG_BYTES_MIN),
+                        snapshotEntries(),
+                        snapshotAge(),
+                        snapshotKeep(),
+                        transferRate()),
+                MemoryLimit.read(layers, maxRequestBytes()),
+                diskMarks(),
+                electionTimeout(),
+                Quantities.duration(given(Setting.WARNING_UNARY_REQUEST_DURATION)),
+                maxLearners());
+    }
+
+    private EtcdOptions etcd() throws ConfigException {
+        return new EtcdOptions(
+                new ClientAddresses(
+                        clientPorts(),
+                        Addresses.sockets(given(Setting.LISTEN_CLIENT_URLS)),
+                        urls(Setting.ADVERTISE_CLIENT_URLS)),
+                new HttpOptions(
+                        metricsUrls(),
+                        !given(Setting.LISTEN_METRICS_URLS).isDefault(),
+                        flag(Setting.ENABLE_GRPC_GATEWAY, "true", "false"),
+                        names(Setting.CORS),
+                        names(Setting.HOST_WHITELIST)),
+                new RequestLimits(maxRequestBytes(), maxTxnOps(), maxConcurrentStreams()),
+                size(Setting.QUOTA_BACKEND_BYTES, 1),
+                MaintenanceSettings.autoCompaction(
+                        given(Setting.AUTO_COMPACTION_MODE), given(Setting.AUTO_COMPACTION_RETENTION)),
+                MaintenanceSettings.corruptionChecks(layers),
+                watchProgressInterval(),
+                MaintenanceSettings.tracing(layers),
+                AuthSettings.authentication(
+                        given(Setting.AUTH_TOKEN_TTL),
+                        given(Setting.BCRYPT_COST),
+                        AuthSettings.jwt(given(Setting.AUTH_TOKEN), layers::warn)));
     }
 
     /** A URL for HTTP serves gRPC as well, so it must not be open to anybody who could not reach gRPC anyway. */
@@ -128,7 +143,7 @@ final class ConfigAssembly {
         boolean automatic = flag(Setting.AUTO_TLS, "true", "false")
                 && certificate.text().isEmpty()
                 && key.text().isEmpty();
-        return TlsFiles.read(
+        return TlsSettings.files(
                 given(Setting.LISTEN_CLIENT_URLS),
                 certificate,
                 key,
@@ -140,7 +155,7 @@ final class ConfigAssembly {
     }
 
     private @Nullable TlsFiles peerTls() throws ConfigException {
-        return TlsFiles.read(
+        return TlsSettings.files(
                 given(Setting.LISTEN_PEER_URLS),
                 given(Setting.PEER_CERT_FILE),
                 given(Setting.PEER_KEY_FILE),
@@ -272,7 +287,7 @@ final class ConfigAssembly {
     }
 
     private DiskMarks diskMarks() throws ConfigException {
-        return DiskMarks.read(
+        return MaintenanceSettings.diskMarks(
                 given(Setting.DISK_WARN_BYTES),
                 given(Setting.DISK_PURGE_BYTES),
                 given(Setting.DISK_REFUSE_BYTES),
@@ -286,7 +301,8 @@ final class ConfigAssembly {
     }
 
     private void checkLogBounds(PeerConfig config) throws ConfigException {
-        if (config.snapshotLogBytes() > config.logMaxBytes() / Limits.LOG_BYTES_PER_SNAPSHOT_LOG_BYTES) {
+        if (config.log().snapshots().everyBytes()
+                > config.log().snapshots().logMaxBytes() / Limits.LOG_BYTES_PER_SNAPSHOT_LOG_BYTES) {
             throw given(Setting.SNAPSHOT_LOG_BYTES)
                     .wrong("must be at most half of " + Setting.LOG_MAX_BYTES.flag() + "="
                             + given(Setting.LOG_MAX_BYTES).text());
@@ -295,33 +311,35 @@ final class ConfigAssembly {
 
     private void checkCluster(PeerConfig config) throws ConfigException {
         SettingValue cluster = given(Setting.INITIAL_CLUSTER);
-        Map<String, HostPort> peers = config.initialCluster();
-        HostPort self = peers.get(config.name());
-        if (config.joining()) {
+        Map<String, HostPort> peers = config.log().cluster().members();
+        HostPort self = peers.get(config.log().name());
+        if (config.log().cluster().joining()) {
             if (peers.size() == (self == null ? 0 : 1)) {
-                throw cluster.wrong("must name a peer of the existing cluster, since " + config.dataDir()
-                        + " holds no member of a Cairn cluster");
+                throw cluster.wrong("must name a peer of the existing cluster, since "
+                        + config.log().dataDir() + " holds no member of a Cairn cluster");
             }
         } else if (self == null) {
-            throw cluster.wrong("must include this peer, " + Setting.NAME.flag() + "=" + config.name());
+            throw cluster.wrong("must include this peer, " + Setting.NAME.flag() + "="
+                    + config.log().name());
         }
-        if (self != null && !self.equals(config.advertisePeer())) {
-            throw cluster.wrong("says " + self.url() + " for " + config.name() + ", but "
+        if (self != null && !self.equals(config.log().address().advertised())) {
+            throw cluster.wrong("says " + self.url() + " for " + config.log().name() + ", but "
                     + Setting.INITIAL_ADVERTISE_PEER_URLS.flag() + " is "
-                    + config.advertisePeer().url());
+                    + config.log().address().advertised().url());
         }
     }
 
     /** A peer uses TLS for outgoing peer connections if and only if it listens with TLS. */
     private void checkPeerTls(PeerConfig config) throws ConfigException {
-        boolean secure = config.listenPeer().secure();
+        boolean secure = config.log().address().listen().secure();
         for (HostPort peer : member
-                ? List.of(config.advertisePeer())
-                : config.initialCluster().values()) {
+                ? List.of(config.log().address().advertised())
+                : config.log().cluster().members().values()) {
             if (peer.secure() != secure) {
                 throw given(member ? Setting.INITIAL_ADVERTISE_PEER_URLS : Setting.INITIAL_CLUSTER)
                         .wrong(peer.url() + " does not go with " + Setting.LISTEN_PEER_URLS.flag() + "="
-                                + config.listenPeer().url() + ": all peers of a cluster speak TLS, or none");
+                                + config.log().address().listen().url()
+                                + ": all peers of a cluster speak TLS, or none");
             }
         }
     }

@@ -54,7 +54,7 @@ final class EtcdFlags {
         ignore("the certificate of --auto-tls is renewed by itself at a start", "self-signed-cert-validity");
         ignore("a peer's address is not looked for in its certificate; see --peer-cert-allowed-cn", SKIP_SAN);
         ignore(
-                "checkpoints have settings of their own, --snapshot-entries and others",
+                "snapshots have settings of their own, --snapshot-entries and others",
                 "snapshot-count max-snapshots" + " max-wals snapshot-catchup-entries");
         ignore("the log is in the data directory", "wal-dir");
         ignore("it follows from --election-timeout", "heartbeat-interval initial-election-tick-advance");

@@ -1,5 +1,6 @@
 package io.cairn.server.config;
 
+import io.cairn.common.HostPort;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.Comparator;

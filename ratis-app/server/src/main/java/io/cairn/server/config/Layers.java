@@ -15,11 +15,11 @@ final class Layers {
     private final Map<Setting, SettingValue> given = new EnumMap<>(Setting.class);
     private final Map<Setting, SettingValue> replaced = new EnumMap<>(Setting.class);
     private final Set<String> warnings = new LinkedHashSet<>();
-    private final String dataFolder;
+    private final String dataDirectory;
     private final @Nullable String cgroupMemory;
 
     Layers(Map<String, String> env) {
-        this.dataFolder = env.getOrDefault(DATA_VARIABLE, DATA_DEFAULT);
+        this.dataDirectory = env.getOrDefault(DATA_VARIABLE, DATA_DEFAULT);
         this.cgroupMemory = env.get(MemoryLimit.CGROUP_VARIABLE);
     }
 
@@ -79,7 +79,7 @@ final class Layers {
 
     /** The recursion terminates because references between defaults are acyclic. */
     private String expanded(String text) {
-        String result = text.replace("${" + DATA_VARIABLE + "}", dataFolder);
+        String result = text.replace("${" + DATA_VARIABLE + "}", dataDirectory);
         for (Setting other : Setting.values()) {
             String reference = "${" + other.key() + "}";
             if (result.contains(reference)) {

@@ -4,16 +4,16 @@ import java.time.Duration;
 
 /** The bounds of settings, each with its rationale. */
 final class Limits {
-    /** The log needs room for entries not yet checkpointed, growth during a checkpoint, and preallocated segments. */
+    /** The log needs room for entries not yet snapshotted, growth during a snapshot, and preallocated segments. */
     static final long LOG_BYTES_MIN = 64L << 20;
 
-    /** Below this a peer would do little but take checkpoints. */
+    /** Below this a peer would do little but take snapshots. */
     static final long SNAPSHOT_LOG_BYTES_MIN = 1L << 20;
 
-    /** Below this a peer would do little but take checkpoints. */
+    /** Below this a peer would do little but take snapshots. */
     static final long SNAPSHOT_ENTRIES_MIN = 100;
 
-    /** The log keeps growing while a checkpoint is made; twice its trigger leaves room for that. */
+    /** The log keeps growing while a snapshot is made; twice its trigger leaves room for that. */
     static final int LOG_BYTES_PER_SNAPSHOT_LOG_BYTES = 2;
 
     /** At a lower rate, receivers would consider the sender dead. */
@@ -21,7 +21,7 @@ final class Limits {
 
     static final Duration SNAPSHOT_AGE_MIN = Duration.ofSeconds(1);
 
-    /** One checkpoint may be in transfer to another peer while the next is created. */
+    /** One snapshot may be in transfer to another peer while the next is created. */
     static final long SNAPSHOT_KEEP_MIN = 2;
 
     /** Each one pins disk space; more belong in a backup. */

@@ -1,6 +1,6 @@
 package io.cairn.server.config;
 
-import io.cairn.server.budget.MemoryPlan;
+import io.cairn.log.MemoryPlan;
 
 /** Reads --memory-limit. The start scripts have read it too, to size the JVM, but leave all refusals to this class. */
 final class MemoryLimit {

@@ -1,5 +1,7 @@
 package io.cairn.server.config;
 
+import io.cairn.common.Version;
+import io.cairn.log.bootstrap.EarlierStart;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
@@ -13,6 +15,8 @@ import java.util.function.Function;
  * is reading that file, and opening a socket if a port must be chosen.
  */
 public final class PeerConfigReader {
+    static final String FROM_DATA_DIRECTORY = "from the data directory";
+
     private PeerConfigReader() {}
 
     /** Reads the settings of a first start. */
@@ -44,7 +48,7 @@ public final class PeerConfigReader {
             if (earlier.isEmpty()) {
                 refuseAbandoning(layers, directories);
             }
-            earlier.ifPresent(start -> start.complete(layers));
+            earlier.ifPresent(start -> complete(layers, start));
             values.translate();
             return new ConfigAssembly(
                             layers, earlier.filter(EarlierStart::isMember).isPresent())
@@ -120,6 +124,21 @@ public final class PeerConfigReader {
             }
             return text.append("  --help, --version\n        print this or the version, and exit")
                     .toString();
+        }
+    }
+
+    /** Supplies the settings that were left out. */
+    private static void complete(Layers layers, EarlierStart earlier) {
+        if (earlier.name().equals(EtcdValues.DEFAULT_NAME)) {
+            layers.putIfAbsent(Setting.NAME, earlier.name(), FROM_DATA_DIRECTORY);
+        }
+        layers.putIfAbsent(Setting.INITIAL_CLUSTER_TOKEN, earlier.token(), FROM_DATA_DIRECTORY);
+        if (earlier.isMember()) {
+            boolean secure = layers.get(Setting.LISTEN_PEER_URLS).text().contains("https://");
+            layers.putIfAbsent(
+                    Setting.INITIAL_ADVERTISE_PEER_URLS,
+                    (secure ? "https://" : "http://") + earlier.peerAddress(),
+                    FROM_DATA_DIRECTORY);
         }
     }
 }

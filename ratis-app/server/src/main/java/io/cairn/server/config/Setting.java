@@ -8,7 +8,7 @@ import java.util.Optional;
  * One row per thing an operator can set. The flag, the environment variable, the key in the file, {@code --help} and
  * conf/peer.properties all come from this table.
  *
- * <p>A default may refer to another setting as {@code ${flag}}, and to the data folder as {@code ${CAIRN_DATA}}.
+ * <p>A default may refer to another setting as {@code ${flag}}, and to the data directory as {@code ${CAIRN_DATA}}.
  */
 enum Setting {
     NAME("name", "NAME", "n1", "name of this peer; must be unique in the cluster"),

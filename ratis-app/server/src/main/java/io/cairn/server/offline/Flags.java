@@ -1,6 +1,6 @@
 package io.cairn.server.offline;
 
-import io.cairn.server.boot.RestoredData;
+import io.cairn.log.bootstrap.RestoredData;
 import io.cairn.server.offline.NewMembers.Wanted;
 import java.nio.file.Path;
 import java.util.ArrayList;

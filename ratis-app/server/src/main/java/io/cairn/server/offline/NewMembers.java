@@ -1,10 +1,10 @@
 package io.cairn.server.offline;
 
-import io.cairn.server.boot.RestoreTarget;
-import io.cairn.server.boot.RestoredData;
-import io.cairn.server.boot.RestoredData.Contents;
-import io.cairn.server.boot.StartRefused;
-import io.cairn.server.disk.FileTrees;
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.bootstrap.RestoreTarget;
+import io.cairn.log.bootstrap.RestoredData;
+import io.cairn.log.bootstrap.RestoredData.Contents;
+import io.cairn.log.disk.FileTrees;
 import io.cairn.statemachine.store.Seed;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
@@ -41,7 +41,7 @@ public final class NewMembers implements AutoCloseable {
             for (Path directory : directories.values()) {
                 try {
                     RestoreTarget.requireEmpty(directory);
-                } catch (StartRefused e) {
+                } catch (StartRefusedException e) {
                     throw new Failure(String.valueOf(e.getMessage()));
                 }
             }
@@ -80,7 +80,7 @@ public final class NewMembers implements AutoCloseable {
                 members.targets.put(member.getKey(), RestoreTarget.open(member.getValue()));
             }
             return members;
-        } catch (StartRefused e) {
+        } catch (StartRefusedException e) {
             members.close();
             throw new Failure(String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {

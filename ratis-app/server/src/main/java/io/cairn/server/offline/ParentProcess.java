@@ -1,6 +1,6 @@
 package io.cairn.server.offline;
 
-import io.cairn.server.thread.DaemonThreads;
+import io.cairn.common.concurrent.DaemonThreads;
 import java.io.IOException;
 import java.io.OutputStream;
 

@@ -1,9 +1,10 @@
 package io.cairn.server.offline;
 
+import io.cairn.etcd.snapshotfile.ImportListener;
 import java.io.PrintStream;
 
 /** Output for the parent process: one {@code name<TAB>value} line per field. */
-public final class Report {
+public final class Report implements ImportListener {
     private static final char BETWEEN = '\t';
 
     private static final String PROGRESS = "progress";
@@ -24,12 +25,14 @@ public final class Report {
         out.println(name + BETWEEN + String.valueOf(value).replaceAll("[\\t\\r\\n]+", " "));
     }
 
-    /** Tells the operator of something that is no failure. Not part of the result. */
+    /** Not part of the result. */
+    @Override
     public void warn(String text) {
         put(WARNING, text);
     }
 
     /** Reports progress. Flushed immediately, and not part of the result. */
+    @Override
     public void progress(String what, long done, long total) {
         out.println(PROGRESS + BETWEEN + what + BETWEEN + done + BETWEEN + total);
         out.flush();

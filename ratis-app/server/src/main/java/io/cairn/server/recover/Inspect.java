@@ -1,6 +1,6 @@
 package io.cairn.server.recover;
 
-import io.cairn.server.boot.Identity;
+import io.cairn.log.bootstrap.Identity;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Report;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class Inspect {
         report.put("last_index", one.end().index());
         report.put("log_first_index", one.log().first());
         report.put("applied_index", one.state().position().index());
-        report.put("checkpoint_index", one.checkpointIndex());
+        report.put("snapshot_index", one.snapshotIndex());
         report.put("revision", one.state().revision());
         report.put("unsettled", Math.max(0, one.end().index() - survivors.settled()));
         report.put("lacks", one.isUsable() ? survivors.lacks(one) : 0);

@@ -1,6 +1,6 @@
 package io.cairn.server.recover;
 
-import io.cairn.server.raft.model.EntryConsumer;
+import io.cairn.log.raft.EntryConsumer;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;

@@ -1,8 +1,8 @@
 package io.cairn.server.recover;
 
-import io.cairn.server.boot.DataDirectory;
-import io.cairn.server.boot.DirectoryReset;
-import io.cairn.server.boot.StartRefused;
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.bootstrap.DataDirectory;
+import io.cairn.log.bootstrap.DirectoryReset;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Flags;
 import io.cairn.server.offline.ParentProcess;
@@ -47,8 +47,8 @@ public final class RecoverMain {
         switch (args[0]) {
             case "inspect" -> Inspect.run(flags.all("dir"), report);
             case "commit" ->
-                Commit.run(
-                        new Commit.Order(
+                ForceNewCluster.run(
+                        new ForceNewCluster.Order(
                                 flags.all("dir"),
                                 flags.all("from").stream().findFirst(),
                                 flags.all("lose-entries").stream()
@@ -68,7 +68,7 @@ public final class RecoverMain {
             Path aside = DirectoryReset.run(directory, Long.parseLong(flags.one("cluster")));
             report.put("moved_to", aside);
             DataDirectory.earlierStart(aside).ifPresent(start -> report.put("token", start.token()));
-        } catch (StartRefused e) {
+        } catch (StartRefusedException e) {
             throw new Failure(String.valueOf(e.getMessage()));
         } catch (AccessDeniedException e) {
             throw new Failure("no access to " + e.getMessage() + "; run this as the peer's user");

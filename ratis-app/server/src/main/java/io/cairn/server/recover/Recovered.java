@@ -1,17 +1,17 @@
 package io.cairn.server.recover;
 
-import io.cairn.server.disk.OwnerOnly;
+import io.cairn.log.disk.OwnerOnly;
+import io.cairn.log.raft.EntryConsumer;
 import io.cairn.server.offline.NewMembers;
 import io.cairn.server.offline.Report;
-import io.cairn.server.raft.model.EntryConsumer;
 import io.cairn.server.recover.Survivor.Base;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.checkpoint.Checkpoint;
-import io.cairn.statemachine.checkpoint.Checkpoint.Claim;
-import io.cairn.statemachine.checkpoint.Checkpoints;
-import io.cairn.statemachine.checkpoint.Verification;
 import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.snapshot.Verification;
 import io.cairn.statemachine.store.Inspection;
 import io.cairn.statemachine.store.Seed;
 import io.cairn.statemachine.store.Store;
@@ -23,11 +23,11 @@ import java.util.Objects;
 
 /** A directory's state with its whole log applied. Built from copies, leaving the old cluster's files untouched. */
 final class Recovered implements NewMembers.Source {
-    private final Checkpoint checkpoint;
+    private final Snapshot snapshot;
     private final long revision;
 
-    private Recovered(Checkpoint checkpoint, long revision) {
-        this.checkpoint = checkpoint;
+    private Recovered(Snapshot snapshot, long revision) {
+        this.snapshot = snapshot;
         this.revision = revision;
     }
 
@@ -55,12 +55,12 @@ final class Recovered implements NewMembers.Source {
         }
     }
 
-    /** Checkpoints the open store: a failed flush is reported here, but not when RocksDB flushes on close. */
+    /** Snapshots the open store: a failed flush is reported here, but not when RocksDB flushes on close. */
     private static Recovered write(Store store, Path scratch, long cluster) throws IOException {
-        Claim claim = new Claim(store.position(), store.revision(), System.currentTimeMillis(), cluster);
-        Checkpoint made =
-                Checkpoints.open(scratch.resolve("checkpoints"), 1).create(claim, store::writeCheckpoint, () -> false);
-        Recovered recovered = new Recovered(Objects.requireNonNull(made, "nobody aborts it"), claim.revision());
+        SnapshotInfo info = new SnapshotInfo(store.position(), store.revision(), System.currentTimeMillis(), cluster);
+        Snapshot made =
+                SnapshotStore.open(scratch.resolve("checkpoints"), 1).create(info, store::writeCheckpoint, () -> false);
+        Recovered recovered = new Recovered(Objects.requireNonNull(made, "nobody aborts it"), info.revision());
         Inspection.verify(recovered.files());
         return recovered;
     }
@@ -97,16 +97,16 @@ final class Recovered implements NewMembers.Source {
 
     @Override
     public Path files() {
-        return checkpoint.files();
+        return snapshot.files();
     }
 
     @Override
     public long clusterId() {
-        return checkpoint.manifest().claim().clusterId();
+        return snapshot.manifest().info().clusterId();
     }
 
     @Override
     public void prove(Path copies, Path store) throws IOException {
-        Verification.contents(copies, checkpoint.manifest());
+        Verification.contents(copies, snapshot.manifest());
     }
 }

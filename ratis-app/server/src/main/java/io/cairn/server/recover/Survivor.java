@@ -1,9 +1,9 @@
 package io.cairn.server.recover;
 
-import io.cairn.server.boot.SurvivingDirectory;
-import io.cairn.server.raft.model.EntryConsumer;
-import io.cairn.server.raft.storage.LogContents;
-import io.cairn.server.raft.storage.LogContents.LogDamage;
+import io.cairn.log.bootstrap.SurvivingDirectory;
+import io.cairn.log.raft.EntryConsumer;
+import io.cairn.log.ratis.storage.LogContents;
+import io.cairn.log.ratis.storage.LogContents.LogDamage;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Position;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param term the last persisted term; -1 if none
  * @param base the newest readable state; null if none
- * @param checkpointIndex index of the newest readable checkpoint; 0 if none
+ * @param snapshotIndex index of the newest readable snapshot; 0 if none
  * @param logged the last configuration in the log; null if none
  * @param problems human-readable descriptions of what is unreadable
  */
@@ -28,7 +28,7 @@ record Survivor(
         long term,
         LogContents log,
         @Nullable Base base,
-        long checkpointIndex,
+        long snapshotIndex,
         @Nullable Configuration logged,
         List<String> problems) {
     Survivor {

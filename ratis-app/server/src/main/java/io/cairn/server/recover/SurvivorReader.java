@@ -1,21 +1,21 @@
 package io.cairn.server.recover;
 
-import io.cairn.server.boot.Identity;
-import io.cairn.server.boot.SurvivingDirectory;
-import io.cairn.server.disk.FileTrees;
+import io.cairn.log.bootstrap.Identity;
+import io.cairn.log.bootstrap.SurvivingDirectory;
+import io.cairn.log.disk.FileTrees;
+import io.cairn.log.raft.EntryConsumer;
+import io.cairn.log.ratis.storage.LogContents;
+import io.cairn.log.ratis.storage.LogContents.LogDamage;
+import io.cairn.log.ratis.storage.LogFiles;
 import io.cairn.server.offline.Report;
-import io.cairn.server.raft.model.EntryConsumer;
-import io.cairn.server.raft.storage.LogContents;
-import io.cairn.server.raft.storage.LogContents.LogDamage;
-import io.cairn.server.raft.storage.LogFiles;
 import io.cairn.server.recover.Survivor.Base;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.checkpoint.Checkpoint;
-import io.cairn.statemachine.checkpoint.Manifest;
-import io.cairn.statemachine.checkpoint.Verification;
 import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.snapshot.Manifest;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.Verification;
 import io.cairn.statemachine.store.Inspection;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 final class SurvivorReader {
     static final String LOG_GONE = "its log is gone: what it acknowledged and its state does not have is not here";
 
-    private static final Set<String> IN_CHECKPOINT = Set.of(Manifest.NAME, Checkpoint.FILES);
+    private static final Set<String> IN_SNAPSHOT = Set.of(Manifest.NAME, Snapshot.FILES);
 
     private final SurvivingDirectory directory;
     private final Report report;
     private final List<String> problems = new ArrayList<>();
     private @Nullable Base base;
-    private long checkpointIndex;
+    private long snapshotIndex;
     private long done;
     private long total;
 
@@ -46,16 +46,16 @@ final class SurvivorReader {
     }
 
     Survivor read() throws IOException {
-        List<Path> checkpoints = checkpoints();
+        List<Path> snapshots = snapshots();
         LogFiles files = directory.log();
         boolean logged = files.exists();
         total = logged ? files.bytes() : 0;
-        for (Path checkpoint : checkpoints) {
-            total += FileTrees.bytes(checkpoint.resolve(Checkpoint.FILES));
+        for (Path snapshot : snapshots) {
+            total += FileTrees.bytes(snapshot.resolve(Snapshot.FILES));
         }
         live();
-        for (Path checkpoint : checkpoints) {
-            checkpoint(checkpoint);
+        for (Path snapshot : snapshots) {
+            snapshot(snapshot);
         }
         LastConfiguration last = new LastConfiguration();
         LogContents log = files.read(base == null ? 0 : base.position().index(), last);
@@ -64,12 +64,12 @@ final class SurvivorReader {
             problems.add(LOG_GONE);
         }
         Survivor survivor =
-                new Survivor(directory, logged ? files.term() : -1, log, base, checkpointIndex, last.found, problems);
+                new Survivor(directory, logged ? files.term() : -1, log, base, snapshotIndex, last.found, problems);
         if (log.first() > 0 && !survivor.connects()) {
             problems.add("its log begins at entry " + log.first() + ", but the newest state that can be read ends at "
                     + survivor.state().position().index() + ": the log is of no use");
         }
-        return new Survivor(directory, survivor.term(), log, base, checkpointIndex, survivor.logged(), problems);
+        return new Survivor(directory, survivor.term(), log, base, snapshotIndex, survivor.logged(), problems);
     }
 
     /** Whether the peer may have acknowledged something that was recorded only in its log. */
@@ -92,19 +92,18 @@ final class SurvivorReader {
         }
     }
 
-    private void checkpoint(Path folder) {
+    private void snapshot(Path folder) {
         try {
-            progress("the checkpoint " + folder.getFileName());
+            progress("the snapshot " + folder.getFileName());
             Manifest manifest = Manifest.read(folder.resolve(Manifest.NAME));
-            Verification.shape(folder, manifest, IN_CHECKPOINT);
-            Path files = folder.resolve(Checkpoint.FILES);
+            Verification.shape(folder, manifest, IN_SNAPSHOT);
+            Path files = folder.resolve(Snapshot.FILES);
             Verification.contents(files, manifest);
             use(new Base(files, Inspection.of(files)));
-            checkpointIndex =
-                    Math.max(checkpointIndex, manifest.claim().position().index());
+            snapshotIndex = Math.max(snapshotIndex, manifest.info().position().index());
             done += manifest.bytes();
         } catch (IOException | FaultException e) {
-            problems.add("the checkpoint " + folder.getFileName() + " cannot be used: " + e.getMessage());
+            problems.add("the snapshot " + folder.getFileName() + " cannot be used: " + e.getMessage());
         }
     }
 
@@ -115,11 +114,11 @@ final class SurvivorReader {
         }
     }
 
-    /** Includes a checkpoint that was received but not yet adopted; excludes incomplete and quarantined ones. */
-    private List<Path> checkpoints() throws IOException {
+    /** Includes a snapshot that was received but not yet adopted; excludes incomplete and quarantined ones. */
+    private List<Path> snapshots() throws IOException {
         List<Path> found = new ArrayList<>();
-        if (Files.isDirectory(directory.checkpoints())) {
-            try (Stream<Path> all = Files.list(directory.checkpoints())) {
+        if (Files.isDirectory(directory.snapshots())) {
+            try (Stream<Path> all = Files.list(directory.snapshots())) {
                 all.filter(p -> p.getFileName().toString().matches("\\d+_\\d+")).forEach(found::add);
             }
         }

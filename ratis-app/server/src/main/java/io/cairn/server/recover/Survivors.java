@@ -1,8 +1,8 @@
 package io.cairn.server.recover;
 
-import io.cairn.server.boot.Identity;
-import io.cairn.server.boot.StartRefused;
-import io.cairn.server.boot.SurvivingDirectory;
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.bootstrap.Identity;
+import io.cairn.log.bootstrap.SurvivingDirectory;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Report;
 import io.cairn.statemachine.Configuration;
@@ -42,7 +42,7 @@ final class Survivors implements AutoCloseable {
         SurvivingDirectory directory;
         try {
             directory = SurvivingDirectory.open(path);
-        } catch (StartRefused e) {
+        } catch (StartRefusedException e) {
             throw new Failure(String.valueOf(e.getMessage()));
         }
         open.add(directory);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.server.offline.Failure;
-import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
+import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,13 +23,13 @@ class CorruptBackupTest {
     private static final int PLACES = 64;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path backup;
 
     @BeforeEach
     void make() throws Exception {
-        backup = SampleBackup.make(folder);
+        backup = SampleBackup.make(directory);
         SampleBackup.run("verify", "--path=" + backup);
         assertTrue(Files.exists(backup.resolve("verified")));
     }
@@ -44,11 +44,11 @@ class CorruptBackupTest {
 
     private void assertRefused(Path damaged, String how) {
         String name = damaged.getFileName().toString();
-        CorruptCheckpointException verify = assertThrows(
-                CorruptCheckpointException.class, () -> SampleBackup.run("verify", "--path=" + backup), how);
+        CorruptSnapshotException verify =
+                assertThrows(CorruptSnapshotException.class, () -> SampleBackup.run("verify", "--path=" + backup), how);
         assertEquals(name, verify.file(), how);
-        Path target = folder.resolve("restored");
-        CorruptCheckpointException restore = assertThrows(CorruptCheckpointException.class, () -> restore(target), how);
+        Path target = directory.resolve("restored");
+        CorruptSnapshotException restore = assertThrows(CorruptSnapshotException.class, () -> restore(target), how);
         assertEquals(name, restore.file(), how);
         assertFalse(Files.exists(target.resolve("n1")), how);
     }

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.cairn.server.boot.DataDirectory;
-import io.cairn.server.boot.Identity;
-import io.cairn.server.boot.StartRefused;
-import io.cairn.server.config.EarlierStart;
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.bootstrap.DataDirectory;
+import io.cairn.log.bootstrap.EarlierStart;
+import io.cairn.log.bootstrap.Identity;
 import io.cairn.server.offline.Failure;
 import io.cairn.statemachine.backup.BackupState;
-import io.cairn.statemachine.checkpoint.CorruptCheckpointException;
-import io.cairn.testkit.Folders;
+import io.cairn.statemachine.snapshot.CorruptSnapshotException;
+import io.cairn.testkit.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,8 +83,8 @@ class RestoreBackupTest {
         restore("a", "n1", "t");
         Files.delete(folder.resolve("a/n1/identity"));
 
-        StartRefused refused =
-                assertThrows(StartRefused.class, () -> DataDirectory.open(folder.resolve("a/n1"), "n1", "t"));
+        StartRefusedException refused =
+                assertThrows(StartRefusedException.class, () -> DataDirectory.open(folder.resolve("a/n1"), "n1", "t"));
         assertTrue(String.valueOf(refused.getMessage()).endsWith("run it again"), refused.getMessage());
         restore("a", "n1", "t");
         DataDirectory.open(folder.resolve("a/n1"), "n1", "t").close();
@@ -126,7 +126,7 @@ class RestoreBackupTest {
     /** A member started without the others would wait forever for a majority. */
     @Test
     void shouldMakeAllMembersOrNone() throws Exception {
-        Path noFolder = Files.writeString(folder.resolve("file"), "x");
+        Path noDirectory = Files.writeString(folder.resolve("file"), "x");
         assertThrows(
                 IOException.class,
                 () -> SampleBackup.run(
@@ -134,7 +134,7 @@ class RestoreBackupTest {
                         "--check-hash=true",
                         "--path=" + backup,
                         "--member=n1=" + folder.resolve("a/n1"),
-                        "--member=n2=" + noFolder.resolve("n2"),
+                        "--member=n2=" + noDirectory.resolve("n2"),
                         "--peer=n1=127.0.0.1:1",
                         "--peer=n2=127.0.0.1:2",
                         "--token=t",
@@ -148,14 +148,14 @@ class RestoreBackupTest {
     void shouldRefuseAnotherStateThanThePeerHad() throws Exception {
         Files.write(
                 backup.resolve("state"), new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of()).encode());
-        assertThrows(CorruptCheckpointException.class, () -> SampleBackup.run("verify", "--path=" + backup));
-        assertThrows(CorruptCheckpointException.class, () -> restore("a", "n1", "t"));
+        assertThrows(CorruptSnapshotException.class, () -> SampleBackup.run("verify", "--path=" + backup));
+        assertThrows(CorruptSnapshotException.class, () -> restore("a", "n1", "t"));
         assertTrue(Files.notExists(folder.resolve("a/n1")));
         assertTrue(Files.notExists(backup.resolve("verified")));
     }
 
     @Test
-    void shouldLeaveNothingBehindInTheFolderOfBackups() throws Exception {
+    void shouldLeaveNothingBehindInTheDirectoryOfBackups() throws Exception {
         SampleBackup.run("verify", "--path=" + backup);
         restore("a", "n1", "t");
         assertEquals(
@@ -167,10 +167,11 @@ class RestoreBackupTest {
     @Test
     void shouldLetNoOtherUserReadTheNewDirectoryOrAScratchCopy() throws Exception {
         restore("a", "n1", "t");
-        assertEquals(List.of(), Folders.openToOthers(folder.resolve("a/n1")));
+        assertEquals(List.of(), Directories.openToOthers(folder.resolve("a/n1")));
 
         try (Scratch scratch = new Scratch(backup)) {
-            assertEquals(List.of(), Folders.openToOthers(scratch.room("copy").getParent()));
+            assertEquals(
+                    List.of(), Directories.openToOthers(scratch.room("copy").getParent()));
         }
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
-import io.cairn.server.boot.DirectoryReset;
+import io.cairn.log.bootstrap.DirectoryReset;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.backup.Backup;
@@ -141,7 +141,7 @@ class RestoreIT {
         Cluster cluster = clusters.of(2, folder);
         restore(cluster, backup, cluster.peer(1), cluster.peer(2));
         cluster.peer(2).start();
-        crash(cluster.peer(1), "CHECKPOINT_DURABLE", "IDENTITY_WRITTEN@2");
+        crash(cluster.peer(1), "SNAPSHOT_DURABLE", "IDENTITY_WRITTEN@2");
         cluster.peer(2).kill();
         cluster.peer(2).jvm(crashAt("INSTALL_CLONED"));
         cluster.peer(2).start();

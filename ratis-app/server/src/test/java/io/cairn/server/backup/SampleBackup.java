@@ -1,13 +1,13 @@
 package io.cairn.server.backup;
 
-import io.cairn.server.apply.AppliedEntries;
+import io.cairn.log.apply.AppliedEntries;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Report;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.backup.BackupState;
-import io.cairn.statemachine.checkpoint.Checkpoint;
-import io.cairn.statemachine.checkpoint.Checkpoint.Claim;
-import io.cairn.statemachine.checkpoint.Checkpoints;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.statemachine.snapshot.SnapshotStore;
 import io.cairn.statemachine.store.View;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,14 +34,14 @@ final class SampleBackup {
             for (int i = 0; i < keys; i++) {
                 entries.put("key" + i);
             }
-            Checkpoint checkpoint = Objects.requireNonNull(Checkpoints.open(folder.resolve("checkpoints"), 1)
+            Snapshot snapshot = Objects.requireNonNull(SnapshotStore.open(folder.resolve("checkpoints"), 1)
                     .create(
-                            new Claim(entries.store().position(), keys + 1, 1_700_000_000_000L, 5),
+                            new SnapshotInfo(entries.store().position(), keys + 1, 1_700_000_000_000L, 5),
                             entries.store()::writeCheckpoint,
                             () -> false));
             Path backup = Files.createDirectories(folder.resolve("backups").resolve("one"));
-            Files.move(checkpoint.directory().resolve("manifest"), backup.resolve("manifest"));
-            Files.move(checkpoint.files(), backup.resolve("files"));
+            Files.move(snapshot.directory().resolve("manifest"), backup.resolve("manifest"));
+            Files.move(snapshot.files(), backup.resolve("files"));
             try (View view = entries.store().view()) {
                 View.HashResult.Hash hash = (View.HashResult.Hash) view.hash(0);
                 BackupState state =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ScratchTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     /** A process that is told to exit during verification; a signal has the same effect. */
     static final class Interrupted {
@@ -37,8 +37,8 @@ class ScratchTest {
 
     @Test
     void shouldLeaveNothingBehindWhenItIsInterrupted() throws Exception {
-        Path backup = SampleBackup.make(folder);
-        Path output = folder.resolve("output");
+        Path backup = SampleBackup.make(directory);
+        Path output = directory.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Peers move to new addresses and keep their identities. */
 class AddressChangeIT {
     private static final int MORE_WRITES = 100;
-    private static final Duration ENDS_WITHIN = Duration.ofSeconds(60);
+    private static final Duration ENDS_TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private static void update(PeerProcess through, long id, String url) {
         through.client()
@@ -56,7 +56,7 @@ class AddressChangeIT {
             return true;
         });
         moving.terminate();
-        assertEquals(0, moving.exitCode(ENDS_WITHIN));
+        assertEquals(0, moving.exitCode(ENDS_TIMEOUT));
         moving.flags(cluster.joinerFlags(moving));
         moving.start();
         moving.awaitReady();
@@ -67,7 +67,7 @@ class AddressChangeIT {
     @Test
     @Tag("slow")
     void shouldMoveEveryPeerOneAfterAnotherWithoutAFailedWrite() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> followers = cluster.others(leader);
         long before = leader.client().revision();
@@ -92,7 +92,7 @@ class AddressChangeIT {
 
     @Test
     void shouldRefuseToMoveAPeerTheOthersCannotDoWithoutAndMoveTheOneThatIsDown() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess down = cluster.others(leader).get(0);
         PeerProcess other = cluster.others(leader).get(1);

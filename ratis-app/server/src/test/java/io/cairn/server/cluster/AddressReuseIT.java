@@ -28,11 +28,11 @@ class AddressReuseIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void shouldNotCountAStrangerAtTheAddressOfAVoter() {
-        Cluster cluster = clusters.of(3, folder, "--election-timeout=500ms").start();
+        Cluster cluster = clusters.of(3, directory, "--election-timeout=500ms").start();
         PeerProcess old = cluster.awaitLeader();
         old.client().put("x", "before");
         old.pause();

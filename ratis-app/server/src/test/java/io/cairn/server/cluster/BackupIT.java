@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster is backed up twice, lost entirely, and restored as a new cluster at the same addresses. */
 @Tag("slow")
 class BackupIT {
-    private static final Duration SAVE_WITHIN = Duration.ofMinutes(5);
-    private static final Duration VERB_WITHIN = Duration.ofMinutes(5);
+    private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration VERB_TIMEOUT = Duration.ofMinutes(5);
     private static final long BUMP = 1_000_000;
 
     /** Enough that tables outweigh the small files that are new in every backup. */
@@ -95,7 +95,7 @@ class BackupIT {
     private static BackupSaved save(PeerProcess peer, Path backups) throws IOException {
         String endpoint = "127.0.0.1:" + peer.place().clientPort();
         try (CairnClient client = CairnClient.connect(endpoint)) {
-            return client.backups().save(endpoint, backups, SAVE_WITHIN, (done, all) -> {});
+            return client.backups().save(endpoint, backups, SAVE_TIMEOUT, (done, all) -> {});
         }
     }
 
@@ -187,7 +187,7 @@ class BackupIT {
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();
-        assertTrue(process.waitFor(VERB_WITHIN.toMillis(), TimeUnit.MILLISECONDS), "still runs");
+        assertTrue(process.waitFor(VERB_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS), "still runs");
         String said = Files.readString(out);
         assertEquals(0, process.exitValue(), said);
         return said;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
-import io.cairn.testkit.Folders;
+import io.cairn.testkit.Directories;
 import io.cairn.testkit.PeerProcess;
 import io.cairn.testkit.Place;
 import java.io.IOException;
@@ -40,7 +40,7 @@ class BadStartIT {
     static final Clusters CLUSTERS = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    static Path folder;
+    static Path directory;
 
     private static Cluster usual;
     private Cluster cluster = usual;
@@ -48,7 +48,7 @@ class BadStartIT {
 
     @BeforeAll
     static void found() {
-        usual = CLUSTERS.of(3, folder.resolve("usual"));
+        usual = CLUSTERS.of(3, directory.resolve("usual"));
     }
 
     /** Three peers with some data, one of which was stopped cleanly. */
@@ -91,7 +91,7 @@ class BadStartIT {
                 assertRefused("cannot listen on 127.0.0.1:" + busy.getLocalPort());
             }
         }
-        Path file = Files.createFile(folder.resolve("not-a-folder"));
+        Path file = Files.createFile(directory.resolve("not-a-folder"));
         assertRefused("cannot use the data directory " + file, "--data-dir=" + file);
         assertRefused("belongs to the cluster with token", "--initial-cluster-token=another");
         assertRefused(
@@ -103,7 +103,7 @@ class BadStartIT {
 
     @Test
     void shouldRefuseASecondProcessOnADataDirectory() {
-        Path alone = folder.resolve("alone");
+        Path alone = directory.resolve("alone");
         cluster = CLUSTERS.of(1, alone).start();
         PeerProcess first = cluster.peer(1);
         first.client().put("k", "v");
@@ -129,11 +129,11 @@ class BadStartIT {
         Files.write(identity, whole);
 
         Path log = peer.data().resolve("raft");
-        Path aside = folder.resolve("log-aside");
+        Path aside = directory.resolve("log-aside");
         Files.move(log, aside);
         assertRefused("has forgotten what it promised");
         if (Files.exists(log)) {
-            Folders.delete(log);
+            Directories.delete(log);
         }
         Files.move(aside, log);
         assertComesBack();
@@ -198,32 +198,32 @@ class BadStartIT {
     @Test
     void shouldMendAMissingStore() {
         stopOne();
-        Folders.delete(peer.data().resolve("store"));
+        Directories.delete(peer.data().resolve("store"));
         assertComesBack();
     }
 
     @Test
     @Tag("slow") // On each push: OpenedStateTest
-    void shouldDoWithoutTheNewestCheckpoint() throws IOException {
+    void shouldDoWithoutTheNewestSnapshot() throws IOException {
         stopOne();
-        Path newest = newestCheckpoint();
-        Folders.delete(newest);
+        Path newest = newestSnapshot();
+        Directories.delete(newest);
         assertComesBack();
 
         peer.terminate();
         assertEquals(0, peer.exitCode(Await.LONG));
-        Path manifest = newestCheckpoint().resolve("manifest");
+        Path manifest = newestSnapshot().resolve("manifest");
         byte[] bytes = Files.readAllBytes(manifest);
         bytes[bytes.length / 2] ^= 1;
         Files.write(manifest, bytes);
         assertComesBack();
     }
 
-    /** With the store and all checkpoints gone and the log purged, there is nothing to recover from. */
+    /** With the store and all snapshots gone and the log purged, there is nothing to recover from. */
     @Test
     @Tag("slow") // On each push: OpenedStateTest
     void shouldRefuseALogThatNothingReaches() {
-        cluster = CLUSTERS.of(3, folder.resolve("purging"), "--snapshot-log-bytes=1MiB")
+        cluster = CLUSTERS.of(3, directory.resolve("purging"), "--snapshot-log-bytes=1MiB")
                 .start();
         peer = cluster.others(cluster.awaitLeader()).get(0);
         peer.client().put("k7", "v7");
@@ -232,14 +232,14 @@ class BadStartIT {
             Await.until("the log begins later", () -> peer.status().getLogStartIndex() > 1);
         }
         peer.kill();
-        Folders.delete(peer.data().resolve("store"));
-        Folders.delete(peer.data().resolve("checkpoints"));
+        Directories.delete(peer.data().resolve("store"));
+        Directories.delete(peer.data().resolve("checkpoints"));
         assertRefused("cairn member reset ");
         peer.wipe();
         assertComesBack();
     }
 
-    private Path newestCheckpoint() throws IOException {
+    private Path newestSnapshot() throws IOException {
         try (Stream<Path> all = Files.list(peer.data().resolve("checkpoints"))) {
             return all.max(Comparator.naturalOrder()).orElseThrow();
         }

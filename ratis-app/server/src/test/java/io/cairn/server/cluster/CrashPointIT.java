@@ -6,7 +6,7 @@ import io.cairn.server.cluster.CrashRun.Way;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
-import io.cairn.testkit.Folders;
+import io.cairn.testkit.Directories;
 import io.cairn.testkit.PeerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ class CrashPointIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private final long seed = Long.getLong("cairn.crash.seed", System.nanoTime());
     private final Random random = new Random(seed);
@@ -60,7 +60,7 @@ class CrashPointIT {
     @Test
     void shouldLoseNothingWhereverAPeerEnds() {
         List<CrashPoint> points = points(false, SAMPLE);
-        Cluster cluster = clusters.of(3, folder, "--snapshot-log-bytes=1MiB").start();
+        Cluster cluster = clusters.of(3, directory, "--snapshot-log-bytes=1MiB").start();
         for (CrashPoint point : points) {
             System.out.println("crash at " + point);
             new CrashRun(cluster, point, random).run().assertNothingLost(cluster);
@@ -70,7 +70,7 @@ class CrashPointIT {
     @Test
     void shouldFoundAClusterWhereverAFounderEnds() {
         for (CrashPoint point : points(true, 1)) {
-            Cluster cluster = clusters.of(3, Folders.make(folder.resolve(point.name())), PATIENT);
+            Cluster cluster = clusters.of(3, Directories.make(directory.resolve(point.name())), PATIENT);
             new CrashRun(cluster, point, random).found().assertNothingLost(cluster);
             cluster.peer(1).client().put("k", "v");
             cluster.close();
@@ -80,7 +80,7 @@ class CrashPointIT {
     /** After its restart the peer has a cluster, and the others, which were never told, are founding members. */
     @Test
     void shouldFoundAClusterWhenTheOneThatDecidesEndsBeforeItTellsAnybody() {
-        Cluster cluster = clusters.of(3, folder, PATIENT);
+        Cluster cluster = clusters.of(3, directory, PATIENT);
         new CrashRun(cluster, CrashPoint.FOUNDERS_ADOPTED, random)
                 .found(cluster.peer(1))
                 .assertNothingLost(cluster);
@@ -91,9 +91,9 @@ class CrashPointIT {
     /** From then on the others cannot commit without the joiner, so its restart must not depend on them. */
     @Test
     void shouldGrowThoughAJoinerEndsRightAfterItGotItsVote() {
-        Cluster cluster = clusters.of(1, folder, PATIENT).start();
+        Cluster cluster = clusters.of(1, directory, PATIENT).start();
         PeerProcess first = cluster.awaitLeader();
-        PeerProcess joiner = cluster.joiner(folder);
+        PeerProcess joiner = cluster.joiner(directory);
         MemberRequests.whenHealthy(() -> MemberRequests.add(first, joiner, false));
         CrashRun run = new CrashRun(cluster, CrashPoint.JOINED, random);
         run.arm(joiner);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Crashes one peer at a given point, in a cluster that checkpoints often, while clients write through all peers. */
+/** Crashes one peer at a given point, in a cluster that snapshots often, while clients write through all peers. */
 final class CrashRun {
     /** Lets a few writes fill a log segment, since only whole segments are purged. */
     private static final String BALLAST = "x".repeat(64 << 10);
@@ -58,7 +58,7 @@ final class CrashRun {
         /** Starting is enough. */
         START,
         LOAD,
-        /** The others have written so much that the peer needs a checkpoint. */
+        /** The others have written so much that the peer needs a snapshot. */
         INSTALL,
         /** Another peer is made leader. */
         ELECTION,
@@ -79,12 +79,12 @@ final class CrashRun {
             case TERM_WRITTEN, TERM_DURABLE, VOTE_READY, CONFIGURATION_APPLIED -> Way.ELECTION;
             case CAMPAIGN_READY, ENTRY_MADE, ENTRY_APPENDED, BATCH_TAKEN -> Way.LEADING;
             case BATCH_MADE, ENTRY_DELIVERED, ENTRY_WRITTEN, ENTRY_PUBLISHED, ENTRY_ANSWERED -> Way.LOAD;
-            case CHECKPOINT_BEGUN,
-                    CHECKPOINT_LINKED,
-                    CHECKPOINT_SYNCED,
-                    CHECKPOINT_LISTED,
-                    CHECKPOINT_RENAMED,
-                    CHECKPOINT_DURABLE,
+            case SNAPSHOT_BEGUN,
+                    SNAPSHOT_LINKED,
+                    SNAPSHOT_SYNCED,
+                    SNAPSHOT_LISTED,
+                    SNAPSHOT_RENAMED,
+                    SNAPSHOT_DURABLE,
                     RETIRE_RENAMED,
                     RETIRED,
                     PURGE_ALLOWED,

@@ -9,8 +9,8 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
+import io.cairn.testkit.Directories;
 import io.cairn.testkit.EtcdClient;
-import io.cairn.testkit.Folders;
 import io.cairn.testkit.PeerProcess;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Flips a byte in one table of the live store and of each checkpoint; usually these are the same file. */
+/** Flips a byte in one table of the live store and of each snapshot; usually these are the same file. */
 class DamagedStoreIT {
     private static final int FAULT = 3;
 
@@ -36,11 +36,11 @@ class DamagedStoreIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void shouldStopAtADamagedBlockAndFetchWhatItNeedsAtTheNextStart() throws IOException {
-        Cluster cluster = clusters.of(3, folder, "--snapshot-log-bytes=1MiB").start();
+        Cluster cluster = clusters.of(3, directory, "--snapshot-log-bytes=1MiB").start();
         PeerProcess damaged = cluster.others(cluster.awaitLeader()).get(0);
         List<PeerProcess> others = cluster.others(damaged);
         long id = damaged.status().getId();
@@ -59,14 +59,14 @@ class DamagedStoreIT {
         assertTrue(
                 damaged.errors().contains("the store is damaged; the next start gets what it needs"), damaged::errors);
 
-        // Its new checkpoint is ahead of what the leader has sent it, and writes keep the leader sending heartbeats.
+        // Its new snapshot is ahead of what the leader has sent it, and writes keep the leader sending heartbeats.
         try (Writers more = Writers.start(2, others)) {
             more.awaitMore(20);
             others.forEach(p -> p.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
             damaged.start();
             damaged.awaitReady();
         }
-        assertTrue(damaged.logged().contains("the store is whole again: mended with the checkpoint"), damaged::tail);
+        assertTrue(damaged.logged().contains("the store is whole again: mended with the snapshot"), damaged::tail);
         assertEquals(id, damaged.status().getId(), "it forgot nothing, so it is who it was");
         writers.assertKept(damaged.client());
         cluster.assertSameState();
@@ -92,7 +92,7 @@ class DamagedStoreIT {
     }
 
     private static Path largestTable(Path store) {
-        return Folders.files(store).stream()
+        return Directories.files(store).stream()
                 .filter(f -> f.toString().endsWith(".sst"))
                 .max(Comparator.comparingLong(DamagedStoreIT::size))
                 .orElseThrow();
@@ -109,8 +109,8 @@ class DamagedStoreIT {
     private static void damage(Path data) throws IOException {
         Set<Object> damaged = new HashSet<>();
         List<Path> places = new ArrayList<>(List.of(data.resolve("store")));
-        try (Stream<Path> checkpoints = Files.list(data.resolve("checkpoints"))) {
-            checkpoints.forEach(places::add);
+        try (Stream<Path> snapshots = Files.list(data.resolve("checkpoints"))) {
+            snapshots.forEach(places::add);
         }
         for (Path place : places) {
             Path table = largestTable(place);

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DataPathTest {
     @Test
-    void shouldKeepAllItsFilesInADirectoryWithACommaInItsName(@TempDir Path folder) throws Exception {
-        Path data = folder.resolve("Doe, Jane");
+    void shouldKeepAllItsFilesInADirectoryWithACommaInItsName(@TempDir Path directory) throws Exception {
+        Path data = directory.resolve("Doe, Jane");
         try (LocalPeer peer = LocalPeer.founders(1, data).get(0);
-                Stream<Path> made = Files.list(folder)) {
+                Stream<Path> made = Files.list(directory)) {
             peer.client().put("k", "v");
             assertEquals(List.of(data), made.toList());
             assertEquals(List.of(), peer.stops());

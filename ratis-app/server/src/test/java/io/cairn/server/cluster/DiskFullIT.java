@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("root")
 class DiskFullIT {
     private static final long RESERVE = 16L << 20;
-    /** Below the threshold for rejecting writes, but enough for a checkpoint: one that does not fit stops the peer. */
+    /** Below the threshold for rejecting writes, but enough for a snapshot: one that does not fit stops the peer. */
     private static final long ALMOST = 24L << 20;
     /** Below the threshold at which a peer stops accepting entries. */
     private static final long TOO_LITTLE = 8L << 20;
@@ -49,7 +49,7 @@ class DiskFullIT {
 
     private static final String SIZE = "128m";
     private static final int EXIT_FAULT = 3;
-    private static final int EXIT_NO_ROOM = 5;
+    private static final int EXIT_NO_SPACE = 5;
     private static final String NEARLY_FULL = "the disk is nearly full";
 
     /**
@@ -60,10 +60,10 @@ class DiskFullIT {
     private static final int LARGE_KEYS_MAX = 200;
 
     /** Below the peer's 7 s timeout, but much longer than a rejection takes. */
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -75,7 +75,7 @@ class DiskFullIT {
     void start() throws IOException {
         cluster = clusters.of(
                 3,
-                folder,
+                directory,
                 "--log-max-bytes=64MiB",
                 "--disk-warn-bytes=48MiB",
                 "--disk-purge-bytes=40MiB",
@@ -168,7 +168,7 @@ class DiskFullIT {
         Status.Code code =
                 assertThrows(StatusRuntimeException.class, request).getStatus().getCode();
         assertEquals(Status.Code.UNAVAILABLE, code);
-        assertTrue(System.nanoTime() - asked < ANSWER_WITHIN.toNanos(), "it waited for an entry that does not come");
+        assertTrue(System.nanoTime() - asked < REQUEST_TIMEOUT.toNanos(), "it waited for an entry that does not come");
     }
 
     private static void awaitLevel(PeerProcess peer, String level) {
@@ -267,7 +267,7 @@ class DiskFullIT {
         disk(full).fill(0);
         String before = full.errors();
         full.start();
-        assertEquals(EXIT_NO_ROOM, full.exitCode(Await.LONG));
+        assertEquals(EXIT_NO_SPACE, full.exitCode(Await.LONG));
         assertOneLine(full.errors().substring(before.length()), "cairn: no room on the disk of ");
 
         cluster.peers().forEach(p -> disk(p).free());

@@ -36,7 +36,7 @@ class ExactlyOnceIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private final AtomicInteger done = new AtomicInteger();
     private final AtomicInteger failedAttempts = new AtomicInteger();
@@ -56,7 +56,7 @@ class ExactlyOnceIT {
     }
 
     private void count(int increments, int kills) throws Exception {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         List<CairnClient> clients =
                 Stream.generate(() -> client(cluster)).limit(WRITERS).toList();
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
-import io.cairn.testkit.Folders;
+import io.cairn.testkit.Directories;
 import io.cairn.testkit.PeerProcess;
 import io.cairn.testkit.Shell;
 import java.io.IOException;
@@ -37,16 +37,16 @@ class FailStopIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
-    void shouldEndWhenTheFolderOfTheLogIsGone() throws IOException {
-        Cluster cluster = clusters.of(3, folder).start();
+    void shouldEndWhenTheDirectoryOfTheLogIsGone() throws IOException {
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess broken = cluster.others(cluster.awaitLeader()).get(0);
         assertOthersGoOn(cluster, broken, () -> {
             try (Stream<Path> groups = Files.list(broken.data().resolve("raft"))) {
                 Path group = groups.findFirst().orElseThrow();
-                Files.move(group, folder.resolve("moved-away"));
+                Files.move(group, directory.resolve("moved-away"));
             }
         });
     }
@@ -54,13 +54,13 @@ class FailStopIT {
     /** Without writes, no new log segment is needed for a long time. */
     @Test
     void shouldEndSoonWhenItsLogIsDeletedWhileNobodyWrites() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess broken = cluster.others(cluster.awaitLeader()).get(0);
-        Folders.delete(broken.data().resolve("raft"));
+        Directories.delete(broken.data().resolve("raft"));
         assertEquals(FAULT, broken.exitCode(SOON), "exit code of the peer whose log is gone");
         String line = assertOneLine(broken);
         assertTrue(line.startsWith("cairn: stopped: the log was deleted under the running peer: "), line);
-        assertFalse(broken.logged().contains("no checkpoint"), broken::tail);
+        assertFalse(broken.logged().contains("no snapshot"), broken::tail);
         cluster.others(broken).forEach(p -> p.client().put("others go on", p.name()));
     }
 
@@ -69,7 +69,7 @@ class FailStopIT {
     @Tag("root")
     @Tag("slow") // On each push: DiskFullIT
     void shouldEndWhenTheDiskIsFull() throws IOException {
-        Cluster cluster = clusters.of(3, folder, "--disk-refuse-bytes=0", "--disk-reserve-bytes=0");
+        Cluster cluster = clusters.of(3, directory, "--disk-refuse-bytes=0", "--disk-reserve-bytes=0");
         PeerProcess broken = cluster.peer(2);
         Files.createDirectories(broken.data());
         boolean mounted = Shell.tried("mount -t tmpfs -o size=96m cairn-test " + broken.data())

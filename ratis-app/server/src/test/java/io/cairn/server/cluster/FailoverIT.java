@@ -17,19 +17,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** The leader dies while clients write through the followers: writes succeed late, with no errors or duplicates. */
 class FailoverIT {
     /** The guarantee is seven seconds (compare the printed time); four times that is enough on any machine. */
-    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(30);
+    private static final Duration ANSWERED_TIMEOUT = Duration.ofSeconds(30);
 
     @RegisterExtension
     static final Clusters CLUSTERS = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    static Path folder;
+    static Path directory;
 
     private static Cluster cluster;
 
     @BeforeAll
     static void found() {
-        cluster = CLUSTERS.of(3, folder).start();
+        cluster = CLUSTERS.of(3, directory).start();
     }
 
     @Test
@@ -47,7 +47,7 @@ class FailoverIT {
         System.out.println("FailoverIT: the slowest write through a survivor took "
                 + writers.slowest().toMillis() + " ms");
         writers.assertNoneFailed();
-        assertTrue(writers.slowest().compareTo(ANSWERED_WITHIN) <= 0, "slowest write: " + writers.slowest());
+        assertTrue(writers.slowest().compareTo(ANSWERED_TIMEOUT) <= 0, "slowest write: " + writers.slowest());
         writers.assertExactlyOnce(survivors.get(0).client(), before);
 
         leader.start();

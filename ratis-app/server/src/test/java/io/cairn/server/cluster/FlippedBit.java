@@ -2,7 +2,7 @@ package io.cairn.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.testkit.Folders;
+import io.cairn.testkit.Directories;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -28,13 +28,13 @@ enum FlippedBit {
     CONFIGURATION_SUM("raft/.*/raft-meta\\.conf\\.sum"),
     CLOSED_LOG("raft/.*/log_\\d+-\\d+"),
     OPEN_LOG("raft/.*/log_inprogress_\\d+"),
-    /** Linked into all checkpoints that have it. */
+    /** Linked into all snapshots that have it. */
     TABLE("store/.*\\.sst"),
     STORE_CURRENT("store/.*/CURRENT"),
     STORE_MANIFEST("store/.*/MANIFEST-\\d+"),
     GENERATION("store/GENERATION"),
-    CHECKPOINT_TABLE("checkpoints/.*\\.sst"),
-    CHECKPOINT_MANIFEST("checkpoints/.*/manifest");
+    SNAPSHOT_TABLE("checkpoints/.*\\.sst"),
+    SNAPSHOT_MANIFEST("checkpoints/.*/manifest");
 
     private final List<Pattern> patterns;
 
@@ -48,7 +48,7 @@ enum FlippedBit {
     }
 
     private List<Path> files(Path data) {
-        return Folders.files(data).stream()
+        return Directories.files(data).stream()
                 .filter(f -> includes(data, f) && used(f) > 0)
                 .sorted()
                 .toList();
@@ -60,7 +60,7 @@ enum FlippedBit {
 
     /** Checks that every non-empty file of a peer belongs to one of the kinds. */
     static void assertNoneForgotten(Path data) {
-        List<Path> forgotten = Folders.files(data).stream()
+        List<Path> forgotten = Directories.files(data).stream()
                 .filter(f -> List.of(values()).stream().noneMatch(k -> k.includes(data, f)))
                 .filter(f -> !f.toString().endsWith(".tmp") && used(f) > 0)
                 .toList();

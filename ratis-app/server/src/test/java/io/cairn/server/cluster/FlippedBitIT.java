@@ -55,7 +55,7 @@ class FlippedBitIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private final long seed = Long.getLong("cairn.flip.seed", System.nanoTime());
     private final Random random = new Random(seed);
@@ -79,7 +79,7 @@ class FlippedBitIT {
 
     @Test
     void shouldNeitherServeNorSpreadNorLoseAnything() throws IOException {
-        cluster = clusters.of(3, folder).start();
+        cluster = clusters.of(3, directory).start();
         victim = cluster.others(cluster.awaitLeader()).get(0);
         fill();
         snapshot();
@@ -129,7 +129,7 @@ class FlippedBitIT {
     }
 
     private void snapshot() {
-        Await.until("a checkpoint on " + victim.name(), () -> {
+        Await.until("a snapshot on " + victim.name(), () -> {
             victim.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance());
             return true;
         });

@@ -44,14 +44,15 @@ class ForwardIT {
     static final Clusters CLUSTERS = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    static Path folder;
+    static Path directory;
 
     private static Cluster cluster;
     private PeerProcess leader;
 
     @BeforeAll
     static void found() {
-        cluster = CLUSTERS.of(3, folder, "--max-request-bytes=" + LARGEST_BYTES).start();
+        cluster = CLUSTERS.of(3, directory, "--max-request-bytes=" + LARGEST_BYTES)
+                .start();
     }
 
     @BeforeEach

@@ -30,7 +30,7 @@ class FrozenDiskIT {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -43,7 +43,7 @@ class FrozenDiskIT {
     @BeforeEach
     void start() {
         assumeTrue(LossyDisk.possible(), "NOT RUN: disks that can be frozen need root, a loop device and mkfs.ext4");
-        cluster = clusters.of(3, folder, "--disk-refuse-bytes=0", "--disk-reserve-bytes=0");
+        cluster = clusters.of(3, directory, "--disk-refuse-bytes=0", "--disk-reserve-bytes=0");
         cluster.peers().forEach(p -> disks.add(LossyDisk.on(p.data(), DISK_MEBIBYTES)));
         cluster.start();
     }

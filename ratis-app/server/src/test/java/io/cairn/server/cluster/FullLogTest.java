@@ -15,19 +15,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log that reached its bound because no checkpoint could be finished. */
+/** A log that reached its bound because no snapshot could be finished. */
 class FullLogTest {
     private static final int BOUND_MIB = 64;
     private static final String MIB = "x".repeat(1 << 20);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private LocalPeer peer;
 
     @BeforeEach
     void start() throws Exception {
-        peer = LocalPeer.founders(1, folder, "--log-max-bytes=" + BOUND_MIB + "MiB", "--snapshot-log-bytes=8MiB")
+        peer = LocalPeer.founders(1, directory, "--log-max-bytes=" + BOUND_MIB + "MiB", "--snapshot-log-bytes=8MiB")
                 .get(0);
     }
 
@@ -58,17 +58,17 @@ class FullLogTest {
     }
 
     @Test
-    void shouldRefuseWritesUntilACheckpointMadeRoom() throws Exception {
-        Path checkpoints = peer.data().resolve("checkpoints");
-        Path away = folder.resolve("away");
-        Files.move(checkpoints, away);
+    void shouldRefuseWritesUntilASnapshotMadeRoom() throws Exception {
+        Path snapshots = peer.data().resolve("checkpoints");
+        Path away = directory.resolve("away");
+        Files.move(snapshots, away);
         fill();
         assertNoSpace(
                 assertThrows(StatusRuntimeException.class, () -> peer.client().put("refused", "v")));
         long bytes = peer.status().getLogBytes();
         Await.until("reads go on", () -> peer.client().get("k0") != null);
 
-        Files.move(away, checkpoints);
+        Files.move(away, snapshots);
         Await.until("writes are taken again", () -> {
             peer.client().put("taken", "v");
             return true;

@@ -9,26 +9,26 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import io.cairn.api.peer.BarrierRequest;
-import io.cairn.api.peer.CheckpointRequest;
-import io.cairn.api.peer.ChunkRequest;
-import io.cairn.api.peer.Founder;
-import io.cairn.api.peer.HelloRequest;
-import io.cairn.api.peer.HelloResponse;
-import io.cairn.api.peer.JoinRequest;
-import io.cairn.api.peer.LeaseRequest;
-import io.cairn.api.peer.MemberChangeRequest;
-import io.cairn.api.peer.PeerRequest;
-import io.cairn.api.peer.PeerResponse;
-import io.cairn.api.peer.ProposeRequest;
-import io.cairn.api.peer.Refusal;
-import io.cairn.api.peer.TermRequest;
-import io.cairn.api.peer.TurnRequest;
-import io.cairn.server.Mutations;
+import io.cairn.common.Bytes;
+import io.cairn.common.Mutations;
+import io.cairn.log.proto.BarrierRequest;
+import io.cairn.log.proto.ChunkRequest;
+import io.cairn.log.proto.HelloRequest;
+import io.cairn.log.proto.HelloResponse;
+import io.cairn.log.proto.InitialMember;
+import io.cairn.log.proto.JoinRequest;
+import io.cairn.log.proto.LeaseRequest;
+import io.cairn.log.proto.MemberChangeRequest;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.proto.ProposeRequest;
+import io.cairn.log.proto.Refusal;
+import io.cairn.log.proto.SnapshotRequest;
+import io.cairn.log.proto.TermRequest;
+import io.cairn.log.proto.TurnRequest;
+import io.cairn.log.transport.PeerTransport;
 import io.cairn.server.Peer;
 import io.cairn.server.config.PeerConfigReader;
-import io.cairn.server.transport.PeerTransport;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
 import io.cairn.statemachine.command.Operation.Put;
@@ -65,7 +65,7 @@ class FuzzedPeerCallsTest {
             BatchCodec.encode(new Batch(OTHER, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.utf8("v")))));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Queue<String> stops = new ConcurrentLinkedQueue<>();
     private final PeerTransport transport = new PeerTransport("test", null);
@@ -78,7 +78,7 @@ class FuzzedPeerCallsTest {
         String host = "http://127.0.0.1:";
         String[] flags = {
             "--name=n1",
-            "--data-dir=" + folder.resolve("n1"),
+            "--data-dir=" + directory.resolve("n1"),
             "--listen-client-urls=" + host + Ports.free(),
             "--listen-peer-urls=" + host + port,
             "--listen-metrics-urls=" + host + Ports.free(),
@@ -127,7 +127,7 @@ class FuzzedPeerCallsTest {
 
     /** One good call of every kind but "you were removed", after which a peer rightly ends. */
     private List<byte[]> good() {
-        Founder joiner = Founder.newBuilder()
+        InitialMember joiner = InitialMember.newBuilder()
                 .setName("n2")
                 .setId(OTHER)
                 .setPeerUrl("127.0.0.1:1")
@@ -147,7 +147,7 @@ class FuzzedPeerCallsTest {
                                 .setStep(JoinRequest.Step.CLAIM)
                                 .setClaim(5)),
                 PeerRequest.newBuilder()
-                        .setCheckpoint(CheckpointRequest.newBuilder()
+                        .setSnapshot(SnapshotRequest.newBuilder()
                                 .setMinIndex(1)
                                 .setResumeTerm(1)
                                 .setResumeIndex(1)
@@ -244,7 +244,7 @@ class FuzzedPeerCallsTest {
             return answer.getAnswerCase().name();
         }
         Refusal.Reason reason = answer.getRefusal().getReason();
-        boolean surprise = reason == Refusal.Reason.UNSPECIFIED;
-        return surprise ? reason + " " + answer.getRefusal().getMessage() : reason.name();
+        boolean unexpected = reason == Refusal.Reason.UNSPECIFIED;
+        return unexpected ? reason + " " + answer.getRefusal().getMessage() : reason.name();
     }
 }

@@ -54,7 +54,7 @@ class GatewayCompareIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private final HttpClient client = HttpClient.newHttpClient();
     private Cluster cluster;
@@ -163,8 +163,8 @@ class GatewayCompareIT {
 
     @Test
     void shouldAnswerAsEtcdDoes() throws Exception {
-        cluster = clusters.of(3, folder).start();
-        try (RealEtcd etcd = new RealEtcd(folder)) {
+        cluster = clusters.of(3, directory).start();
+        try (RealEtcd etcd = new RealEtcd(directory)) {
             for (String[] request : REQUESTS) {
                 String body = body(request[1]);
                 compare(etcd, request[0], body);

@@ -18,14 +18,15 @@ class HostNameIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void shouldFollowAHostNameThatIsUnknownAtFirstAndThenChangesItsAddress() throws IOException {
-        Path hosts = Files.writeString(folder.resolve("hosts"), "");
+        Path hosts = Files.writeString(directory.resolve("hosts"), "");
         Path security = Files.writeString(
-                folder.resolve("java.security"), "networkaddress.cache.ttl=-1\nnetworkaddress.cache.negative.ttl=-1\n");
-        Cluster cluster = clusters.of(2, folder);
+                directory.resolve("java.security"),
+                "networkaddress.cache.ttl=-1\nnetworkaddress.cache.negative.ttl=-1\n");
+        Cluster cluster = clusters.of(2, directory);
         PeerProcess staying = cluster.peer(1);
         PeerProcess moving = cluster.peer(2);
         int port = moving.place().peerPort();

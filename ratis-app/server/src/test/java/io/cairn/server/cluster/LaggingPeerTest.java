@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
-import io.cairn.server.propose.ProposalLimits;
-import io.cairn.server.raft.ForgedHeartbeat;
+import io.cairn.log.propose.ProposalLimits;
+import io.cairn.log.ratis.ForgedHeartbeat;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.EtcdClient;
 import io.grpc.StatusRuntimeException;
@@ -28,13 +28,13 @@ class LaggingPeerTest {
     private static final long AHEAD = 2 * ProposalLimits.LAG_MAX;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private List<LocalPeer> peers;
 
     @BeforeEach
     void start() throws Exception {
-        peers = LocalPeer.founders(2, folder);
+        peers = LocalPeer.founders(2, directory);
     }
 
     @AfterEach

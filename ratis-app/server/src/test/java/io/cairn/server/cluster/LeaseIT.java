@@ -50,7 +50,7 @@ class LeaseIT {
     static final Clusters CLUSTERS = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    static Path folder;
+    static Path directory;
 
     private static Cluster cluster;
     private PeerProcess leader;
@@ -58,7 +58,7 @@ class LeaseIT {
 
     @BeforeAll
     static void found() {
-        cluster = CLUSTERS.of(3, folder);
+        cluster = CLUSTERS.of(3, directory);
     }
 
     @BeforeEach

@@ -32,7 +32,7 @@ final class LeaseStubs {
 
     private LeaseGrpc.LeaseBlockingStub blocking() {
         return LeaseGrpc.newBlockingStub(client.channel())
-                .withDeadlineAfter(EtcdClient.CALL_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+                .withDeadlineAfter(EtcdClient.CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** The id that the peer chose. */

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.log.StartRefusedException;
 import io.cairn.server.Peer;
-import io.cairn.server.boot.StartRefused;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
@@ -35,11 +35,11 @@ class ListenUrlsTest {
     private final Queue<String> stops = new ConcurrentLinkedQueue<>();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void shouldServeOnAUnixSocketAgainAfterARestart() throws Exception {
-        UnixDomainSocketAddress socket = UnixDomainSocketAddress.of(folder.resolve("s"));
+        UnixDomainSocketAddress socket = UnixDomainSocketAddress.of(directory.resolve("s"));
         // A stale socket, as left by a killed peer.
         ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(socket).close();
         for (int revision = 2; revision <= 3; revision++) {
@@ -60,18 +60,18 @@ class ListenUrlsTest {
 
     @Test
     void shouldLeaveTheFilesOfOthersAlone() throws Exception {
-        Path file = Files.writeString(folder.resolve("file"), "kept");
-        assertThrows(StartRefused.class, () -> start(file));
+        Path file = Files.writeString(directory.resolve("file"), "kept");
+        assertThrows(StartRefusedException.class, () -> start(file));
         assertEquals("kept", Files.readString(file));
         try (ServerSocketChannel other = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            other.bind(UnixDomainSocketAddress.of(folder.resolve("s")));
-            assertThrows(StartRefused.class, () -> start(folder.resolve("s")));
+            other.bind(UnixDomainSocketAddress.of(directory.resolve("s")));
+            assertThrows(StartRefusedException.class, () -> start(directory.resolve("s")));
         }
     }
 
     private Peer start(Path socket) throws Exception {
         String[] flags = {
-            "--data-dir=" + folder.resolve("n1"),
+            "--data-dir=" + directory.resolve("n1"),
             "--listen-client-urls=unix://" + socket,
             "--listen-peer-urls=http://127.0.0.1:0",
             "--listen-metrics-urls=http://127.0.0.1:%s,http://127.0.0.1:%s".formatted(httpPorts.toArray()),

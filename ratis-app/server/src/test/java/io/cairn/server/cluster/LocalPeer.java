@@ -46,7 +46,7 @@ final class LocalPeer implements AutoCloseable {
     }
 
     /** Starts the founders n1, n2 … of a cluster and waits until they are ready. */
-    static List<LocalPeer> founders(int count, Path folder, String... flags) throws Exception {
+    static List<LocalPeer> founders(int count, Path directory, String... flags) throws Exception {
         List<Place> places = Stream.generate(Place::onLoopback).limit(count).toList();
         List<String> founders = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
@@ -55,7 +55,8 @@ final class LocalPeer implements AutoCloseable {
         List<LocalPeer> peers = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             String name = "n" + i;
-            peers.add(new LocalPeer(name, folder.resolve(name), places.get(i - 1), String.join(",", founders), flags));
+            peers.add(
+                    new LocalPeer(name, directory.resolve(name), places.get(i - 1), String.join(",", founders), flags));
         }
         Await.until(
                 "all are ready", () -> peers.stream().allMatch(p -> p.status().getReady()));

@@ -42,7 +42,7 @@ class LockIT {
     static final Clusters CLUSTERS = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    static Path folder;
+    static Path directory;
 
     private static Cluster cluster;
     private PeerProcess leader;
@@ -50,7 +50,7 @@ class LockIT {
 
     @BeforeAll
     static void found() {
-        cluster = CLUSTERS.of(3, folder);
+        cluster = CLUSTERS.of(3, directory);
     }
 
     @BeforeEach

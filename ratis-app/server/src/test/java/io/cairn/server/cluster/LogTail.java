@@ -1,8 +1,8 @@
 package io.cairn.server.cluster;
 
-import io.cairn.server.raft.ConsensusLog;
-import io.cairn.server.raft.storage.LogContents;
-import io.cairn.server.raft.storage.WrittenLog;
+import io.cairn.log.ratis.RatisLog;
+import io.cairn.log.ratis.storage.LogContents;
+import io.cairn.log.ratis.storage.WrittenLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ record LogTail(Path file, LogContents contents, long offset) {
         byte[] followed = Arrays.copyOf(bytes, bytes.length + 1);
         followed[bytes.length] = 1;
         Files.write(file, followed);
-        LogContents contents = ConsensusLog.files(group.getParent(), cluster).read(0, null);
+        LogContents contents = RatisLog.files(group.getParent(), cluster).read(0, null);
         Files.write(file, bytes);
         return new LogTail(
                 file, contents, Objects.requireNonNull(contents.damage()).offset());

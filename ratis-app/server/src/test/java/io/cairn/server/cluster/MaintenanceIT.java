@@ -17,8 +17,8 @@ import io.cairn.api.etcd.SnapshotRequest;
 import io.cairn.api.etcd.SnapshotResponse;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
+import io.cairn.etcd.snapshotfile.SnapshotReader;
 import io.cairn.server.offline.Report;
-import io.cairn.server.snapshotfile.SnapshotReader;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
@@ -47,20 +47,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Long-term cluster maintenance, on real peers. */
 class MaintenanceIT {
-    private static final Duration SPACE_BACK_WITHIN = Duration.ofMinutes(5);
+    private static final Duration SPACE_BACK_TIMEOUT = Duration.ofMinutes(5);
     private static final int VALUE_BYTES = 100 << 10;
 
     @RegisterExtension
     static final Clusters CLUSTERS = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    static Path folder;
+    static Path directory;
 
     private static Cluster usual;
 
     @BeforeAll
     static void found() {
-        usual = CLUSTERS.of(3, folder.resolve("usual"));
+        usual = CLUSTERS.of(3, directory.resolve("usual"));
     }
 
     private static List<AlarmMember> alarms(PeerProcess peer) {
@@ -87,7 +87,7 @@ class MaintenanceIT {
 
     @Test
     void shouldRefuseToGrowAtTheQuotaAndTakeWritesAgainWhenSpaceIsBack() {
-        Cluster cluster = CLUSTERS.of(3, folder.resolve("small"), "--quota-backend-bytes=24MiB")
+        Cluster cluster = CLUSTERS.of(3, directory.resolve("small"), "--quota-backend-bytes=24MiB")
                 .start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess follower = cluster.others(leader).get(0);
@@ -126,7 +126,7 @@ class MaintenanceIT {
                 .compact(CompactionRequest.newBuilder().setRevision(revision).build());
         Await.until(
                 () -> "the alarms are cleared: " + alarms(leader),
-                SPACE_BACK_WITHIN,
+                SPACE_BACK_TIMEOUT,
                 () -> alarms(leader).isEmpty());
         Await.until("writes are taken again", () -> {
             put(follower, "again", random);
@@ -145,7 +145,7 @@ class MaintenanceIT {
             put(leader, "k" + i, random);
         }
         long before = leader.client().revision();
-        Path file = folder.resolve("snapshot.db");
+        Path file = directory.resolve("snapshot.db");
         Writers writers = Writers.start(2, List.of(leader));
         try (writers) {
             writers.awaitMore(50);
@@ -154,8 +154,8 @@ class MaintenanceIT {
         }
         writers.assertNoneFailed();
         SnapshotReader.read(
-                file, new SnapshotReader.Options(false, false), folder.resolve("restored"), new Report(System.out));
-        try (Store store = Store.open(folder.resolve("restored"), StoreOptions.DEFAULTS);
+                file, new SnapshotReader.Options(false, false), directory.resolve("restored"), new Report(System.out));
+        try (Store store = Store.open(directory.resolve("restored"), StoreOptions.DEFAULTS);
                 View view = store.view()) {
             assertTrue(view.revision() > before, "holds what was written before: " + view.revision());
             assertEquals(
@@ -222,7 +222,7 @@ class MaintenanceIT {
 
     @Test
     void shouldCompactByItself() {
-        Cluster cluster = CLUSTERS.of(3, folder.resolve("compacting"), "--auto-compaction-retention=2s")
+        Cluster cluster = CLUSTERS.of(3, directory.resolve("compacting"), "--auto-compaction-retention=2s")
                 .start();
         PeerProcess leader = cluster.awaitLeader();
         long first = leader.client().put("k", "v").getHeader().getRevision();

@@ -33,7 +33,7 @@ class MembershipIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private static Member member(PeerProcess through, long id) {
         return through.client().members().stream()
@@ -49,12 +49,12 @@ class MembershipIT {
     @Test
     @Tag("slow")
     void shouldAddALearnerPromoteItAndRemoveAnotherWhileClientsWrite() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess follower = cluster.others(leader).get(0);
         PeerProcess leaving = cluster.others(leader).get(1);
         long before = leader.client().revision();
-        PeerProcess joiner = cluster.joiner(folder);
+        PeerProcess joiner = cluster.joiner(directory);
 
         Writers writers = Writers.start(2, List.of(leader, follower));
         try (writers) {
@@ -110,13 +110,13 @@ class MembershipIT {
 
     @Test
     void shouldGrowFromOneToThreeRestartAJoinerAndRemoveTheLeader() {
-        Cluster cluster = clusters.of(1, folder).start();
+        Cluster cluster = clusters.of(1, directory).start();
         PeerProcess first = cluster.awaitLeader();
         first.client().put("k", "v");
         assertEquals(
                 "etcdserver: re-configuration failed due to not enough started members",
                 error(() -> MemberRequests.remove(first, first.status().getId())));
-        PeerProcess second = cluster.joiner(folder);
+        PeerProcess second = cluster.joiner(directory);
         long secondId = MemberRequests.whenHealthy(() -> MemberRequests.add(first, second, false))
                 .getMember()
                 .getID();
@@ -124,7 +124,7 @@ class MembershipIT {
         second.start();
         second.awaitReady();
         assertEquals(Role.FOLLOWER, second.status().getRole());
-        PeerProcess third = cluster.joiner(folder);
+        PeerProcess third = cluster.joiner(directory);
         MemberRequests.whenHealthy(() -> MemberRequests.add(second, third, false));
         third.start();
         third.awaitReady();
@@ -148,7 +148,7 @@ class MembershipIT {
 
     @Test
     void shouldEndARemovedPeerThatWasDownAndTakeNobodyUninvited() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess down = cluster.others(leader).get(0);
         PeerProcess other = cluster.others(leader).get(1);
@@ -160,7 +160,7 @@ class MembershipIT {
         assertEquals(
                 "etcdserver: unhealthy cluster",
                 error(() -> MemberRequests.remove(leader, other.status().getId())));
-        PeerProcess never = cluster.joiner(folder);
+        PeerProcess never = cluster.joiner(directory);
         assertEquals("etcdserver: unhealthy cluster", error(() -> MemberRequests.add(leader, never, false)));
         assertEquals(
                 2,
@@ -169,7 +169,7 @@ class MembershipIT {
         down.start();
         assertEquals(EXIT_REMOVED, down.exitCode(Await.LONG), "exit code of one that was down when it was removed");
 
-        PeerProcess stranger = cluster.joiner(folder);
+        PeerProcess stranger = cluster.joiner(directory);
         stranger.start();
         assertEquals(EXIT_REFUSED, stranger.exitCode(Await.LONG));
         assertTrue(stranger.errors().contains("has no place for a peer at"), stranger.errors());
@@ -177,21 +177,21 @@ class MembershipIT {
 
     @Test
     void shouldMoveLeadership() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         // Retry in case a machine stall got another peer elected.
         Await.passes(() -> moveLeadership(cluster));
     }
 
     private static void moveLeadership(Cluster cluster) {
         PeerProcess leader = cluster.awaitLeader();
-        PeerProcess heir = cluster.others(leader).get(0);
-        long heirId = heir.status().getId();
-        assertEquals("etcdserver: not leader", error(() -> move(heir, heirId)));
+        PeerProcess successor = cluster.others(leader).get(0);
+        long successorId = successor.status().getId();
+        assertEquals("etcdserver: not leader", error(() -> move(successor, successorId)));
         assertEquals("etcdserver: bad leader transferee", error(() -> move(leader, 12345)));
         move(leader, leader.status().getId());
-        move(leader, heirId);
-        assertEquals(heirId, leader.status().getLeaderId());
-        heir.client().put("k", "v");
+        move(leader, successorId);
+        assertEquals(successorId, leader.status().getLeaderId());
+        successor.client().put("k", "v");
     }
 
     private static void move(PeerProcess through, long id) {

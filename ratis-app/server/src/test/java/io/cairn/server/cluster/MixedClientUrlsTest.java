@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.api.etcd.KVGrpc;
+import io.cairn.log.StartRefusedException;
 import io.cairn.server.Peer;
-import io.cairn.server.boot.StartRefused;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.testkit.Await;
@@ -32,17 +32,17 @@ class MixedClientUrlsTest {
     private static final String HOST = "127.0.0.1";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final int secure = Ports.free();
     private final int plain = Ports.free();
 
     private final Queue<String> stops = new ConcurrentLinkedQueue<>();
 
-    private Peer start(String clientUrls) throws ConfigException, StartRefused {
+    private Peer start(String clientUrls) throws ConfigException, StartRefusedException {
         String[] flags = {
             "--name=n1",
-            "--data-dir=" + folder.resolve("n1"),
+            "--data-dir=" + directory.resolve("n1"),
             "--listen-client-urls=" + clientUrls,
             "--auto-tls",
             "--listen-peer-urls=http://" + HOST + ":" + Ports.free(),
@@ -56,12 +56,12 @@ class MixedClientUrlsTest {
 
     @Test
     void shouldServeEachUrlAsItSays() throws Exception {
-        Path certificates = folder.resolve("n1/auto-tls");
+        Path certificates = directory.resolve("n1/auto-tls");
         try (Peer peer = start("https://" + HOST + ":" + secure + ",http://" + HOST + ":" + plain)) {
             Await.until("it is ready", () -> peer.info().status().getReady());
             byte[] certificate = Files.readAllBytes(certificates.resolve("port.pem"));
             // A second peer started on the same data by mistake must not generate a certificate for its own host.
-            assertThrows(StartRefused.class, () -> start("https://127.0.0.2:" + Ports.free()));
+            assertThrows(StartRefusedException.class, () -> start("https://127.0.0.2:" + Ports.free()));
             assertArrayEquals(certificate, Files.readAllBytes(certificates.resolve("port.pem")));
             writeAndRead(certificates);
         }

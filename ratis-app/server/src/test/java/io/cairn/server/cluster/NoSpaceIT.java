@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Clusters;
-import io.cairn.testkit.Folders;
+import io.cairn.testkit.Directories;
 import io.cairn.testkit.PeerProcess;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When no checkpoint can be taken the log cannot shrink: writes are refused before it outgrows its bound. */
+/** When no snapshot can be taken the log cannot shrink: writes are refused before it outgrows its bound. */
 class NoSpaceIT {
     private static final long BOUND = 64L << 20;
     private static final int VALUE_BYTES = 256 << 10;
@@ -29,41 +29,41 @@ class NoSpaceIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private PeerProcess peer;
 
     @Test
     @Tag("slow") // On each push: FullLogTest
     void shouldRefuseWritesAtTheBoundAndTakeThemAgainWhenTheLogShrinks() throws IOException {
-        peer = clusters.of(1, folder, "--log-max-bytes=64MiB", "--snapshot-log-bytes=16MiB")
+        peer = clusters.of(1, directory, "--log-max-bytes=64MiB", "--snapshot-log-bytes=16MiB")
                 .start()
                 .peer(1);
         peer.client().put("first", "v");
         long before = peer.client().revision();
-        Path checkpoints = peer.data().resolve("checkpoints");
-        Path aside = folder.resolve("checkpoints-aside");
-        Files.move(checkpoints, aside);
-        Files.createFile(checkpoints);
+        Path snapshots = peer.data().resolve("checkpoints");
+        Path aside = directory.resolve("checkpoints-aside");
+        Files.move(snapshots, aside);
+        Files.createFile(snapshots);
 
         int written = writeUntilRefused();
-        long bytes = Folders.bytes(peer.data().resolve("raft"));
+        long bytes = Directories.bytes(peer.data().resolve("raft"));
         assertTrue(bytes <= BOUND, () -> "the log took " + bytes + " of " + BOUND + " bytes");
         assertTrue(bytes >= BOUND / 2, () -> "refused with only " + bytes + " bytes of log");
         assertEquals("v", peer.client().get("first").getValue().toStringUtf8(), "reads go on");
         assertEquals(before + written, peer.client().revision(), "what was refused was not done");
 
-        Files.delete(checkpoints);
-        Files.move(aside, checkpoints);
+        Files.delete(snapshots);
+        Files.move(aside, snapshots);
         for (int i = 0; i < MORE_THAN_FIT; i++) {
             String key = "again" + i;
-            // The log is near its bound, so a writer that outpaces the next checkpoint waits for it. Writes may be
-            // rejected until the first checkpoint is taken.
+            // The log is near its bound, so a writer that outpaces the next snapshot waits for it. Writes may be
+            // rejected until the first snapshot is taken.
             Await.until(
                     "writes are taken again",
                     () -> peer.client().put(key, VALUE).hasHeader());
         }
-        assertTrue(Folders.bytes(peer.data().resolve("raft")) <= BOUND);
+        assertTrue(Directories.bytes(peer.data().resolve("raft")) <= BOUND);
     }
 
     private int writeUntilRefused() {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Proves that without a majority nothing is acknowledged. */
 final class Outage {
-    private static final Duration CALL_WITHIN = Duration.ofSeconds(1);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
     private Outage() {}
@@ -32,7 +32,7 @@ final class Outage {
                         tried.incrementAndGet();
                         String key = "outage/" + NUMBER.incrementAndGet();
                         try {
-                            peer.client().kv(CALL_WITHIN).put(EtcdClient.request(key, "must not be acknowledged"));
+                            peer.client().kv(CALL_TIMEOUT).put(EtcdClient.request(key, "must not be acknowledged"));
                             acknowledged.add(key + " through " + peer.name());
                         } catch (StatusRuntimeException expected) {
                             Await.pause();

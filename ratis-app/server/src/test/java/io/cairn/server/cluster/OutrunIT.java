@@ -46,7 +46,7 @@ class OutrunIT {
     /** More than one may be needed if the writers happen to slow down sharply. */
     private static final int ATTEMPTS = 4;
 
-    private static final Duration FED_WITHIN = Duration.ofMinutes(10);
+    private static final Duration FED_TIMEOUT = Duration.ofMinutes(10);
     private static final String OUTRUN = "the log was not kept long enough for the one before";
     private static final String SLOWED = "writes are slowed down: a peer that they have outrun before";
     private static final String AT_FULL_SPEED = "writes go at full speed again";
@@ -55,13 +55,13 @@ class OutrunIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private int ballast;
 
     /** Grows the snapshot to this size with incompressible values, under keys that no writer uses. */
     private void growSnapshotTo(long bytes, PeerProcess peer) {
-        Await.until(() -> "a snapshot has " + bytes + " bytes", FED_WITHIN, () -> {
+        Await.until(() -> "a snapshot has " + bytes + " bytes", FED_TIMEOUT, () -> {
             for (long written = 0; written < bytes / GROWN_IN; written += BALLAST_BYTES) {
                 peer.client().put("ballast/" + ballast, Overwriters.incompressible(ballast++, BALLAST_BYTES));
             }
@@ -92,7 +92,7 @@ class OutrunIT {
     private static void awaitFed(PeerProcess behind) {
         Await.until(
                 () -> "it is fed\n" + behind.tail(),
-                FED_WITHIN,
+                FED_TIMEOUT,
                 () -> behind.status().getReady());
     }
 
@@ -117,7 +117,7 @@ class OutrunIT {
 
     @Test
     void shouldEndATransferThatWritersHaveOutrun() {
-        Cluster cluster = clusters.of(3, folder, FLAGS).start();
+        Cluster cluster = clusters.of(3, directory, FLAGS).start();
         PeerProcess behind = cluster.others(cluster.awaitLeader()).get(0);
         List<PeerProcess> live = cluster.others(behind);
         Watermark log =

@@ -28,7 +28,7 @@ class PartitionIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     @Tag("slow")
@@ -41,7 +41,7 @@ class PartitionIT {
 
     private void cutOffTheLeader(NetworkNamespaces networks) {
         Cluster cluster =
-                clusters.of(networks.places(), folder, "--election-timeout=" + ELECTION_TIMEOUT.toSeconds() + "s");
+                clusters.of(networks.places(), directory, "--election-timeout=" + ELECTION_TIMEOUT.toSeconds() + "s");
         try (cluster) {
             cluster.start();
             PeerProcess old = cluster.awaitLeader();

@@ -3,7 +3,6 @@ package io.cairn.server.cluster;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.server.tls.TestCertificates;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -11,6 +10,7 @@ import io.cairn.testkit.PeerProcess;
 import io.cairn.tls.Authority.Issued;
 import io.cairn.tls.Pem;
 import io.cairn.tls.Profile;
+import io.cairn.tls.endpoint.TestCertificates;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -34,16 +34,16 @@ class PeerTlsIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void shouldTalkToPeersOnlyWhateverHappensToTheirCertificates() throws Exception {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         cluster.awaitLeader().client().put("plain", "1");
         cluster.peers().forEach(PeerProcess::terminate);
         cluster.peers().forEach(peer -> peer.exitCode(Await.LONG));
 
-        TestCertificates certificates = new TestCertificates(folder);
+        TestCertificates certificates = new TestCertificates(directory);
         cluster.peers().forEach(peer -> peer.flags(flags(cluster)));
         cluster.peers().forEach(peer -> peer.start("--listen-peer-urls=" + secure(peer)));
         cluster.peers().forEach(PeerProcess::awaitReady);
@@ -72,11 +72,11 @@ class PeerTlsIT {
     /** It has let the others in, and they have let it in, before its certificate was revoked. */
     @Test
     void shouldTellARevokedPeerNothingMore() throws Exception {
-        TestCertificates certificates = new TestCertificates(folder);
+        TestCertificates certificates = new TestCertificates(directory);
         certificates.revoke();
-        Cluster cluster = clusters.of(3, folder);
+        Cluster cluster = clusters.of(3, directory);
         List<String> flags = flags(cluster);
-        flags.add("--peer-crl-file=" + folder.resolve("crl.pem"));
+        flags.add("--peer-crl-file=" + directory.resolve("crl.pem"));
         cluster.peers().forEach(peer -> peer.flags(flags));
         PeerProcess lost = cluster.peer(3);
         Issued own = certificates
@@ -87,8 +87,8 @@ class PeerTlsIT {
         cluster.others(lost).forEach(peer -> peer.start("--listen-peer-urls=" + secure(peer)));
         lost.start(
                 "--listen-peer-urls=" + secure(lost),
-                "--peer-cert-file=" + folder.resolve("lost.pem"),
-                "--peer-key-file=" + folder.resolve("lost.key"));
+                "--peer-cert-file=" + directory.resolve("lost.pem"),
+                "--peer-key-file=" + directory.resolve("lost.key"));
         cluster.peers().forEach(PeerProcess::awaitReady);
 
         certificates.revoke(own);
@@ -104,9 +104,9 @@ class PeerTlsIT {
                 + cluster.peers().stream()
                         .map(peer -> peer.name() + "=" + secure(peer))
                         .collect(Collectors.joining(",")));
-        flags.add("--peer-cert-file=" + folder.resolve("port.pem"));
-        flags.add("--peer-key-file=" + folder.resolve("port.key"));
-        flags.add("--peer-trusted-ca-file=" + folder.resolve("ca.pem"));
+        flags.add("--peer-cert-file=" + directory.resolve("port.pem"));
+        flags.add("--peer-key-file=" + directory.resolve("port.key"));
+        flags.add("--peer-trusted-ca-file=" + directory.resolve("ca.pem"));
         flags.add("--peer-cert-allowed-cn=port");
         return flags;
     }

@@ -41,7 +41,7 @@ class PowerLossIT {
     /** A round lasts as long as a client waits for dead peers; raise this for manual runs. */
     private static final int ROUNDS = Integer.getInteger("cairn.powerloss.rounds", 1);
 
-    private static final Duration WRITTEN_WITHIN = Duration.ofMinutes(4);
+    private static final Duration WRITTEN_TIMEOUT = Duration.ofMinutes(4);
     private static final int FAULT = 3;
 
     /** These disks are slow on a busy machine, which must not trigger an election. */
@@ -57,7 +57,7 @@ class PowerLossIT {
         "--disk-reserve-bytes=0"
     };
 
-    /** Together with small writes, makes log segments roll and checkpoints happen constantly. */
+    /** Together with small writes, makes log segments roll and snapshots happen constantly. */
     private static final String BALLAST = "x".repeat(64 << 10);
 
     @RegisterExtension
@@ -69,7 +69,7 @@ class PowerLossIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private final long seed = Long.getLong("cairn.crash.seed", System.nanoTime());
     private final Random random = new Random(seed);
@@ -77,7 +77,7 @@ class PowerLossIT {
 
     private Cluster cluster() {
         System.out.println("power loss of seed " + seed);
-        Cluster cluster = clusters.of(3, folder, FLAGS);
+        Cluster cluster = clusters.of(3, directory, FLAGS);
         cluster.peers().forEach(p -> diskOf.put(p, disks.of(p)));
         return cluster.start();
     }
@@ -85,10 +85,10 @@ class PowerLossIT {
     /** Tests the tool itself: it must lose unsynced data. */
     @Test
     void shouldLoseWhatWasNotSynced() throws IOException {
-        LossyDisk disk = disks.on(folder.resolve("disk"));
-        Path kept = Files.writeString(disk.folder().resolve("kept"), "all of it");
+        LossyDisk disk = disks.on(directory.resolve("disk"));
+        Path kept = Files.writeString(disk.directory().resolve("kept"), "all of it");
         disk.sync();
-        Path lost = Files.writeString(disk.folder().resolve("lost"), "none of it");
+        Path lost = Files.writeString(disk.directory().resolve("lost"), "none of it");
         try (FileChannel open = FileChannel.open(kept, StandardOpenOption.WRITE)) {
             disk.cut();
             assertThrows(IOException.class, () -> open.force(true));
@@ -109,8 +109,8 @@ class PowerLossIT {
             all.addAll(List.of(small, large));
             try (small;
                     large) {
-                small.awaitMore(100 + random.nextInt(200), WRITTEN_WITHIN);
-                large.awaitMore(10 + random.nextInt(50), WRITTEN_WITHIN);
+                small.awaitMore(100 + random.nextInt(200), WRITTEN_TIMEOUT);
+                large.awaitMore(10 + random.nextInt(50), WRITTEN_TIMEOUT);
                 disks.cut();
                 cluster.peers().forEach(PeerProcess::kill);
             }
@@ -129,11 +129,11 @@ class PowerLossIT {
         List<PeerProcess> others = cluster.others(leader);
         Writers writers = Writers.start(2, cluster.peers());
         try (writers) {
-            writers.awaitMore(50, WRITTEN_WITHIN);
+            writers.awaitMore(50, WRITTEN_TIMEOUT);
             diskOf.get(leader).cut();
             assertEquals(FAULT, leader.exitCode(Await.LONG), leader::tail);
             cluster.awaitLeader(others.toArray(PeerProcess[]::new));
-            writers.awaitMore(100, WRITTEN_WITHIN);
+            writers.awaitMore(100, WRITTEN_TIMEOUT);
         }
         List<String> said =
                 leader.errors().lines().filter(l -> !l.startsWith("WARNING: ")).toList();

@@ -29,17 +29,17 @@ class PurgeBoundIT {
     private static final long BOUND = 64L << 20;
     private static final int VALUE_BYTES = 64 << 10;
     private static final int WRITES = (int) (3 * BOUND / VALUE_BYTES) + 1;
-    private static final Duration WRITTEN_WITHIN = Duration.ofMinutes(10);
+    private static final Duration WRITTEN_TIMEOUT = Duration.ofMinutes(10);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void shouldKeepTheLogUnderItsBoundWhileAPeerIsDown() {
-        Cluster cluster = clusters.of(3, folder, "--log-max-bytes=64MiB", "--snapshot-log-bytes=16MiB")
+        Cluster cluster = clusters.of(3, directory, "--log-max-bytes=64MiB", "--snapshot-log-bytes=16MiB")
                 .start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess absent = cluster.others(leader).get(0);
@@ -52,17 +52,17 @@ class PurgeBoundIT {
         Writers writers = Writers.start(4, "x".repeat(VALUE_BYTES), live);
         try (log) {
             try (writers) {
-                writers.awaitMore(WRITES, WRITTEN_WITHIN);
+                writers.awaitMore(WRITES, WRITTEN_TIMEOUT);
             }
         }
         assertTrue(log.highest() <= BOUND, () -> "the log took " + log.highest() + " of " + BOUND + " bytes");
-        assertTrue(log.looks() > 100, () -> "looked only " + log.looks() + " times");
+        assertTrue(log.polls() > 100, () -> "looked only " + log.polls() + " times");
         writers.assertNoneFailed(); // the bound must not cost a write
 
         absent.start();
         absent.awaitReady();
         cluster.assertSameState();
-        Await.until("it came back through a snapshot", () -> absent.logged().contains("installed the checkpoint"));
+        Await.until("it came back through a snapshot", () -> absent.logged().contains("installed the snapshot"));
         writers.assertExactlyOnce(absent.client(), before);
         assertSnapshotsMakeSense(leader);
     }

@@ -31,18 +31,18 @@ class ReadBarrierIT {
     static final Clusters CLUSTERS = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    static Path folder;
+    static Path directory;
 
     private static Cluster usual;
 
     @BeforeAll
     static void found() {
-        usual = CLUSTERS.of(3, folder.resolve("usual")).start();
+        usual = CLUSTERS.of(3, directory.resolve("usual")).start();
     }
 
     @Test
     void shouldNeverReadAStaleValueFromALeaderThatWasPaused() {
-        Cluster cluster = CLUSTERS.of(3, folder.resolve("patient"), PATIENT).start();
+        Cluster cluster = CLUSTERS.of(3, directory.resolve("patient"), PATIENT).start();
         PeerProcess first = cluster.awaitLeader();
         for (PeerProcess other : cluster.others(first)) {
             other.kill();

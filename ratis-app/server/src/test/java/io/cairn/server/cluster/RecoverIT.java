@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster permanently loses its majority and is recovered as a new cluster from what is left. */
 class RecoverIT {
-    private static final Duration VERB_WITHIN = Duration.ofMinutes(2);
+    private static final Duration VERB_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration STAYS_OUT_FOR = Duration.ofSeconds(5);
     private static final long BUMP = 1_000_000;
 
@@ -34,14 +34,14 @@ class RecoverIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private Cluster cluster;
 
     @Test
     @Tag("slow") // On each push: RecoverTest
     void shouldMakeANewClusterOfTheDirectoryThatIsLeft() throws Exception {
-        cluster = clusters.of(3, folder, "--election-timeout=500ms").start();
+        cluster = clusters.of(3, directory, "--election-timeout=500ms").start();
         PeerProcess behind = cluster.others(cluster.awaitLeader()).get(0);
         PeerProcess left = cluster.others(behind).get(0);
         left.client().put("before", "v");
@@ -82,7 +82,7 @@ class RecoverIT {
 
     /** Wipes the other directories and moves the survivor's to where no peer will start on it by mistake. */
     private Path keepOnly(PeerProcess left) throws IOException {
-        Path old = folder.resolve("old");
+        Path old = directory.resolve("old");
         Files.move(left.data(), old);
         cluster.others(left).forEach(PeerProcess::wipe);
         return old;
@@ -106,7 +106,7 @@ class RecoverIT {
     private void assertStaysOut(PeerProcess at, Path old) throws IOException {
         at.terminate();
         assertEquals(0, at.exitCode(Await.LONG));
-        Files.move(at.data(), folder.resolve("new"));
+        Files.move(at.data(), directory.resolve("new"));
         Files.move(old, at.data());
         at.start();
         Await.until("it runs", () -> at.status().getId() != 0);
@@ -123,12 +123,12 @@ class RecoverIT {
                 System.getProperty("java.class.path"),
                 "io.cairn.server.recover.RecoverMain"));
         command.addAll(List.of(args));
-        Path out = folder.resolve("verb.out");
+        Path out = directory.resolve("verb.out");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();
-        assertTrue(process.waitFor(VERB_WITHIN.toMillis(), TimeUnit.MILLISECONDS), "still runs");
+        assertTrue(process.waitFor(VERB_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS), "still runs");
         String said = Files.readString(out);
         assertEquals(0, process.exitValue(), said);
         return said;

@@ -38,10 +38,10 @@ class ReplacementIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private PeerProcess added(Cluster cluster, PeerProcess through, boolean learner) {
-        PeerProcess joiner = cluster.joiner(folder);
+        PeerProcess joiner = cluster.joiner(directory);
         MemberRequests.whenHealthy(() -> MemberRequests.add(through, joiner, learner));
         joiner.start();
         joiner.awaitReady();
@@ -95,7 +95,7 @@ class ReplacementIT {
     @Test
     @Tag("slow")
     void shouldGrowToFiveAndShrinkToThreeWithoutAFailedWrite() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess staying = cluster.others(leader).get(0);
         PeerProcess leaving = cluster.others(leader).get(1);
@@ -120,7 +120,7 @@ class ReplacementIT {
 
     @Test
     void shouldReplaceADeadMemberInOneStepWithoutAFailedWrite() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess dead = cluster.others(leader).get(0);
         PeerProcess other = cluster.others(leader).get(1);
@@ -154,7 +154,7 @@ class ReplacementIT {
     @Test
     @Tag("slow")
     void shouldReplaceAllThreeOneAfterAnotherWithoutAFailedWrite() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         List<PeerProcess> old = new ArrayList<>(cluster.peers());
         PeerProcess last = old.remove(2);
         long before = last.client().revision();

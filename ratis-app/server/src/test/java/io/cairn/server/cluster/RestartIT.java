@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.admin.ListSnapshotsRequest;
-import io.cairn.server.etcd.EtcdError;
+import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Peers are killed or stopped cleanly, then restarted. */
 class RestartIT {
     /** Long, so that the outage after a leader simply exits cannot be mistaken for a slow machine. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** More writes than the old leader can have acknowledged without their being counted yet. */
     private static final int WRITERS_AND_SOME = 20;
@@ -30,12 +30,12 @@ class RestartIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     @Tag("slow")
     void shouldLoseNothingWhenAllAreKilledWhileTheyWrite() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         cluster.awaitLeader();
         long before = cluster.peer(1).client().revision();
 
@@ -52,10 +52,10 @@ class RestartIT {
     /** Otherwise the followers would wait a long time before starting an election. */
     @Test
     void shouldHandOverLeadershipWhenTheLeaderIsToldToStop() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         for (PeerProcess patient : cluster.others(cluster.awaitLeader())) {
             patient.kill();
-            patient.start("--election-timeout=" + PATIENCE.toSeconds() + "s");
+            patient.start("--election-timeout=" + TIMEOUT.toSeconds() + "s");
             patient.awaitReady();
         }
         PeerProcess leader = cluster.awaitLeader();
@@ -71,7 +71,7 @@ class RestartIT {
             writers.awaitMore(WRITERS_AND_SOME);
             Duration gap = Duration.ofNanos(System.nanoTime() - gone);
             System.out.println("RestartIT: writes went on " + gap.toMillis() + " ms after the leader was gone");
-            assertTrue(gap.compareTo(PATIENCE) < 0, "nobody led for " + gap);
+            assertTrue(gap.compareTo(TIMEOUT) < 0, "nobody led for " + gap);
             writers.awaitMore(100);
         }
         writers.assertNoneFailed();
@@ -84,7 +84,7 @@ class RestartIT {
     @Tag("slow") // On each push: DeadLeaderTest
     void shouldNotWaitForAnElectionTimeoutWhenTheLeaderIsKilled() {
         Duration timeout = Duration.ofSeconds(10);
-        Cluster cluster = clusters.of(3, folder, "--election-timeout=" + timeout.toSeconds() + "s")
+        Cluster cluster = clusters.of(3, directory, "--election-timeout=" + timeout.toSeconds() + "s")
                 .start();
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> others = cluster.others(leader);
@@ -107,7 +107,7 @@ class RestartIT {
     /** Clients find the port closed and fail over; the leader responds to every request it accepted. */
     @Test
     void shouldRefuseNothingThatClientsOfALeaderSendWhileItStops() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> others = cluster.others(leader);
         long before = leader.client().revision();
@@ -128,13 +128,13 @@ class RestartIT {
     }
 
     @Test
-    void shouldTakeACheckpointAtACleanStop() {
-        Cluster cluster = clusters.of(3, folder).start();
+    void shouldTakeASnapshotAtACleanStop() {
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess follower = cluster.others(cluster.awaitLeader()).get(0);
         for (int i = 0; i < 50; i++) {
             follower.client().put("k" + i, "v");
         }
-        assertEquals(0, snapshotIndex(follower), "no checkpoint was due yet");
+        assertEquals(0, snapshotIndex(follower), "no snapshot was due yet");
         long applied = follower.status().getApplied();
 
         follower.terminate();
@@ -147,7 +147,7 @@ class RestartIT {
         cluster.assertSameState();
     }
 
-    /** Index of the newest checkpoint, or 0 if there is none. */
+    /** Index of the newest snapshot, or 0 if there is none. */
     private static long snapshotIndex(PeerProcess peer) {
         return peer
                 .client()

@@ -12,28 +12,28 @@ import java.nio.file.StandardOpenOption;
 final class SmallDisk implements AutoCloseable {
     private static final int BLOCK = 256 << 10;
 
-    private final Path folder;
+    private final Path directory;
 
-    private SmallDisk(Path folder) {
-        this.folder = folder;
+    private SmallDisk(Path directory) {
+        this.directory = directory;
     }
 
     /** Null when it cannot be mounted. */
-    static SmallDisk mount(Path folder, String size) throws IOException {
-        Files.createDirectories(folder);
-        return Shell.tried("mount -t tmpfs -o size=" + size + " cairn-test " + folder)
+    static SmallDisk mount(Path directory, String size) throws IOException {
+        Files.createDirectories(directory);
+        return Shell.tried("mount -t tmpfs -o size=" + size + " cairn-test " + directory)
                         .well()
-                ? new SmallDisk(folder)
+                ? new SmallDisk(directory)
                 : null;
     }
 
     private Path file() {
-        return folder.resolve("full");
+        return directory.resolve("full");
     }
 
     /** Fills the currently free space except for {@code leave} bytes; space freed meanwhile stays free. */
     void fill(long leave) {
-        long left = folder.toFile().getUsableSpace() - leave;
+        long left = directory.toFile().getUsableSpace() - leave;
         ByteBuffer zeros = ByteBuffer.allocate(BLOCK);
         try (FileChannel out = FileChannel.open(
                 file(), StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND)) {
@@ -59,6 +59,6 @@ final class SmallDisk implements AutoCloseable {
     /** No process may still be using the disk. */
     @Override
     public void close() {
-        Shell.run("umount " + folder);
+        Shell.run("umount " + directory);
     }
 }

@@ -31,7 +31,7 @@ class StalenessIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private static String read(PeerProcess through, String millis) {
         Metadata headers = new Metadata();
@@ -55,7 +55,7 @@ class StalenessIT {
     }
 
     private PeerProcess learner(PeerProcess leader, Cluster cluster) {
-        PeerProcess learner = cluster.joiner(folder);
+        PeerProcess learner = cluster.joiner(directory);
         leader.client()
                 .cluster()
                 .memberAdd(MemberAddRequest.newBuilder()
@@ -79,7 +79,7 @@ class StalenessIT {
 
     @Test
     void shouldServeALearnersReadsOnlyWithinTheBoundThatTheyAskFor() {
-        Cluster cluster = clusters.of(1, folder, "--max-learners=2").start();
+        Cluster cluster = clusters.of(1, directory, "--max-learners=2").start();
         PeerProcess leader = cluster.awaitLeader();
         leader.client().put("k", "old");
         PeerProcess learner = learner(leader, cluster);

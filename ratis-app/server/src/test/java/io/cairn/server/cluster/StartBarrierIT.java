@@ -24,11 +24,11 @@ class StartBarrierIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void shouldNeverSayLessThanWhatWasAcknowledgedBeforeItStarted() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess restarted = cluster.others(leader).get(0);
         leader.client().put("k", "first");

@@ -20,7 +20,7 @@ import io.cairn.api.etcd.SnapshotResponse;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
 import io.cairn.api.etcd.WatchCreateRequest;
-import io.cairn.server.etcd.WatchClient;
+import io.cairn.etcd.rpc.WatchClient;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -52,7 +52,7 @@ class StatusIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private static StatusResponse status(PeerProcess peer) {
         return peer.client().maintenance().status(StatusRequest.getDefaultInstance());
@@ -105,16 +105,16 @@ class StatusIT {
     /** A JVM exits with its last non-daemon thread; without one, a peer would exit after an idle minute. */
     @Test
     void shouldGoOnWhenNothingHappens() throws IOException {
-        PeerProcess alone = clusters.of(1, folder).start().peer(1);
+        PeerProcess alone = clusters.of(1, directory).start().peer(1);
         assertTrue(alone.threads().contains("\n\"main\" "), "nothing keeps it alive");
     }
 
     @Test
     void shouldTellEveryFieldOnALeaderAFollowerAndALearner() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess follower = cluster.others(leader).get(0);
-        PeerProcess learner = cluster.joiner(folder);
+        PeerProcess learner = cluster.joiner(directory);
         leader.client()
                 .cluster()
                 .memberAdd(MemberAddRequest.newBuilder()
@@ -195,7 +195,7 @@ class StatusIT {
 
     @Test
     void shouldSayWhatItHasWhenNobodyLeads() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess last = cluster.others(cluster.awaitLeader()).get(0);
         EtcdClient client = last.client();
         client.put("k", "v");

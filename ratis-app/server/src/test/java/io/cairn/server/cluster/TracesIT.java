@@ -43,17 +43,17 @@ class TracesIT {
     final Clusters clusters = new Clusters();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Queue<Span> spans = new ConcurrentLinkedQueue<>();
 
     @Test
     void shouldShowWhereAPutSpentItsTimeAndLoadNothingWhereTracesAreOff() throws IOException {
         // The put after the kill must be sent before the leader's failure is detected.
-        Cluster cluster = clusters.of(2, folder, "--election-timeout=5s");
+        Cluster cluster = clusters.of(2, directory, "--election-timeout=5s");
         PeerProcess traced = cluster.peer(1);
         PeerProcess plain = cluster.peer(2);
-        Path loaded = folder.resolve("classes.txt");
+        Path loaded = directory.resolve("classes.txt");
         plain.jvm("-Xlog:class+load:file=" + loaded);
         Server collector = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", Ports.free()))
                 .addService(new Collector())
@@ -82,7 +82,7 @@ class TracesIT {
             collector.shutdownNow();
         }
         String classes = Files.readString(loaded);
-        assertTrue(classes.contains("io.cairn.server.propose.InFlight"));
+        assertTrue(classes.contains("io.cairn.log.propose.InFlight"));
         assertFalse(classes.contains(" io.opentelemetry."));
     }
 

@@ -44,7 +44,7 @@ class TrafficIT {
     private static final ByteSequence KEY = ByteSequence.of("e/key");
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Cluster cluster;
     private static String first;
@@ -54,7 +54,7 @@ class TrafficIT {
 
     @BeforeAll
     static void start() {
-        cluster = new Cluster(folder, 2, "--bcrypt-cost=4");
+        cluster = new Cluster(directory, 2, "--bcrypt-cost=4");
         cluster.start();
         first = cluster.peer(1).place().clientUrl();
         second = cluster.peer(2).place().clientUrl();

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer that has fallen behind the start of the log receives a slow checkpoint transfer. */
+/** A peer that has fallen behind the start of the log receives a slow snapshot transfer. */
 @Tag("slow")
 class TransferIT {
-    private static final Duration FED_WITHIN = Duration.ofMinutes(10);
+    private static final Duration FED_TIMEOUT = Duration.ofMinutes(10);
     private static final String[] FLAGS = {
         "--log-max-bytes=128MiB", "--snapshot-log-bytes=8MiB", "--transfer-max-rate=4MiB"
     };
@@ -35,7 +35,7 @@ class TransferIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private static String ballast() {
         byte[] bytes = new byte[24 << 10];
@@ -46,7 +46,7 @@ class TransferIT {
     /** Writes until the log is purged past the absent peer and a table holds tens of megabytes. */
     private static void writeUntilItHasLostItsPlace(List<PeerProcess> live) {
         try (Writers writers = Writers.start(2, BALLAST, live)) {
-            writers.awaitMore(1200, FED_WITHIN);
+            writers.awaitMore(1200, FED_TIMEOUT);
             Await.until(
                     "the logs of the others begin later",
                     () -> live.stream().allMatch(p -> p.status().getLogStartIndex() > 100));
@@ -83,7 +83,7 @@ class TransferIT {
     private static void awaitFed(PeerProcess behind) {
         Await.until(
                 () -> "it is fed\n" + behind.tail(),
-                FED_WITHIN,
+                FED_TIMEOUT,
                 () -> behind.status().getReady());
     }
 
@@ -95,7 +95,7 @@ class TransferIT {
 
     @Test
     void shouldGoOnWhenTheOneThatFeedsItDiesOrTheLeader() {
-        Cluster cluster = clusters.of(3, folder, FLAGS).start();
+        Cluster cluster = clusters.of(3, directory, FLAGS).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess behind = cluster.others(leader).get(0);
         List<PeerProcess> live = cluster.others(behind);
@@ -113,7 +113,7 @@ class TransferIT {
         cluster.start();
         cluster.assertSameState();
 
-        // An attempt may coincide with a leader change, in which case the leader sends the checkpoint.
+        // An attempt may coincide with a leader change, in which case the leader sends the snapshot.
         for (int attempt = 0; attempt < 3 && !wasFedByFollower(cluster, behind); attempt++) {
             behind.kill();
             behind.wipe();
@@ -129,7 +129,7 @@ class TransferIT {
         behind.start();
         Await.until(
                 () -> "a transfer is under way, or over\n" + behind.tail(),
-                FED_WITHIN,
+                FED_TIMEOUT,
                 () -> behind.status().getReady()
                         || !behind.status().getTransfersList().isEmpty());
         cluster.awaitLeader().kill();

@@ -43,11 +43,11 @@ class UsersIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void shouldDecideAlikeOnPeersThatWereAway() {
-        Cluster cluster = clusters.of(3, folder).start();
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> followers = cluster.others(leader);
         PeerProcess away = followers.get(0);
@@ -152,7 +152,7 @@ class UsersIT {
     private static Set<Integer> hashes(Cluster cluster, String root) {
         return cluster.peers().stream()
                 .map(peer -> as(MaintenanceGrpc.newBlockingStub(peer.client().channel()), root)
-                        .withDeadlineAfter(EtcdClient.CALL_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
+                        .withDeadlineAfter(EtcdClient.CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .hash(HashRequest.getDefaultInstance())
                         .getHash())
                 .collect(Collectors.toSet());

@@ -12,7 +12,7 @@ import io.cairn.api.etcd.WatchResponse;
 import io.cairn.chaos.check.EventLog;
 import io.cairn.chaos.check.WatchChecker;
 import io.cairn.chaos.check.WatchChecker.Recording;
-import io.cairn.server.etcd.WatchClient;
+import io.cairn.etcd.rpc.WatchClient;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -40,7 +40,7 @@ class WatchIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     private static WatchCreateRequest.Builder everything(long from) {
         return WatchCreateRequest.newBuilder()
@@ -59,7 +59,7 @@ class WatchIT {
     @Test
     @Tag("slow")
     void shouldKeepEveryPromiseThroughFailuresAndAnInstalledSnapshot() {
-        Cluster cluster = clusters.of(3, folder, "--snapshot-log-bytes=1MiB").start();
+        Cluster cluster = clusters.of(3, directory, "--snapshot-log-bytes=1MiB").start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess absent = cluster.others(leader).get(0);
         long from = leader.client().revision() + 1;
@@ -101,7 +101,7 @@ class WatchIT {
         }
         absent.awaitReady();
         Await.until(
-                absent.name() + " installs a snapshot", () -> absent.logged().contains("installed the checkpoint"));
+                absent.name() + " installs a snapshot", () -> absent.logged().contains("installed the snapshot"));
     }
 
     private static void killTheLeader(Cluster cluster, long seed) {

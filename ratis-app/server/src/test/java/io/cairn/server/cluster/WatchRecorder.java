@@ -3,7 +3,7 @@ package io.cairn.server.cluster;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchResponse;
 import io.cairn.chaos.check.WatchChecker.Recording;
-import io.cairn.server.etcd.WatchClient;
+import io.cairn.etcd.rpc.WatchClient;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.PeerProcess;
 import java.util.ArrayList;

@@ -1,34 +1,34 @@
 package io.cairn.server.cluster;
 
 import io.cairn.testkit.Await;
-import io.cairn.testkit.Folders;
+import io.cairn.testkit.Directories;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Continuously samples the sizes of some folders and records the largest seen. */
+/** Continuously samples the sizes of some directories and records the largest seen. */
 final class Watermark implements AutoCloseable {
     private final Thread thread;
     private volatile boolean stop;
     private volatile long highest;
-    private volatile int looks;
+    private volatile int polls;
 
-    private Watermark(List<Path> folders) {
-        thread = new Thread(() -> watch(folders), "watermark");
+    private Watermark(List<Path> directories) {
+        thread = new Thread(() -> watch(directories), "watermark");
     }
 
-    static Watermark start(List<Path> folders) {
-        Watermark watermark = new Watermark(folders);
+    static Watermark start(List<Path> directories) {
+        Watermark watermark = new Watermark(directories);
         watermark.thread.start();
         return watermark;
     }
 
-    private void watch(List<Path> folders) {
+    private void watch(List<Path> directories) {
         int count = 0;
         while (!stop) {
-            for (Path folder : folders) {
-                highest = Math.max(highest, Folders.bytes(folder));
+            for (Path directory : directories) {
+                highest = Math.max(highest, Directories.bytes(directory));
             }
-            looks = ++count;
+            polls = ++count;
             Await.pause();
         }
     }
@@ -38,8 +38,8 @@ final class Watermark implements AutoCloseable {
         return highest;
     }
 
-    int looks() {
-        return looks;
+    int polls() {
+        return polls;
     }
 
     @Override

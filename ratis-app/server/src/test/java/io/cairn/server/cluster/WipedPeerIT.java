@@ -30,11 +30,11 @@ class WipedPeerIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void shouldComeBackAsANewMemberWhenTheLogWasPurgedMeanwhile() {
-        Cluster cluster = clusters.of(3, folder, "--snapshot-log-bytes=1MiB").start();
+        Cluster cluster = clusters.of(3, directory, "--snapshot-log-bytes=1MiB").start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess wiped = cluster.others(leader).get(0);
         long oldId = wiped.status().getId();
@@ -82,7 +82,7 @@ class WipedPeerIT {
     @Test
     @Tag("slow") // On each push: JoinServiceTest
     void shouldComeBackAgainWhenItIsWipedTwice() {
-        Cluster cluster = clusters.of(3, folder, SHORT_ELECTIONS).start();
+        Cluster cluster = clusters.of(3, directory, SHORT_ELECTIONS).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess wiped = cluster.others(leader).get(0);
         leader.client().put("x", "v");
@@ -98,7 +98,7 @@ class WipedPeerIT {
 
     @Test
     void shouldNotLoseWhatTwoAcknowledgedWhenOneOfThemIsWiped() {
-        Cluster cluster = clusters.of(3, folder, SHORT_ELECTIONS).start();
+        Cluster cluster = clusters.of(3, directory, SHORT_ELECTIONS).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess wiped = cluster.others(leader).get(0);
         PeerProcess behind = cluster.others(leader).get(1);
@@ -127,7 +127,7 @@ class WipedPeerIT {
 
     @Test
     void shouldNeverFoundAClusterWhenTwoOfThreeAreWiped() {
-        Cluster cluster = clusters.of(3, folder, SHORT_ELECTIONS).start();
+        Cluster cluster = clusters.of(3, directory, SHORT_ELECTIONS).start();
         cluster.awaitLeader().client().put("x", "v");
         Await.until("the third has x", () -> serializable(cluster.peer(3)) == 1);
         // Stop cleanly: a lone peer cannot know that entries only in its log are committed, and does not serve them.
@@ -159,7 +159,7 @@ class WipedPeerIT {
 
     @Test
     void shouldNeedAllFoundersOnceAndThenAMajority() {
-        Cluster cluster = clusters.of(3, folder, SHORT_ELECTIONS);
+        Cluster cluster = clusters.of(3, directory, SHORT_ELECTIONS);
         cluster.peer(1).start();
         cluster.peer(2).start();
         Await.until(

@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.server.config.PeerConfig.Authentication;
+import io.cairn.etcd.auth.Authentication;
+import io.cairn.etcd.auth.JwtOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class AuthenticationTest {
     private static Authentication read(String... flags) throws ConfigException {
-        return PeerConfigReader.read(flags, Map.of(), warning -> {}).authentication();
+        return PeerConfigReader.read(flags, Map.of(), warning -> {}).etcd().authentication();
     }
 
     /** A bare number means seconds, as in etcd. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ConfigMistakesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @CsvSource(
@@ -191,7 +191,7 @@ final class ConfigMistakesTest {
 
     @Test
     void shouldNameTheFile() throws Exception {
-        Path file = Files.writeString(folder.resolve("peer.properties"), "snapshot.age=1h\n");
+        Path file = Files.writeString(directory.resolve("peer.properties"), "snapshot.age=1h\n");
         assertEquals(
                 "unknown key in " + file + ": snapshot.age; did you mean snapshot-age?",
                 mistake(Map.of(), "--config-file=" + file));
@@ -210,7 +210,7 @@ final class ConfigMistakesTest {
     @ValueSource(strings = {"raft.server.log.async-flush.enabled", "raft.server.log.unsafe-flush.enabled"})
     void shouldKnowNoneOfTheSettingsOfRatis(String key) throws Exception {
         assertUnknown("unknown flag: --" + key, mistake(Map.of(), "--" + key + "=true"));
-        Path file = Files.writeString(folder.resolve("peer.properties"), key + "=true\n");
+        Path file = Files.writeString(directory.resolve("peer.properties"), key + "=true\n");
         assertUnknown("unknown key in " + file + ": " + key, mistake(Map.of(), "--config-file=" + file));
     }
 
@@ -221,7 +221,7 @@ final class ConfigMistakesTest {
 
     @Test
     void shouldSayThatTheFileDoesNotExist() {
-        Path absent = folder.resolve("absent");
+        Path absent = directory.resolve("absent");
         assertEquals(
                 "the file " + absent + " named by --config-file does not exist",
                 mistake(Map.of(), "--config-file", absent.toString()));

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.server.config.PeerConfig.CorruptionChecks;
+import io.cairn.common.HostPort;
+import io.cairn.etcd.corruption.CorruptionChecks;
+import io.cairn.log.bootstrap.EarlierStart;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,12 +40,16 @@ final class EtcdStartTest {
                 "ETCD_INITIAL_CLUSTER_TOKEN", "",
                 "ETCD_ELECTION_TIMEOUT", "5000"));
 
-        assertEquals("pg1", config.name());
-        assertEquals(Path.of("/var/lib/etcd"), config.dataDir());
-        assertEquals(List.of(new HostPort("127.0.0.1", 2379), new HostPort("10.0.0.1", 2379)), config.listenClient());
-        assertEquals(List.of("pg1", "pg2"), List.copyOf(config.initialCluster().keySet()));
-        assertEquals("cairn", config.token(), "an empty variable is none");
-        assertEquals(Duration.ofSeconds(5), config.electionTimeout());
+        assertEquals("pg1", config.log().name());
+        assertEquals(Path.of("/var/lib/etcd"), config.log().dataDir());
+        assertEquals(
+                List.of(new HostPort("127.0.0.1", 2379), new HostPort("10.0.0.1", 2379)),
+                config.etcd().clients().listen());
+        assertEquals(
+                List.of("pg1", "pg2"),
+                List.copyOf(config.log().cluster().members().keySet()));
+        assertEquals("cairn", config.log().cluster().token(), "an empty variable is none");
+        assertEquals(Duration.ofSeconds(5), config.log().electionTimeout());
         assertEquals(List.of(), warnings);
     }
 
@@ -54,8 +60,8 @@ final class EtcdStartTest {
 
         PeerConfig config = read(env, "--max-learners=4");
 
-        assertEquals("b", config.name());
-        assertEquals(4, config.maxLearners());
+        assertEquals("b", config.log().name());
+        assertEquals(4, config.log().maxLearners());
     }
 
     @Test
@@ -70,7 +76,7 @@ final class EtcdStartTest {
                 List.of(
                         "ETCD_ROOT_PASWORD is no setting of etcd or Cairn, and is ignored",
                         "--snapshot-count (from the command line) means nothing here:"
-                                + " checkpoints have settings of their own, --snapshot-entries and others",
+                                + " snapshots have settings of their own, --snapshot-entries and others",
                         "--enable-pprof (from the command line) means nothing here: pprof is for programs written in Go"),
                 warnings);
     }
@@ -83,11 +89,14 @@ final class EtcdStartTest {
         for (String text : List.of("# etcd\nname: 'pg1'\n", "{\"name\": \"pg1\"}")) {
             assertEquals(
                     "pg1",
-                    read(env, "--config-file=" + Files.writeString(file, text)).name());
+                    read(env, "--config-file=" + Files.writeString(file, text))
+                            .log()
+                            .name());
         }
         assertEquals(
                 "host",
                 read(env, "--config-file=" + Files.writeString(file, "name=pg1"))
+                        .log()
                         .name());
     }
 
@@ -100,8 +109,8 @@ final class EtcdStartTest {
                 "--initial-cluster=n1=http://shop_etcd:2380,n2=http://shop_etcd_2.shop_default:2380");
         assertEquals(
                 new HostPort("shop_etcd_2.shop_default", 2380),
-                config.initialCluster().get("n2"));
-        assertTrue(config.clientHosts().contains("shop_etcd"));
+                config.log().cluster().members().get("n2"));
+        assertTrue(config.etcd().clients().hosts().contains("shop_etcd"));
     }
 
     @Test
@@ -109,8 +118,9 @@ final class EtcdStartTest {
         assertEquals(
                 read(Map.of()),
                 read(Map.of(), "--quota-backend-bytes=0", "--auth-token-ttl=0", "--watch-progress-notify-interval=0s"));
-        assertEquals(1L << 50, read(Map.of(), "--quota-backend-bytes", "-1").quotaBytes());
-        assertEquals(4096, read(Map.of(), "--quota-backend-bytes=4096").quotaBytes());
+        assertEquals(
+                1L << 50, read(Map.of(), "--quota-backend-bytes", "-1").etcd().quotaBytes());
+        assertEquals(4096, read(Map.of(), "--quota-backend-bytes=4096").etcd().quotaBytes());
     }
 
     @Test
@@ -124,7 +134,7 @@ final class EtcdStartTest {
                 "-listen-client-urls=https://h:1",
                 "--client-cert-auth=1");
 
-        assertEquals(name, config.name());
+        assertEquals(name, config.log().name());
         assertTrue(config.clientTls().automatic());
         assertTrue(config.clientTls().namesUsers());
     }
@@ -139,7 +149,9 @@ final class EtcdStartTest {
                 "--initial-advertise-peer-urls=http://0.0.0.0:2380",
                 "--initial-cluster=default=http://0.0.0.0:2380");
 
-        assertEquals(Map.of("default", new HostPort("127.0.0.1", 2380)), config.initialCluster());
+        assertEquals(
+                Map.of("default", new HostPort("127.0.0.1", 2380)),
+                config.log().cluster().members());
         assertEquals(2, warnings.size(), warnings::toString);
         assertThrows(
                 ConfigException.class,
@@ -156,7 +168,7 @@ final class EtcdStartTest {
                 "--listen-peer-urls=http://10.0.0.1:7001,http://127.0.0.1:2380,http://10.0.0.1:2380",
                 "--initial-advertise-peer-urls=http://pg1.example:2380");
 
-        assertEquals(new HostPort("10.0.0.1", 2380), config.listenPeer());
+        assertEquals(new HostPort("10.0.0.1", 2380), config.log().address().listen());
         assertEquals(1, warnings.size(), warnings::toString);
     }
 
@@ -194,10 +206,10 @@ final class EtcdStartTest {
 
         PeerConfig config = read(Map.of("ETCD_CONFIG_FILE", file.toString()));
 
-        assertEquals("pg1", config.name());
-        assertEquals(2, config.listenClient().size());
-        assertEquals(Duration.ofSeconds(2), config.electionTimeout());
-        assertEquals(Duration.ofSeconds(5), config.watchProgressInterval());
+        assertEquals("pg1", config.log().name());
+        assertEquals(2, config.etcd().clients().listen().size());
+        assertEquals(Duration.ofSeconds(2), config.log().electionTimeout());
+        assertEquals(Duration.ofSeconds(5), config.etcd().watchProgressInterval());
         assertEquals(2, warnings.size(), warnings::toString);
     }
 
@@ -253,13 +265,14 @@ final class EtcdStartTest {
                 "--feature-gates=InitialCorruptCheck=true,CompactHashCheck=true --corrupt-check-time=1h",
                 "--experimental-initial-corrupt-check --experimental-compact-hash-check-enabled=1 --experimental-corrupt-check-time 60m",
                 "--config-file=" + file)) {
-            assertEquals(all, read(Map.of(), flags.split(" ")).corruptionChecks(), flags);
+            assertEquals(all, read(Map.of(), flags.split(" ")).etcd().corruptionChecks(), flags);
         }
         assertEquals(List.of(), warnings);
 
         assertEquals(
                 new CorruptionChecks(false, Duration.ZERO, Duration.ZERO),
                 read(Map.of("ETCD_FEATURE_GATES", "InitialCorruptCheck=false,LeaseCheckpoint=true"))
+                        .etcd()
                         .corruptionChecks());
         assertEquals(
                 List.of("the feature gate LeaseCheckpoint (from ETCD_FEATURE_GATES) means nothing here"), warnings);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.cairn.server.Mutations;
+import io.cairn.common.Mutations;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class FuzzedConfigTest {
             "supervise=true");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Random random = new Random(SEED);
     private final Mutations mutations = new Mutations(random);
@@ -67,7 +67,7 @@ final class FuzzedConfigTest {
     @Test
     void shouldRefuseOrObeyWhateverIsInTheFile() throws Exception {
         byte[] good = String.join("\n", GOOD).getBytes(StandardCharsets.UTF_8);
-        Path file = folder.resolve("peer.properties");
+        Path file = directory.resolve("peer.properties");
         for (int i = 0; i < TRIES; i++) {
             Files.write(file, mutations.of(good));
             read(Map.of(), "--config-file=" + file);
@@ -108,9 +108,9 @@ final class FuzzedConfigTest {
     private void read(Map<String, String> env, String... args) {
         try {
             PeerConfig config = PeerConfigReader.read(args, env, warning -> {});
-            assertTrue(config.snapshotAge().toNanos() > 0);
-            assertTrue(config.electionTimeout().toNanos() > 0);
-            assertTrue(config.autoCompaction().period().toNanos() >= 0);
+            assertTrue(config.log().snapshots().maxAge().toNanos() > 0);
+            assertTrue(config.log().electionTimeout().toNanos() > 0);
+            assertTrue(config.etcd().autoCompaction().period().toNanos() >= 0);
         } catch (ConfigException e) {
             refused++;
             assertNotNull(e.getMessage());

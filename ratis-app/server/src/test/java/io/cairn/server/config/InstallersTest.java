@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.HostPort;
+import io.cairn.log.bootstrap.EarlierStart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,8 +168,10 @@ final class InstallersTest {
     void shouldFoundACluster(Installer installer) throws Exception {
         PeerConfig config = read(installer, installer.founding, Optional.empty());
         assertObeyed(installer, config);
-        assertFalse(config.joining());
-        assertEquals(config.advertisePeer(), config.initialCluster().get("a"));
+        assertFalse(config.log().cluster().joining());
+        assertEquals(
+                config.log().address().advertised(),
+                config.log().cluster().members().get("a"));
     }
 
     @ParameterizedTest
@@ -175,37 +179,43 @@ final class InstallersTest {
     void shouldJoinACluster(Installer installer) throws Exception {
         PeerConfig config = read(installer, installer.joining, Optional.empty());
         assertObeyed(installer, config);
-        assertTrue(config.joining());
-        assertEquals(List.of("b", "a"), List.copyOf(config.initialCluster().keySet()));
+        assertTrue(config.log().cluster().joining());
+        assertEquals(
+                List.of("b", "a"), List.copyOf(config.log().cluster().members().keySet()));
     }
 
     @ParameterizedTest
     @EnumSource
     void shouldStartAgain(Installer installer) throws Exception {
-        String token = read(installer, installer.founding, Optional.empty()).token();
+        String token = read(installer, installer.founding, Optional.empty())
+                .log()
+                .cluster()
+                .token();
         PeerConfig config =
                 read(installer, installer.later, Optional.of(new EarlierStart("a", token, "10.0.0.1:2380")));
         assertObeyed(installer, config);
-        assertEquals(token, config.token());
+        assertEquals(token, config.log().cluster().token());
     }
 
     /** The doctor's advice to update the member needs the new address. */
     @Test
     void shouldKnowThatItsMachineHasANewAddress() throws Exception {
         PeerConfig config = read(Installer.K3S, "", Optional.of(new EarlierStart("a", "cairn", "10.9.9.9:2380")));
-        assertEquals("https://10.0.0.1:2380", config.ownPeer().url());
+        assertEquals("https://10.0.0.1:2380", config.log().address().expected().url());
     }
 
     private static void assertObeyed(Installer installer, PeerConfig config) {
-        assertEquals("a", config.name());
-        assertEquals("https://10.0.0.1:2380", config.advertisePeer().url());
-        assertTrue(config.listenPeer().wildcard() || config.listenPeer().equals(config.advertisePeer()));
-        assertEquals(List.of("https://10.0.0.1:2379"), config.advertiseClientUrls());
-        assertTrue(config.listenClient().stream().allMatch(HostPort::secure));
+        assertEquals("a", config.log().name());
+        assertEquals(
+                "https://10.0.0.1:2380", config.log().address().advertised().url());
+        assertTrue(config.log().address().listen().wildcard()
+                || config.log().address().listen().equals(config.log().address().advertised()));
+        assertEquals(List.of("https://10.0.0.1:2379"), config.etcd().clients().advertisedUrls());
+        assertTrue(config.etcd().clients().listen().stream().allMatch(HostPort::secure));
         assertTrue(config.clientTls().namesUsers() && config.peerTls().namesUsers());
         if (installer != Installer.BITNAMI) {
-            assertTrue(config.corruptionChecks().initial());
-            assertEquals(Duration.ofSeconds(5), config.watchProgressInterval());
+            assertTrue(config.etcd().corruptionChecks().initial());
+            assertEquals(Duration.ofSeconds(5), config.etcd().watchProgressInterval());
         }
     }
 
@@ -234,7 +244,9 @@ final class InstallersTest {
     @Test
     void shouldListenWhereK3sExpectsHttp() throws Exception {
         assertTrue(read(Installer.K3S, Installer.K3S.founding, Optional.empty())
-                .listenClientUrls()
+                .etcd()
+                .clients()
+                .listenUrls()
                 .contains("https://127.0.0.1:2382"));
     }
 

@@ -3,7 +3,7 @@ package io.cairn.server.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.cairn.server.budget.MemoryPlan;
+import io.cairn.log.MemoryPlan;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +64,6 @@ final class MemoryLimitTest {
     }
 
     private static MemoryPlan read(Map<String, String> env, String... flags) throws ConfigException {
-        return PeerConfigReader.read(flags, env, warning -> {}).memory();
+        return PeerConfigReader.read(flags, env, warning -> {}).log().memory();
     }
 }

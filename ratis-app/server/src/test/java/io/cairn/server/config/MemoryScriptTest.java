@@ -3,7 +3,7 @@ package io.cairn.server.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.server.budget.MemoryPlan;
+import io.cairn.log.MemoryPlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ final class MemoryScriptTest {
     }
 
     private static void assertSameLimit(long mebibytes, Map<String, String> env, String... flags) throws Exception {
-        MemoryPlan plan = PeerConfigReader.read(flags, env, warning -> {}).memory();
+        MemoryPlan plan = PeerConfigReader.read(flags, env, warning -> {}).log().memory();
         assertEquals(mebibytes * MIB, plan.limitBytes());
         assertEquals(String.valueOf(mebibytes), bash(NO_CGROUP + "memory_limit \"$@\"; echo $MEMORY_MIB", env, flags));
     }

@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.server.config.PeerConfig.DiskMarks;
+import io.cairn.common.HostPort;
+import io.cairn.log.DiskMarks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,28 +17,35 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class PeerConfigReaderTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldRunOnePeerOnLoopbackWhenToldNothing() throws ConfigException {
         PeerConfig config = read();
 
-        assertEquals("n1", config.name());
-        assertEquals(Path.of("data/n1"), config.dataDir());
-        assertEquals(List.of(new HostPort("127.0.0.1", 2379)), config.listenClient());
-        assertEquals(List.of("http://127.0.0.1:2379"), config.advertiseClientUrls());
-        assertEquals(Map.of("n1", new HostPort("127.0.0.1", 2380)), config.initialCluster());
-        assertEquals(new HostPort("127.0.0.1", 2381), config.listenHttp().get(0));
-        assertEquals(134_217_728, config.logMaxBytes());
-        assertEquals(33_554_432, config.snapshotLogBytes());
-        assertEquals(100_000, config.snapshotEntries());
-        assertEquals(Duration.ofMinutes(30), config.snapshotAge());
-        assertEquals(2, config.snapshotKeep());
-        assertEquals(8_589_934_592L, config.quotaBytes());
-        assertEquals(new DiskMarks(2L << 30, 1L << 30, 512L << 20, 32L << 20), config.disk());
-        assertEquals(Duration.ofSeconds(1), config.electionTimeout());
-        assertEquals(Duration.ofSeconds(2), config.electionTimeoutMax());
-        assertFalse(config.joining());
+        assertEquals("n1", config.log().name());
+        assertEquals(Path.of("data/n1"), config.log().dataDir());
+        assertEquals(
+                List.of(new HostPort("127.0.0.1", 2379)),
+                config.etcd().clients().listen());
+        assertEquals(List.of("http://127.0.0.1:2379"), config.etcd().clients().advertisedUrls());
+        assertEquals(
+                Map.of("n1", new HostPort("127.0.0.1", 2380)),
+                config.log().cluster().members());
+        assertEquals(
+                new HostPort("127.0.0.1", 2381), config.etcd().http().listen().get(0));
+        assertEquals(134_217_728, config.log().snapshots().logMaxBytes());
+        assertEquals(33_554_432, config.log().snapshots().everyBytes());
+        assertEquals(100_000, config.log().snapshots().everyEntries());
+        assertEquals(Duration.ofMinutes(30), config.log().snapshots().maxAge());
+        assertEquals(2, config.log().snapshots().keep());
+        assertEquals(8_589_934_592L, config.etcd().quotaBytes());
+        assertEquals(
+                new DiskMarks(2L << 30, 1L << 30, 512L << 20, 32L << 20),
+                config.log().disk());
+        assertEquals(Duration.ofSeconds(1), config.log().electionTimeout());
+        assertEquals(Duration.ofSeconds(2), config.log().electionTimeoutMax());
+        assertFalse(config.log().cluster().joining());
         assertTrue(config.offLoopback().isEmpty());
     }
 
@@ -49,10 +57,10 @@ final class PeerConfigReaderTest {
         PeerConfig config = PeerConfigReader.read(
                 new String[] {"--config-file", file.toString(), "--log-max-bytes=1GiB"}, env, warning -> {});
 
-        assertEquals(3, config.snapshotKeep(), "only in the file");
-        assertEquals(600, config.snapshotEntries(), "environment over file");
-        assertEquals(1L << 30, config.logMaxBytes(), "flag over environment and file");
-        assertEquals(33_554_432, config.snapshotLogBytes(), "default");
+        assertEquals(3, config.log().snapshots().keep(), "only in the file");
+        assertEquals(600, config.log().snapshots().everyEntries(), "environment over file");
+        assertEquals(1L << 30, config.log().snapshots().logMaxBytes(), "flag over environment and file");
+        assertEquals(33_554_432, config.log().snapshots().everyBytes(), "default");
     }
 
     @Test
@@ -62,6 +70,7 @@ final class PeerConfigReaderTest {
         assertEquals(
                 "cafe1",
                 PeerConfigReader.read(new String[0], Map.of("CAIRN_CONFIG_FILE", file.toString()), warning -> {})
+                        .log()
                         .name());
     }
 
@@ -72,9 +81,10 @@ final class PeerConfigReaderTest {
                 Map.of("CAIRN_DATA", "/var/cairn"),
                 warning -> {});
 
-        assertEquals(Path.of("/var/cairn/x"), config.dataDir());
-        assertEquals(new HostPort("::1", 4000), config.advertisePeer());
-        assertEquals(Map.of("x", new HostPort("::1", 4000)), config.initialCluster());
+        assertEquals(Path.of("/var/cairn/x"), config.log().dataDir());
+        assertEquals(new HostPort("::1", 4000), config.log().address().advertised());
+        assertEquals(
+                Map.of("x", new HostPort("::1", 4000)), config.log().cluster().members());
     }
 
     @Test
@@ -82,7 +92,8 @@ final class PeerConfigReaderTest {
         PeerConfig config = read("--initial-cluster=n3=http://h3:1,n1=http://127.0.0.1:2380,n2=http://h2:1");
 
         assertEquals(
-                List.of("n3", "n1", "n2"), List.copyOf(config.initialCluster().keySet()));
+                List.of("n3", "n1", "n2"),
+                List.copyOf(config.log().cluster().members().keySet()));
     }
 
     @Test
@@ -90,7 +101,7 @@ final class PeerConfigReaderTest {
         PeerConfig config =
                 read("--name=n4", "--initial-cluster-state=existing", "--initial-cluster=n1=http://h1:2380");
 
-        assertTrue(config.joining());
+        assertTrue(config.log().cluster().joining());
     }
 
     @Test
@@ -101,13 +112,15 @@ final class PeerConfigReaderTest {
                 "--listen-peer-urls=http://localhost:2380",
                 "--listen-metrics-urls=http://n1.example:2381");
 
-        assertEquals(config.listenClient(), config.offLoopback());
-        assertEquals(List.of("http://10.0.0.1:2379", "http://n1.example:2379"), config.advertiseClientUrls());
+        assertEquals(config.etcd().clients().listen(), config.offLoopback());
+        assertEquals(
+                List.of("http://10.0.0.1:2379", "http://n1.example:2379"),
+                config.etcd().clients().advertisedUrls());
     }
 
     @Test
     void shouldAcceptTheSwitchOfTheScriptAnywhere() throws ConfigException {
-        assertEquals("b", read("--supervise", "--name", "b").name());
+        assertEquals("b", read("--supervise", "--name", "b").log().name());
     }
 
     @Test
@@ -119,7 +132,8 @@ final class PeerConfigReaderTest {
                 "CAIRN_PORT_2379_TCP_ADDR", "10.0.0.1");
 
         assertEquals(
-                "n1", PeerConfigReader.read(new String[0], env, warning -> {}).name());
+                "n1",
+                PeerConfigReader.read(new String[0], env, warning -> {}).log().name());
     }
 
     @Test
@@ -134,7 +148,7 @@ final class PeerConfigReaderTest {
     }
 
     private Path file(String text) throws IOException {
-        return Files.writeString(folder.resolve("peer.properties"), text);
+        return Files.writeString(directory.resolve("peer.properties"), text);
     }
 
     private static PeerConfig read(String... args) throws ConfigException {

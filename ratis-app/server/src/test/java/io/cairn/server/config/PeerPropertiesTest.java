@@ -21,7 +21,7 @@ final class PeerPropertiesTest {
     private static final Pattern COMMENTED_SETTING = Pattern.compile("#([a-z][a-z-]*)=(.*)");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void shouldDocumentEverySettingWithItsHelpAndDefault() throws IOException {
@@ -49,7 +49,7 @@ final class PeerPropertiesTest {
         String text = Files.readString(ROOT.resolve("conf/peer.properties"));
         // An explicit metrics port has no fallback, even if it equals the default.
         Path file = Files.writeString(
-                folder.resolve("all.properties"),
+                directory.resolve("all.properties"),
                 text.replaceAll("(?m)^#(?!listen-metrics-urls)(?=[a-z][a-z-]*=)", ""));
 
         assertEquals(

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.server.config.PeerConfig.Tracing;
+import io.cairn.common.HostPort;
+import io.cairn.etcd.trace.Tracing;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ class TracingTest {
     private static final String ON = "--enable-distributed-tracing";
 
     private static @Nullable Tracing read(String... flags) throws ConfigException {
-        return PeerConfigReader.read(flags, Map.of(), warning -> {}).tracing();
+        return PeerConfigReader.read(flags, Map.of(), warning -> {}).etcd().tracing();
     }
 
     @Test

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.server.boot.DataDirectory;
-import io.cairn.server.boot.Identity;
-import io.cairn.server.boot.StartedDirectory;
-import io.cairn.server.disk.FileTrees;
+import io.cairn.log.bootstrap.DataDirectory;
+import io.cairn.log.bootstrap.Identity;
+import io.cairn.log.bootstrap.StartedDirectory;
+import io.cairn.log.disk.FileTrees;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Report;
 import io.cairn.statemachine.KeyRange;

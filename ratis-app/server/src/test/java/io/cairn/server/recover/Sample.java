@@ -1,11 +1,11 @@
 package io.cairn.server.recover;
 
-import io.cairn.server.boot.DataDirectory;
-import io.cairn.server.boot.SampleIdentities;
+import io.cairn.common.Bytes;
+import io.cairn.log.bootstrap.DataDirectory;
+import io.cairn.log.bootstrap.SampleIdentities;
+import io.cairn.log.ratis.storage.WrittenLog;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Report;
-import io.cairn.server.raft.storage.WrittenLog;
-import io.cairn.statemachine.Bytes;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;

@@ -1,0 +1,36 @@
+package io.cairn.common;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Closes resources in the reverse order of their opening, each once. One that fails does not keep the others open. */
+public final class CloseStack implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CloseStack.class);
+
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+
+    public synchronized <T extends AutoCloseable> T push(T resource) {
+        open.push(resource);
+        return resource;
+    }
+
+    @Override
+    public synchronized void close() {
+        while (!open.isEmpty()) {
+            inOrder(open.pop());
+        }
+    }
+
+    /** Runs every step, and logs those that fail. */
+    public static void inOrder(AutoCloseable... steps) {
+        for (AutoCloseable step : steps) {
+            try {
+                step.close();
+            } catch (Exception | Error e) {
+                LOG.error("a step of the shutdown failed", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.cairn.common;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One address of a peer: a host name, or an IP address without brackets, and a port from 0 to 65535 (0 lets the system
+ * choose). Hosts are never looked up here.
+ *
+ * @param secure whether the address uses TLS
+ */
+public record HostPort(String host, int port, boolean secure) {
+    private static final int MAX_PORT = 65535;
+
+    public static final Pattern HOST_PORT = Pattern.compile("((?<name>[\\w.-]+)|\\[(?<ipv6>[^\\]]+)]):(?<port>\\d+)");
+
+    /** Only matching text is passed to {@link InetAddress}, which parses it without a DNS lookup. */
+    private static final Pattern IP_LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
+
+    /** Throws {@link IllegalArgumentException} for an empty host or a port out of range. */
+    public HostPort {
+        if (host.isEmpty() || port < 0 || port > MAX_PORT) {
+            throw new IllegalArgumentException("not an endpoint: '" + host + "' port " + port);
+        }
+    }
+
+    /** Creates an address without TLS. */
+    public HostPort(String host, int port) {
+        this(host, port, false);
+    }
+
+    /**
+     * The inverse of {@link #hostPort()}. {@link java.net.URI#getHost} would not do: it knows no names with an underscore.
+     *
+     * @throws IllegalArgumentException if the text is not a host and a port
+     */
+    public static HostPort parse(String hostPort, boolean secure) {
+        Matcher parts = HOST_PORT.matcher(hostPort);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("not host:port: " + hostPort);
+        }
+        String host = parts.group("name") == null ? parts.group("ipv6") : parts.group("name");
+        return new HostPort(host, Integer.parseInt(parts.group("port")), secure);
+    }
+
+    /** The URL as written in a flag: {@code http://127.0.0.1:2379}, {@code http://[::1]:2379}. */
+    public String url() {
+        return (secure ? "https://" : "http://") + hostPort();
+    }
+
+    /** {@code 127.0.0.1:2379}, {@code [::1]:2379}. */
+    public String hostPort() {
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** Whether this is a loopback address. False for any name but localhost, since a name may resolve to anything. */
+    public boolean loopback() {
+        if (host.equalsIgnoreCase("localhost")) {
+            return true;
+        }
+        InetAddress address = literal();
+        return address != null && address.isLoopbackAddress();
+    }
+
+    /** Whether this is the wildcard address, which others cannot connect to. */
+    public boolean wildcard() {
+        InetAddress address = literal();
+        return address != null && address.isAnyLocalAddress();
+    }
+
+    /** Whether all who can reach the other listening address can reach this one's host in the same way. */
+    public boolean isAsOpenAs(HostPort other) {
+        return secure == other.secure && (wildcard() || host.equals(other.host) || other.loopback());
+    }
+
+    private @Nullable InetAddress literal() {
+        if (!IP_LITERAL.matcher(host).matches()) {
+            return null;
+        }
+        try {
+            return InetAddress.getByName(host);
+        } catch (UnknownHostException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** What all modules share. Depends on no other module. */
+@NullMarked
+package io.cairn.common;
+
+import org.jspecify.annotations.NullMarked;

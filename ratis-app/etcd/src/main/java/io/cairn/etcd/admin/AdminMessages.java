@@ -1,0 +1,119 @@
+package io.cairn.etcd.admin;
+
+import io.cairn.api.admin.CreateSnapshotResponse;
+import io.cairn.api.admin.Disk;
+import io.cairn.api.admin.ExplainLogResponse;
+import io.cairn.api.admin.GapCount;
+import io.cairn.api.admin.ListSnapshotsResponse;
+import io.cairn.api.admin.ListStandingsResponse;
+import io.cairn.api.admin.LogExtent;
+import io.cairn.api.admin.LogPart;
+import io.cairn.api.admin.Snapshot;
+import io.cairn.api.admin.Standing;
+import io.cairn.api.admin.Transfer;
+import io.cairn.log.ApplyGaps;
+import io.cairn.log.DiskSpace;
+import io.cairn.log.MemberControl.FollowerProgress;
+import io.cairn.log.SnapshotControl;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Converts a peer's status to cairn.v1.Admin messages. */
+public final class AdminMessages {
+    private AdminMessages() {}
+
+    public static Disk disk(DiskSpace disk) {
+        return Disk.newBuilder()
+                .setFreeBytes(disk.freeBytes())
+                .setTotalBytes(disk.totalBytes())
+                .setReserveBytes(disk.reserveBytes())
+                .setLevel(disk.level().name().toLowerCase(Locale.ROOT))
+                .build();
+    }
+
+    public static Transfer transfer(io.cairn.log.Transfer transfer) {
+        return Transfer.newBuilder()
+                .setSending(transfer.sending())
+                .setPeerId(transfer.peer())
+                .setPeerName(transfer.peerName())
+                .setIndex(transfer.index())
+                .setBytes(transfer.bytes())
+                .setTotalBytes(transfer.totalBytes())
+                .setReusedBytes(transfer.reusedBytes())
+                .setBytesPerSecond(transfer.bytesPerSecond())
+                .setEtaMs(transfer.etaMillis())
+                .build();
+    }
+
+    static CreateSnapshotResponse created(SnapshotControl.Created created) {
+        return CreateSnapshotResponse.newBuilder()
+                .setSnapshot(snapshot(created.snapshot()))
+                .setTookMicros(created.tookMicros())
+                .setApplyHeldUpMicros(created.gaps().longestMicros())
+                .addAllApplyGaps(gaps(created.gaps()))
+                .setLogBefore(extent(created.before()))
+                .setLogAfter(extent(created.after()))
+                .build();
+    }
+
+    private static List<GapCount> gaps(ApplyGaps gaps) {
+        List<GapCount> counts = new ArrayList<>();
+        for (int i = 0; i < gaps.counts().size(); i++) {
+            boolean bounded = i < ApplyGaps.BOUNDS_MICROS.size();
+            counts.add(GapCount.newBuilder()
+                    .setUpToMicros(bounded ? ApplyGaps.BOUNDS_MICROS.get(i) : 0)
+                    .setCount(gaps.counts().get(i))
+                    .build());
+        }
+        return counts;
+    }
+
+    static ListSnapshotsResponse list(List<SnapshotControl.Taken> taken) {
+        ListSnapshotsResponse.Builder response = ListSnapshotsResponse.newBuilder();
+        taken.forEach(one -> response.addSnapshots(snapshot(one)));
+        return response.build();
+    }
+
+    static ExplainLogResponse log(List<SnapshotControl.LogPart> parts, long maxBytes) {
+        ExplainLogResponse.Builder response = ExplainLogResponse.newBuilder().setMaxBytes(maxBytes);
+        for (SnapshotControl.LogPart part : parts) {
+            response.addParts(LogPart.newBuilder()
+                    .setExtent(extent(part.extent()))
+                    .setHeldBy(part.heldBy())
+                    .setWhy(part.why()));
+        }
+        return response.build();
+    }
+
+    static ListStandingsResponse standings(List<FollowerProgress> standings, long commit) {
+        ListStandingsResponse.Builder response =
+                ListStandingsResponse.newBuilder().setCommit(commit);
+        for (FollowerProgress progress : standings) {
+            response.addStandings(Standing.newBuilder()
+                    .setId(progress.id())
+                    .setVoter(progress.voter())
+                    .setAnswers(progress.answers())
+                    .setCommit(progress.commit()));
+        }
+        return response.build();
+    }
+
+    private static Snapshot snapshot(SnapshotControl.Taken taken) {
+        return Snapshot.newBuilder()
+                .setTerm(taken.lastIncluded().term())
+                .setIndex(taken.lastIncluded().index())
+                .setRevision(taken.revision())
+                .setBytes(taken.bytes())
+                .setCreatedMs(taken.createdMillis())
+                .build();
+    }
+
+    private static LogExtent extent(SnapshotControl.LogExtent extent) {
+        return LogExtent.newBuilder()
+                .setFirstIndex(extent.firstIndex())
+                .setLastIndex(extent.lastIndex())
+                .setBytes(extent.bytes())
+                .build();
+    }
+}

@@ -1,0 +1,166 @@
+package io.cairn.etcd.admin;
+
+import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.CreateSnapshotRequest;
+import io.cairn.api.admin.CreateSnapshotResponse;
+import io.cairn.api.admin.ExplainLogRequest;
+import io.cairn.api.admin.ExplainLogResponse;
+import io.cairn.api.admin.ListSnapshotsRequest;
+import io.cairn.api.admin.ListSnapshotsResponse;
+import io.cairn.api.admin.ListStandingsRequest;
+import io.cairn.api.admin.ListStandingsResponse;
+import io.cairn.api.admin.NoteBackupRequest;
+import io.cairn.api.admin.NoteBackupResponse;
+import io.cairn.api.admin.PeerStatusRequest;
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.ProbePeersRequest;
+import io.cairn.api.admin.ProbePeersResponse;
+import io.cairn.api.admin.ReplaceMemberRequest;
+import io.cairn.api.admin.ReplaceMemberResponse;
+import io.cairn.api.admin.SaveBackupRequest;
+import io.cairn.api.admin.SaveBackupResponse;
+import io.cairn.etcd.rpc.Caller;
+import io.cairn.etcd.rpc.EtcdVersion;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.Streaming;
+import io.cairn.etcd.snapshotfile.BackupSource;
+import io.cairn.etcd.space.StoreSize;
+import io.cairn.log.MemberControl;
+import io.cairn.log.MemberControl.MemberChange;
+import io.cairn.log.Proposals;
+import io.cairn.log.Reads;
+import io.cairn.log.SnapshotControl;
+import io.cairn.log.UnavailableException;
+import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.command.ClusterCommand.NoteBackup;
+import io.cairn.statemachine.store.View;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** cairn.v1.Admin: this peer's status, snapshots and log. */
+public final class AdminService extends AdminGrpc.AdminImplBase implements Streaming {
+    /**
+     * A snapshot takes milliseconds plus the fsync and checksums of new files; past this deadline something is wrong.
+     */
+    private static final long SNAPSHOT_DEADLINE_SECONDS = 120;
+
+    private final PeerInfo peer;
+    private final Proposals proposals;
+    private final Reads reads;
+    private final SnapshotControl snapshots;
+    private final StoreSize size;
+    private final MemberControl members;
+    private final Supplier<CompletableFuture<ProbePeersResponse>> probes;
+    private final String cairnVersion;
+    private final Replies replies;
+    private final BackupSender backups;
+
+    public AdminService(
+            PeerInfo peer,
+            Proposals proposals,
+            Reads reads,
+            SnapshotControl snapshots,
+            BackupSource backups,
+            StoreSize size,
+            MemberControl members,
+            Supplier<CompletableFuture<ProbePeersResponse>> probes,
+            String cairnVersion,
+            Replies replies) {
+        this.peer = peer;
+        this.proposals = proposals;
+        this.reads = reads;
+        this.snapshots = snapshots;
+        this.size = size;
+        this.members = members;
+        this.probes = probes;
+        this.cairnVersion = cairnVersion;
+        this.replies = replies;
+        this.backups = new BackupSender(backups, () -> peer.status().getName(), replies);
+    }
+
+    /** Also answers while the peer has no state to read from yet: then the revisions are 0. */
+    @Override
+    public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> call) {
+        replies.soon(call, this::status);
+    }
+
+    @Override
+    public void createSnapshot(CreateSnapshotRequest request, StreamObserver<CreateSnapshotResponse> call) {
+        replies.later(
+                snapshots.create().orTimeout(SNAPSHOT_DEADLINE_SECONDS, TimeUnit.SECONDS),
+                call,
+                AdminMessages::created);
+    }
+
+    @Override
+    public void listSnapshots(ListSnapshotsRequest request, StreamObserver<ListSnapshotsResponse> call) {
+        replies.soon(call, () -> AdminMessages.list(snapshots.list()));
+    }
+
+    @Override
+    public void explainLog(ExplainLogRequest request, StreamObserver<ExplainLogResponse> call) {
+        replies.soon(
+                call,
+                () -> AdminMessages.log(snapshots.explainLog(), peer.status().getLogMaxBytes()));
+    }
+
+    @Override
+    public void replaceMember(ReplaceMemberRequest request, StreamObserver<ReplaceMemberResponse> call) {
+        MemberChange.Replace replace = new MemberChange.Replace(request.getId(), request.getBy());
+        replies.later(members.change(replace), call, view -> {
+            view.close();
+            return ReplaceMemberResponse.getDefaultInstance();
+        });
+    }
+
+    @Override
+    public void listStandings(ListStandingsRequest request, StreamObserver<ListStandingsResponse> call) {
+        replies.soon(
+                call,
+                () -> AdminMessages.standings(members.standings(), peer.status().getCommit()));
+    }
+
+    @Override
+    public void probePeers(ProbePeersRequest request, StreamObserver<ProbePeersResponse> call) {
+        replies.later(probes.get(), call, found -> found);
+    }
+
+    @Override
+    public void saveBackup(SaveBackupRequest request, StreamObserver<SaveBackupResponse> call) {
+        backups.send(request.getHaveList(), call);
+    }
+
+    @Override
+    public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
+        BackupNote note = new BackupNote(Math.max(0, request.getGoodMs()), Math.max(0, request.getIntervalMs()));
+        replies.write(
+                proposals.propose(new NoteBackup(note), Caller.ofCall().requester()),
+                call,
+                outcome -> NoteBackupResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void endStreams() {
+        backups.endStreams();
+    }
+
+    /** This peer's status. Thread-safe; accesses the disk. */
+    public PeerStatusResponse status() {
+        PeerStatusResponse.Builder response = peer.status().toBuilder()
+                .setCairnVersion(cairnVersion)
+                .setEtcdVersion(EtcdVersion.SERVER)
+                .setDbBytes(size.bytesOnDisk());
+        try (View view = reads.local()) {
+            response.setRevision(view.revision())
+                    .setCompactRevision(view.compactedRevision())
+                    .setBackupAgeMs(view.backups().ageMillis(System.currentTimeMillis()))
+                    .setBackupIntervalMs(view.backups().everyMillis());
+        } catch (UnavailableException e) {
+            response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);
+        }
+        return response.build();
+    }
+}

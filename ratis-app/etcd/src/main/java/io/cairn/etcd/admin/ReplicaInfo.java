@@ -1,0 +1,80 @@
+package io.cairn.etcd.admin;
+
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.Role;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.log.LogOptions;
+import io.cairn.log.LogStatus;
+import io.cairn.log.Replica;
+import io.cairn.log.SnapshotControl.Taken;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Reports the log's status in the terms of the client API.
+ *
+ * @param serves whether the client port is open
+ */
+public record ReplicaInfo(Replica replica, LogOptions options, BooleanSupplier serves) implements PeerInfo {
+    @Override
+    public long memberId() {
+        return replica.memberId();
+    }
+
+    @Override
+    public long clusterId() {
+        return replica.clusterId();
+    }
+
+    @Override
+    public long term() {
+        return replica.raft().term();
+    }
+
+    @Override
+    public long leaderId() {
+        return replica.followedLeader();
+    }
+
+    @Override
+    public Role role() {
+        return switch (replica.role()) {
+            case LEADER -> Role.LEADER;
+            case FOLLOWER -> Role.FOLLOWER;
+            case CANDIDATE -> Role.CANDIDATE;
+            case LISTENER -> Role.LISTENER;
+        };
+    }
+
+    @Override
+    public PeerStatusResponse status() {
+        LogStatus status = replica.status();
+        Taken snapshot = status.snapshot();
+        String reason = status.notReady().isEmpty() && !serves.getAsBoolean()
+                ? "does not serve clients yet, or no longer"
+                : status.notReady();
+        return PeerStatusResponse.newBuilder()
+                .setName(options.name())
+                .setId(memberId())
+                .setClusterId(clusterId())
+                .setRole(role())
+                .setLeaderId(replica.raft().leader())
+                .setTerm(term())
+                .setIndex(status.log().lastIndex())
+                .setCommit(status.commit())
+                .setApplied(status.applied())
+                .setLag(Math.max(0, status.commit() - status.applied()))
+                .setSnapshotIndex(snapshot == null ? 0 : snapshot.lastIncluded().index())
+                .setSnapshotAgeMs(
+                        snapshot == null ? -1 : Math.max(0, System.currentTimeMillis() - snapshot.createdMillis()))
+                .setLogStartIndex(status.log().firstIndex())
+                .setLogBytes(status.log().bytes())
+                .setLogMaxBytes(options.snapshots().logMaxBytes())
+                .setToleratedFailures(status.toleratedFailures())
+                .setReady(reason.isEmpty())
+                .setReason(reason)
+                .setDisk(AdminMessages.disk(status.disk()))
+                .addAllTransfers(
+                        status.transfers().stream().map(AdminMessages::transfer).toList())
+                .build();
+    }
+}

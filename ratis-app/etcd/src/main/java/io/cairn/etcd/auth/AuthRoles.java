@@ -1,0 +1,62 @@
+package io.cairn.etcd.auth;
+
+import static io.cairn.etcd.rpc.WireBytes.fromWire;
+import static io.cairn.etcd.rpc.WireBytes.toWire;
+
+import com.google.protobuf.ByteString;
+import io.cairn.api.etcd.AuthRoleGetResponse;
+import io.cairn.api.etcd.Permission;
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.statemachine.store.AuthView;
+import java.util.List;
+
+/** Converts permissions between their wire and state machine forms. */
+final class AuthRoles {
+    private static final String ROOT = "root";
+
+    /** The root role allows everything, regardless of its grants. */
+    private static final Permission EVERYTHING = Permission.newBuilder()
+            .setPermType(Permission.Type.READWRITE)
+            .setRangeEnd(ByteString.copyFrom(new byte[] {0}))
+            .build();
+
+    private AuthRoles() {}
+
+    static io.cairn.statemachine.Permission fromWirePermission(Permission permission) {
+        return new io.cairn.statemachine.Permission(
+                switch (permission.getPermType()) {
+                    case READ -> io.cairn.statemachine.Permission.Type.READ;
+                    case WRITE -> io.cairn.statemachine.Permission.Type.WRITE;
+                    case READWRITE -> io.cairn.statemachine.Permission.Type.READWRITE;
+                    case UNRECOGNIZED ->
+                        throw new IllegalArgumentException("an unknown permission type passed validation");
+                },
+                fromWire(permission.getKey()),
+                fromWire(permission.getRangeEnd()));
+    }
+
+    static void addPermissions(AuthRoleGetResponse.Builder response, AuthView auth, String role) {
+        List<io.cairn.statemachine.Permission> permissions = auth.permissionsOf(role);
+        if (permissions == null) {
+            throw EtcdError.ROLE_NOT_FOUND.exception();
+        }
+        if (role.equals(ROOT)) {
+            response.addPerm(EVERYTHING);
+        } else {
+            permissions.forEach(permission -> response.addPerm(toWirePermission(permission)));
+        }
+    }
+
+    private static Permission toWirePermission(io.cairn.statemachine.Permission permission) {
+        Permission.Type type = switch (permission.type()) {
+            case READ -> Permission.Type.READ;
+            case WRITE -> Permission.Type.WRITE;
+            case READWRITE -> Permission.Type.READWRITE;
+        };
+        return Permission.newBuilder()
+                .setPermType(type)
+                .setKey(toWire(permission.key()))
+                .setRangeEnd(toWire(permission.end()))
+                .build();
+    }
+}

@@ -1,0 +1,352 @@
+package io.cairn.etcd.auth;
+
+import static io.cairn.etcd.rpc.WireBytes.fromWire;
+
+import com.google.protobuf.MessageLite;
+import io.cairn.api.etcd.AuthDisableRequest;
+import io.cairn.api.etcd.AuthDisableResponse;
+import io.cairn.api.etcd.AuthEnableRequest;
+import io.cairn.api.etcd.AuthEnableResponse;
+import io.cairn.api.etcd.AuthGrpc;
+import io.cairn.api.etcd.AuthRoleAddRequest;
+import io.cairn.api.etcd.AuthRoleAddResponse;
+import io.cairn.api.etcd.AuthRoleDeleteRequest;
+import io.cairn.api.etcd.AuthRoleDeleteResponse;
+import io.cairn.api.etcd.AuthRoleGetRequest;
+import io.cairn.api.etcd.AuthRoleGetResponse;
+import io.cairn.api.etcd.AuthRoleGrantPermissionRequest;
+import io.cairn.api.etcd.AuthRoleGrantPermissionResponse;
+import io.cairn.api.etcd.AuthRoleListRequest;
+import io.cairn.api.etcd.AuthRoleListResponse;
+import io.cairn.api.etcd.AuthRoleRevokePermissionRequest;
+import io.cairn.api.etcd.AuthRoleRevokePermissionResponse;
+import io.cairn.api.etcd.AuthStatusRequest;
+import io.cairn.api.etcd.AuthStatusResponse;
+import io.cairn.api.etcd.AuthUserAddRequest;
+import io.cairn.api.etcd.AuthUserAddResponse;
+import io.cairn.api.etcd.AuthUserChangePasswordRequest;
+import io.cairn.api.etcd.AuthUserChangePasswordResponse;
+import io.cairn.api.etcd.AuthUserDeleteRequest;
+import io.cairn.api.etcd.AuthUserDeleteResponse;
+import io.cairn.api.etcd.AuthUserGetRequest;
+import io.cairn.api.etcd.AuthUserGetResponse;
+import io.cairn.api.etcd.AuthUserGrantRoleRequest;
+import io.cairn.api.etcd.AuthUserGrantRoleResponse;
+import io.cairn.api.etcd.AuthUserListRequest;
+import io.cairn.api.etcd.AuthUserListResponse;
+import io.cairn.api.etcd.AuthUserRevokeRoleRequest;
+import io.cairn.api.etcd.AuthUserRevokeRoleResponse;
+import io.cairn.api.etcd.AuthenticateRequest;
+import io.cairn.api.etcd.AuthenticateResponse;
+import io.cairn.api.etcd.ResponseHeader;
+import io.cairn.common.Bytes;
+import io.cairn.etcd.rpc.Audit;
+import io.cairn.etcd.rpc.Caller;
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.etcd.rpc.Headers;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.log.Proposals;
+import io.cairn.log.Reads;
+import io.cairn.statemachine.PasswordHash;
+import io.cairn.statemachine.TokenKey;
+import io.cairn.statemachine.command.AuthCommand;
+import io.cairn.statemachine.command.AuthCommand.AddRole;
+import io.cairn.statemachine.command.AuthCommand.AddUser;
+import io.cairn.statemachine.command.AuthCommand.ChangePassword;
+import io.cairn.statemachine.command.AuthCommand.DeleteRole;
+import io.cairn.statemachine.command.AuthCommand.DeleteUser;
+import io.cairn.statemachine.command.AuthCommand.DisableAuth;
+import io.cairn.statemachine.command.AuthCommand.EnableAuth;
+import io.cairn.statemachine.command.AuthCommand.GrantPermission;
+import io.cairn.statemachine.command.AuthCommand.GrantRole;
+import io.cairn.statemachine.command.AuthCommand.RevokePermission;
+import io.cairn.statemachine.command.AuthCommand.RevokeRole;
+import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.command.RequiredPermission;
+import io.grpc.stub.StreamObserver;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** etcd's Auth service. Handlers run on event loops and never block. */
+public final class AuthService extends AuthGrpc.AuthImplBase {
+    private static final int TOKEN_KEY_BYTES = 32;
+
+    private final Proposals proposals;
+    private final Reads reads;
+    private final Passwords passwords;
+    private final PasswordLogin logins;
+    private final SecureRandom random = new SecureRandom();
+    private final Headers headers;
+    private final RequestLimits limits;
+    private final Replies replies;
+
+    public AuthService(
+            PeerInfo peer,
+            Proposals proposals,
+            Reads reads,
+            Passwords passwords,
+            Tokens tokens,
+            RequestLimits limits,
+            Replies replies) {
+        this.proposals = proposals;
+        this.reads = reads;
+        this.passwords = passwords;
+        this.logins = new PasswordLogin(peer, reads, replies, passwords, tokens);
+        this.headers = new Headers(peer);
+        this.limits = limits;
+        this.replies = replies;
+    }
+
+    @Override
+    public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> call) {
+        byte[] key = new byte[TOKEN_KEY_BYTES];
+        random.nextBytes(key);
+        write(
+                new EnableAuth(new TokenKey(Bytes.wrap(key))),
+                call,
+                header -> AuthEnableResponse.newBuilder().setHeader(header).build());
+    }
+
+    @Override
+    public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> call) {
+        write(
+                new DisableAuth(),
+                call,
+                header -> AuthDisableResponse.newBuilder().setHeader(header).build());
+    }
+
+    @Override
+    public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> call) {
+        replies.linearizable(
+                reads,
+                call,
+                view -> AuthStatusResponse.newBuilder()
+                        .setHeader(headers.at(view.revision()))
+                        .setEnabled(view.auth().tokenKey() != null)
+                        .setAuthRevision(view.auth().revision())
+                        .build());
+    }
+
+    @Override
+    public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {
+        Audit audit = Audit.ofCall();
+        CompletableFuture<PasswordLogin.Granted> login = logins.authenticate(
+                        Caller.ofCall().requester(), request.getName(), request.getPassword())
+                .whenComplete((granted, failure) -> {
+                    if (PasswordLogin.isRefusal(failure)) {
+                        audit.refusedLogin(request.getName());
+                    }
+                });
+        replies.later(
+                login,
+                call,
+                granted -> AuthenticateResponse.newBuilder()
+                        .setHeader(headers.at(granted.revision()))
+                        .setToken(granted.token())
+                        .build());
+    }
+
+    @Override
+    public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> call) {
+        Function<ResponseHeader, AuthUserAddResponse> response =
+                header -> AuthUserAddResponse.newBuilder().setHeader(header).build();
+        boolean noPassword = request.getOptions().getNoPassword();
+        if (refused(call, AuthValidation.checkUser(request.getName()), request)) {
+            return;
+        }
+        if (noPassword) {
+            write(new AddUser(request.getName(), true, PasswordHash.NONE), call, response);
+        } else {
+            hashed(request.getPassword(), hash -> new AddUser(request.getName(), false, hash), call, response);
+        }
+    }
+
+    @Override
+    public void userChangePassword(
+            AuthUserChangePasswordRequest request, StreamObserver<AuthUserChangePasswordResponse> call) {
+        if (refused(call, null, request)) {
+            return;
+        }
+        Function<ResponseHeader, AuthUserChangePasswordResponse> response = header ->
+                AuthUserChangePasswordResponse.newBuilder().setHeader(header).build();
+        if (request.getPassword().isEmpty()) {
+            // As in etcd: from now on nobody can log in as this user.
+            write(new ChangePassword(request.getName(), PasswordHash.NONE), call, response);
+        } else {
+            hashed(request.getPassword(), hash -> new ChangePassword(request.getName(), hash), call, response);
+        }
+    }
+
+    @Override
+    public void userDelete(AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> call) {
+        if (!refused(call, null, request)) {
+            write(
+                    new DeleteUser(request.getName()),
+                    call,
+                    header -> AuthUserDeleteResponse.newBuilder()
+                            .setHeader(header)
+                            .build());
+        }
+    }
+
+    @Override
+    public void userGrantRole(AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> call) {
+        if (!refused(call, null, request)) {
+            write(
+                    new GrantRole(request.getUser(), request.getRole()),
+                    call,
+                    header -> AuthUserGrantRoleResponse.newBuilder()
+                            .setHeader(header)
+                            .build());
+        }
+    }
+
+    @Override
+    public void userRevokeRole(AuthUserRevokeRoleRequest request, StreamObserver<AuthUserRevokeRoleResponse> call) {
+        if (!refused(call, null, request)) {
+            write(
+                    new RevokeRole(request.getName(), request.getRole()),
+                    call,
+                    header -> AuthUserRevokeRoleResponse.newBuilder()
+                            .setHeader(header)
+                            .build());
+        }
+    }
+
+    @Override
+    public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> call) {
+        Caller caller = Caller.ofCall();
+        replies.linearizable(reads, call, view -> {
+            boolean own = caller.isUser(request.getName());
+            caller.check(view, own ? RequiredPermission.USER : RequiredPermission.ADMIN);
+            List<String> roles = view.auth().rolesOf(request.getName());
+            if (roles == null) {
+                throw EtcdError.USER_NOT_FOUND.exception();
+            }
+            return AuthUserGetResponse.newBuilder()
+                    .setHeader(headers.at(view.revision()))
+                    .addAllRoles(roles)
+                    .build();
+        });
+    }
+
+    @Override
+    public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> call) {
+        replies.linearizable(
+                reads,
+                call,
+                view -> AuthUserListResponse.newBuilder()
+                        .setHeader(headers.at(view.revision()))
+                        .addAllUsers(view.auth().users())
+                        .build());
+    }
+
+    @Override
+    public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> call) {
+        if (!refused(call, AuthValidation.checkRole(request.getName()), request)) {
+            write(
+                    new AddRole(request.getName()),
+                    call,
+                    header -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
+        }
+    }
+
+    @Override
+    public void roleDelete(AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> call) {
+        if (!refused(call, null, request)) {
+            write(
+                    new DeleteRole(request.getRole()),
+                    call,
+                    header -> AuthRoleDeleteResponse.newBuilder()
+                            .setHeader(header)
+                            .build());
+        }
+    }
+
+    @Override
+    public void roleGrantPermission(
+            AuthRoleGrantPermissionRequest request, StreamObserver<AuthRoleGrantPermissionResponse> call) {
+        if (!refused(call, AuthValidation.check(request), request)) {
+            write(
+                    new GrantPermission(request.getName(), AuthRoles.fromWirePermission(request.getPerm())),
+                    call,
+                    header -> AuthRoleGrantPermissionResponse.newBuilder()
+                            .setHeader(header)
+                            .build());
+        }
+    }
+
+    @Override
+    public void roleRevokePermission(
+            AuthRoleRevokePermissionRequest request, StreamObserver<AuthRoleRevokePermissionResponse> call) {
+        if (!refused(call, null, request)) {
+            write(
+                    new RevokePermission(
+                            request.getRole(), fromWire(request.getKey()), fromWire(request.getRangeEnd())),
+                    call,
+                    header -> AuthRoleRevokePermissionResponse.newBuilder()
+                            .setHeader(header)
+                            .build());
+        }
+    }
+
+    @Override
+    public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> call) {
+        Caller caller = Caller.ofCall();
+        replies.linearizable(reads, call, view -> {
+            boolean own = caller.hasRole(view, request.getRole());
+            caller.check(view, own ? RequiredPermission.USER : RequiredPermission.ADMIN);
+            AuthRoleGetResponse.Builder response =
+                    AuthRoleGetResponse.newBuilder().setHeader(headers.at(view.revision()));
+            AuthRoles.addPermissions(response, view.auth(), request.getRole());
+            return response.build();
+        });
+    }
+
+    @Override
+    public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> call) {
+        replies.linearizable(
+                reads,
+                call,
+                view -> AuthRoleListResponse.newBuilder()
+                        .setHeader(headers.at(view.revision()))
+                        .addAllRoles(view.auth().roles())
+                        .build());
+    }
+
+    private boolean refused(StreamObserver<?> call, @Nullable EtcdError error, MessageLite request) {
+        EtcdError refusal = error != null ? error : limits.checkSize(request);
+        if (refusal != null) {
+            replies.refuse(call, refusal);
+        }
+        return refusal != null;
+    }
+
+    private <R> void write(AuthCommand command, StreamObserver<R> call, Function<ResponseHeader, R> response) {
+        write(CompletableFuture.completedFuture(command), call, response);
+    }
+
+    private <R> void hashed(
+            String password,
+            Function<PasswordHash, AuthCommand> command,
+            StreamObserver<R> call,
+            Function<ResponseHeader, R> response) {
+        write(passwords.hash(Caller.ofCall().requester(), password).thenApply(command), call, response);
+    }
+
+    private <R> void write(
+            CompletableFuture<AuthCommand> made, StreamObserver<R> call, Function<ResponseHeader, R> response) {
+        Caller caller = Caller.ofCall();
+        Audit audit = Audit.ofCall();
+        CompletableFuture<Outcome> outcome = made.thenCompose(command -> caller.propose(proposals, command));
+        replies.write(outcome, call, done -> {
+            audit.changed(made.join());
+            return response.apply(headers.at(done.revision()));
+        });
+    }
+}

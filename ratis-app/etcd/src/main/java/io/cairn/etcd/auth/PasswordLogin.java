@@ -1,0 +1,107 @@
+package io.cairn.etcd.auth;
+
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.log.Reads;
+import io.cairn.log.Requester;
+import io.cairn.statemachine.PasswordHash;
+import io.cairn.statemachine.TokenKey;
+import io.cairn.statemachine.store.View;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Exchanges passwords for tokens. Thread-safe; never blocks. */
+final class PasswordLogin {
+    private static final Status NO_PASSWORD_USER =
+            Status.UNKNOWN.withDescription("auth: authentication failed, password was given for no password user");
+
+    /** Not final, unlike etcd's refusal: the password may be newer than this state, so clients try another peer. */
+    private static final Status UNCONFIRMED_REFUSAL = Status.UNAVAILABLE.withDescription(
+            "cairn: no leader, and the user ID or password is invalid in this peer's last state");
+
+    private final PeerInfo peer;
+    private final Reads reads;
+    private final Replies replies;
+    private final Passwords passwords;
+    private final Tokens tokens;
+
+    PasswordLogin(PeerInfo peer, Reads reads, Replies replies, Passwords passwords, Tokens tokens) {
+        this.peer = peer;
+        this.reads = reads;
+        this.replies = replies;
+        this.passwords = passwords;
+        this.tokens = tokens;
+    }
+
+    /** @param revision the store's revision */
+    record Granted(String token, long revision) {}
+
+    /** @param password null if there is no such user */
+    private record Known(TokenKey key, @Nullable PasswordHash password, long authRevision, long revision) {}
+
+    /**
+     * Fails with the client-facing error. Sees every earlier password change, made through any peer, unless this peer has
+     * no leader: then its own state decides, so that operators can diagnose an outage. A token for a former password is
+     * accepted only against a state in which that password was current, and never to change keys, users or members.
+     */
+    CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
+        Function<View, Known> question = view -> poll(view, user);
+        if (peer.leaderId() != 0) {
+            return check(replies.found(reads, question), requester, user, password);
+        }
+        // Waits briefly for the barrier, in case this is only an election.
+        return check(replies.found(reads.fresh(Duration.ZERO), question), requester, user, password)
+                .exceptionallyCompose(failure -> cause(failure) instanceof Reads.TooStaleException
+                        ? checkLocally(question, requester, user, password)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Granted> checkLocally(
+            Function<View, Known> question, Requester requester, String user, String password) {
+        return check(replies.foundHere(reads, question), requester, user, password)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        isRefusal(failure) ? UNCONFIRMED_REFUSAL.asRuntimeException() : failure));
+    }
+
+    private CompletableFuture<Granted> check(
+            CompletableFuture<Known> found, Requester requester, String user, String password) {
+        return found.thenCompose(known -> passwords
+                .matches(requester, user, password, known.password())
+                .thenApply(matches -> {
+                    if (!matches || known.password() == null) {
+                        throw EtcdError.AUTH_FAILED.exception();
+                    }
+                    return new Granted(
+                            tokens.issue(known.key(), user, known.password(), known.authRevision()), known.revision());
+                }));
+    }
+
+    /** Whether a login failed because of the credentials rather than the state of the cluster. */
+    static boolean isRefusal(@Nullable Throwable failure) {
+        return cause(failure) instanceof StatusRuntimeException status
+                && List.of(NO_PASSWORD_USER, UNCONFIRMED_REFUSAL, EtcdError.AUTH_FAILED.status())
+                        .contains(status.getStatus());
+    }
+
+    private static @Nullable Throwable cause(@Nullable Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
+    }
+
+    private static Known poll(View view, String user) {
+        TokenKey key = view.auth().tokenKey();
+        if (key == null) {
+            throw EtcdError.AUTH_NOT_ENABLED.exception();
+        }
+        if (view.auth().isWithoutPassword(user)) {
+            throw NO_PASSWORD_USER.asRuntimeException();
+        }
+        return new Known(key, view.auth().passwordOf(user), view.auth().revision(), view.revision());
+    }
+}

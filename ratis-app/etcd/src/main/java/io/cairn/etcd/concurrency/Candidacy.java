@@ -1,0 +1,162 @@
+package io.cairn.etcd.concurrency;
+
+import io.cairn.common.Bytes;
+import io.cairn.etcd.lease.LeaseIds;
+import io.cairn.etcd.lease.LeaseTimes;
+import io.cairn.etcd.rpc.Caller;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.watch.WatchPump;
+import io.cairn.log.Proposals;
+import io.cairn.log.Reads;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.KeyValue;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Command.LeaseGrant;
+import io.cairn.statemachine.command.Operation.DeleteRange;
+import io.cairn.statemachine.command.Operation.Range;
+import io.cairn.statemachine.command.Operation.Txn;
+import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.command.RequiredPermission;
+import io.cairn.statemachine.store.View;
+import io.grpc.Status;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Logic shared by locks and elections: a key attached to a lease, and waiting until all older keys are deleted. */
+final class Candidacy {
+    /** etcd's TTL for the lease granted to callers that supply none. That lease is not kept alive. */
+    private static final long OWN_LEASE_SECONDS = 60;
+
+    private final Proposals proposals;
+    private final Reads reads;
+    private final LeaseTimes leases;
+    private final WatchPump pump;
+    private final Replies replies;
+    private final LeaseIds ids;
+    private final Caller caller;
+
+    Candidacy(Proposals proposals, Reads reads, LeaseTimes leases, WatchPump pump, Replies replies) {
+        this(proposals, reads, leases, pump, replies, new LeaseIds(), Caller.NOBODY);
+    }
+
+    private Candidacy(
+            Proposals proposals,
+            Reads reads,
+            LeaseTimes leases,
+            WatchPump pump,
+            Replies replies,
+            LeaseIds ids,
+            Caller caller) {
+        this.proposals = proposals;
+        this.reads = reads;
+        this.leases = leases;
+        this.pump = pump;
+        this.replies = replies;
+        this.ids = ids;
+        this.caller = caller;
+    }
+
+    /** Returns a copy that acts on behalf of the current caller. */
+    Candidacy ofCaller() {
+        return new Candidacy(proposals, reads, leases, pump, replies, ids, Caller.ofCall());
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    /** Returns the given lease, or grants a new one if it is 0. */
+    CompletableFuture<Long> lease(long asked) {
+        if (asked != 0) {
+            return CompletableFuture.completedFuture(asked);
+        }
+        long ttl = Math.max(OWN_LEASE_SECONDS, leases.minTtlSeconds());
+        return execute(new LeaseGrant(ids.next(), ttl))
+                .thenApply(outcome -> ((Outcome.Granted) outcome).lease().id());
+    }
+
+    /** Proposes the command; fails with the matching error if it is rejected. */
+    CompletableFuture<Outcome> execute(Command command) {
+        return caller.propose(proposals, command).thenApply(Replies::accepted);
+    }
+
+    /** Like {@link #execute}, but goes on if the caller leaves: others wait for the key that the command deletes. */
+    CompletableFuture<Outcome> release(Command command) {
+        return caller.detached().propose(proposals, command).thenApply(Replies::accepted);
+    }
+
+    CompletableFuture<Candidates.Found> find(Range range) {
+        return replies.found(reads, view -> {
+            caller.check(view, new RequiredPermission.Execute(range));
+            return Candidates.in(view, range);
+        });
+    }
+
+    /** Deletes a departed client's key unless it was recreated. If this fails, the key expires with its lease. */
+    void withdraw(Bytes key, long created) {
+        Txn withdraw = new Txn(
+                List.of(Candidates.createdAt(key, created)),
+                List.of(new DeleteRange(KeyRange.single(key), false)),
+                List.of());
+        release(withdraw);
+    }
+
+    /**
+     * A candidate's position at one revision.
+     *
+     * @param there whether its key still exists; the key is deleted with the lease
+     * @param before the newest older candidate, or null if it is this candidate's turn
+     */
+    private record Standing(
+            long revision, boolean there, @Nullable KeyValue before) {
+        static Standing in(View view, Candidates candidates, Bytes key, long created) {
+            KeyValue own = Candidates.in(view, Range.of(KeyRange.single(key))).kv();
+            return new Standing(
+                    view.revision(),
+                    own != null && own.createRevision() == created,
+                    Candidates.in(view, candidates.newest(created - 1)).kv());
+        }
+    }
+
+    /**
+     * Completes with a revision at which no older candidate remains. Watches only the immediate predecessor, so that
+     * each deletion wakes one waiter.
+     *
+     * @param created create revision of the candidate's key
+     * @param lapsed error message to fail with if that key has been deleted
+     * @param gone completes when the client leaves, which fails the result
+     */
+    CompletableFuture<Long> turn(
+            Candidates candidates, Bytes key, long created, String lapsed, CompletableFuture<Void> gone) {
+        return replies.found(reads, view -> standing(view, candidates, key, created))
+                .thenCompose(now -> {
+                    KeyValue before = now.before();
+                    if (gone.isDone()) {
+                        return CompletableFuture.failedFuture(new CancellationException("the client has gone"));
+                    }
+                    if (!now.there()) {
+                        return CompletableFuture.failedFuture(
+                                Status.UNKNOWN.withDescription(lapsed).asRuntimeException());
+                    }
+                    if (before == null) {
+                        return CompletableFuture.completedFuture(now.revision());
+                    }
+                    return deleted(before.key(), now.revision() + 1, gone)
+                            .thenCompose(again -> turn(candidates, key, created, lapsed, gone));
+                });
+    }
+
+    private Standing standing(View view, Candidates candidates, Bytes key, long created) {
+        caller.check(view, new RequiredPermission.Execute(candidates.newest(created - 1)));
+        return Standing.in(view, candidates, key, created);
+    }
+
+    private CompletableFuture<Void> deleted(Bytes key, long from, CompletableFuture<Void> gone) {
+        KeyWatch.Open watch =
+                KeyWatch.open(pump, caller, KeyRange.single(key), from, event -> event.deleted(), () -> true);
+        gone.thenRun(watch::end);
+        return watch.over();
+    }
+}

@@ -1,0 +1,109 @@
+package io.cairn.etcd.concurrency;
+
+import io.cairn.etcd.rpc.Caller;
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.etcd.watch.Receiver;
+import io.cairn.etcd.watch.Receiver.Refusal;
+import io.cairn.etcd.watch.WatchMessages;
+import io.cairn.etcd.watch.WatchPump;
+import io.cairn.etcd.watch.WatchSpec;
+import io.cairn.etcd.watch.WatchStream;
+import io.cairn.log.UnavailableException;
+import io.cairn.statemachine.Event;
+import io.cairn.statemachine.KeyRange;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * An internal watch that runs until an awaited event. Completes on the pump thread, also if the events were compacted,
+ * since the waiter re-reads the keys anyway. Fails with {@link UnavailableException}.
+ */
+final class KeyWatch implements Receiver {
+    private final Predicate<Event> last;
+    private final BooleanSupplier ready;
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    private KeyWatch(Predicate<Event> last, BooleanSupplier ready) {
+        this.last = last;
+        this.ready = ready;
+    }
+
+    /** An open watch. */
+    record Open(WatchStream stream, CompletableFuture<Void> over) {
+        /** Ends the watch as if the awaited event had arrived. Thread-safe. */
+        void end() {
+            over.complete(null);
+        }
+    }
+
+    /**
+     * @param from first revision
+     * @param last called with each event on the pump thread; returns true to end the watch
+     * @param ready whether an event can be accepted now; after false, the owner must call {@link WatchStream#ready}
+     *     later
+     */
+    static Open open(
+            WatchPump pump, Caller caller, KeyRange range, long from, Predicate<Event> last, BooleanSupplier ready) {
+        KeyWatch watch = new KeyWatch(last, ready);
+        WatchStream stream = pump.open(watch, caller.principal());
+        stream.create(new WatchSpec(0, range, from, true, true, false, false, false), () -> {});
+        watch.over.whenComplete((done, failure) -> stream.close(() -> {}));
+        return new Open(stream, watch.over);
+    }
+
+    @Override
+    public boolean ready() {
+        return ready.getAsBoolean();
+    }
+
+    @Override
+    public Response events(long id, long revision, WatchSpec spec) {
+        return event -> {
+            if (!over.isDone() && last.test(event.event())) {
+                over.complete(null);
+            }
+        };
+    }
+
+    @Override
+    public void compacted(long id, long compactedRevision) {
+        over.complete(null);
+    }
+
+    @Override
+    public void refused(Refusal why, long revision) {
+        EtcdError denied = WatchMessages.denied(why);
+        over.completeExceptionally(
+                denied == null
+                        ? new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)
+                        : denied.exception());
+    }
+
+    @Override
+    public void ended(long id, Refusal why, long revision) {
+        refused(why, revision);
+    }
+
+    @Override
+    public void stopped() {
+        over.completeExceptionally(new UnavailableException(UnavailableException.Reason.STOPPED));
+    }
+
+    @Override
+    public void failed(RuntimeException why) {
+        over.completeExceptionally(why);
+    }
+
+    @Override
+    public void created(long id, long revision) {}
+
+    @Override
+    public void progress(long id, long revision) {}
+
+    @Override
+    public void progressOfAll(long revision) {}
+
+    @Override
+    public void canceled(long id, long revision) {}
+}

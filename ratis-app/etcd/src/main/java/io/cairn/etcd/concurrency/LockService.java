@@ -1,0 +1,126 @@
+package io.cairn.etcd.concurrency;
+
+import static io.cairn.etcd.rpc.WireBytes.fromWire;
+import static io.cairn.etcd.rpc.WireBytes.toWire;
+
+import io.cairn.api.etcd.lock.LockGrpc;
+import io.cairn.api.etcd.lock.LockRequest;
+import io.cairn.api.etcd.lock.LockResponse;
+import io.cairn.api.etcd.lock.UnlockRequest;
+import io.cairn.api.etcd.lock.UnlockResponse;
+import io.cairn.common.Bytes;
+import io.cairn.etcd.lease.LeaseTimes;
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.etcd.rpc.Headers;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.etcd.watch.WatchPump;
+import io.cairn.log.Proposals;
+import io.cairn.log.Reads;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.KeyValue;
+import io.cairn.statemachine.command.Operation.DeleteRange;
+import io.cairn.statemachine.command.Operation.Put;
+import io.cairn.statemachine.command.Operation.Range;
+import io.cairn.statemachine.command.Operation.Txn;
+import io.cairn.statemachine.command.Outcome;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** etcd's Lock service. Handlers run on event loops and never block, however long a client waits for its lock. */
+public final class LockService extends LockGrpc.LockImplBase {
+    private static final String EXPIRED = "mutex: session is expired";
+
+    private final Candidacy candidacy;
+    private final Headers headers;
+    private final RequestLimits limits;
+    private final Replies replies;
+
+    public LockService(
+            PeerInfo peer,
+            Proposals proposals,
+            Reads reads,
+            LeaseTimes leases,
+            WatchPump pump,
+            RequestLimits limits,
+            Replies replies) {
+        this.candidacy = new Candidacy(proposals, reads, leases, pump, replies);
+        this.headers = new Headers(peer);
+        this.limits = limits;
+        this.replies = replies;
+    }
+
+    /** @param revision at which the lock was acquired */
+    private record Locked(Bytes key, long revision) {}
+
+    @Override
+    public void lock(LockRequest request, StreamObserver<LockResponse> call) {
+        EtcdError error = limits.checkSize(request);
+        if (error != null) {
+            replies.failUntyped(call, error.exception());
+            return;
+        }
+        CompletableFuture<Void> gone = new CompletableFuture<>();
+        ((ServerCallStreamObserver<LockResponse>) call).setOnCancelHandler(() -> gone.complete(null));
+        Candidates candidates = Candidates.of(fromWire(request.getName()));
+        Candidacy own = candidacy.ofCaller();
+        CompletableFuture<Locked> locked =
+                own.lease(request.getLease()).thenCompose(lease -> lock(own, candidates, lease, gone));
+        replies.laterUntyped(
+                locked,
+                call,
+                held -> LockResponse.newBuilder()
+                        .setHeader(headers.at(held.revision()))
+                        .setKey(toWire(held.key()))
+                        .build());
+    }
+
+    private CompletableFuture<Locked> lock(
+            Candidacy own, Candidates candidates, long lease, CompletableFuture<Void> gone) {
+        Bytes key = candidates.key(lease);
+        Range ownKey = Range.of(KeyRange.single(key));
+        Put put = new Put(key, Bytes.EMPTY, lease, false, false, false);
+        Txn enter = new Txn(
+                List.of(Candidates.createdAt(key, 0)),
+                List.of(put, candidates.oldest()),
+                List.of(ownKey, candidates.oldest()));
+        return own.execute(enter).thenCompose(outcome -> {
+            Outcome.Txn entered = (Outcome.Txn) outcome;
+            long created = entered.succeeded()
+                    ? entered.revision()
+                    : Objects.requireNonNull(Candidates.first(entered.outcomes().get(0)))
+                            .createRevision();
+            KeyValue oldest = Candidates.first(entered.outcomes().get(1));
+            if (oldest == null || oldest.createRevision() == created) {
+                return CompletableFuture.completedFuture(new Locked(key, entered.revision()));
+            }
+            return own.turn(candidates, key, created, EXPIRED, gone)
+                    .whenComplete((revision, failure) -> {
+                        // A client that left during the read will never release the lock it now holds.
+                        if (failure != null || gone.isDone()) {
+                            own.withdraw(key, created);
+                        }
+                    })
+                    .thenApply(revision -> new Locked(key, revision));
+        });
+    }
+
+    @Override
+    public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> call) {
+        if (request.getKey().isEmpty()) {
+            replies.failUntyped(call, EtcdError.EMPTY_KEY.exception());
+            return;
+        }
+        DeleteRange delete = new DeleteRange(KeyRange.single(fromWire(request.getKey())), false);
+        replies.laterUntyped(
+                candidacy.ofCaller().release(delete),
+                call,
+                outcome -> UnlockResponse.newBuilder()
+                        .setHeader(headers.at(outcome.revision()))
+                        .build());
+    }
+}

@@ -1,0 +1,116 @@
+package io.cairn.etcd.http;
+
+import com.google.gson.JsonObject;
+import io.cairn.etcd.http.Exchange.Request;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.log.Reads;
+import io.cairn.log.UnavailableException;
+import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.FaultException;
+import io.cairn.statemachine.store.View;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+
+/** Checks whether this peer can serve linearizable or local reads. */
+final class Health implements Page.Source {
+    /** Probes give up after some seconds; by then the thread must be free again. */
+    private static final long READ_DEADLINE_MILLIS = 3000;
+
+    private static final int OK = 200;
+    private static final int UNAVAILABLE = 503;
+
+    private final PeerInfo peer;
+    private final Reads reads;
+
+    Health(PeerInfo peer, Reads reads) {
+        this.peer = peer;
+        this.reads = reads;
+    }
+
+    /**
+     * etcd's /health. With {@code serializable=true} it needs no leader; {@code exclude=NOSPACE} ignores those alarms.
+     */
+    @Override
+    public Page.Answer answer(Request request) {
+        String reason = alarmReason(request.values("exclude"));
+        if (reason.isEmpty()) {
+            reason = request.values("serializable").contains("true") ? localReason() : clusterReason();
+        }
+        JsonObject body = new JsonObject();
+        body.addProperty("health", Boolean.toString(reason.isEmpty()));
+        body.addProperty("reason", reason);
+        return new Page.Answer(reason.isEmpty() ? OK : UNAVAILABLE, Page.JSON, body + "\n");
+    }
+
+    private String alarmReason(List<String> excluded) {
+        return alarm(type -> !excluded.contains(type.name()));
+    }
+
+    /** The failure reason if a CORRUPT alarm is active, otherwise empty. */
+    String corruption() {
+        return alarm(type -> type == Alarm.Type.CORRUPT);
+    }
+
+    private String alarm(Predicate<Alarm.Type> counts) {
+        try (View view = reads.local()) {
+            return view.alarms().stream()
+                    .map(Alarm::type)
+                    .filter(counts)
+                    .findFirst()
+                    .map(type -> "ALARM " + type)
+                    .orElse("");
+        } catch (UnavailableException | FaultException unreadable) {
+            // The read check that follows reports this better.
+            return "";
+        }
+    }
+
+    private String clusterReason() {
+        if (peer.leaderId() == 0) {
+            return "RAFT NO LEADER";
+        }
+        String failed = linearizableRead();
+        return failed.isEmpty() ? "" : "RANGE ERROR:" + failed;
+    }
+
+    private String localReason() {
+        String failed = serializableRead();
+        return failed.isEmpty() ? "" : "RANGE ERROR:" + failed;
+    }
+
+    /** Why a local read fails, or empty if it succeeds. */
+    String serializableRead() {
+        try (View view = reads.local()) {
+            return view.revision() > 0 ? "" : "no state";
+        } catch (UnavailableException e) {
+            return e.reason().name();
+        } catch (FaultException e) {
+            return e.getMessage() == null ? "fault" : e.getMessage();
+        }
+    }
+
+    /** Why a linearizable read fails, or empty if it succeeds. */
+    String linearizableRead() {
+        CompletableFuture<View> read = reads.linearizable();
+        try {
+            read.get(READ_DEADLINE_MILLIS, TimeUnit.MILLISECONDS).close();
+            return "";
+        } catch (TimeoutException e) {
+            // The view may still arrive, and must then be closed.
+            read.thenAccept(View::close);
+            return "no answer in " + READ_DEADLINE_MILLIS + " ms";
+        } catch (ExecutionException | CancellationException e) {
+            return e.getCause() instanceof UnavailableException unavailable
+                    ? unavailable.reason().name()
+                    : "failed: " + e.getMessage();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return "stopping";
+        }
+    }
+}

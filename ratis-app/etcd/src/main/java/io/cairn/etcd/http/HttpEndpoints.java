@@ -1,0 +1,189 @@
+package io.cairn.etcd.http;
+
+import com.google.gson.JsonObject;
+import io.cairn.api.admin.Role;
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.etcd.budget.PortBudgets;
+import io.cairn.etcd.metrics.MetricsPage;
+import io.cairn.etcd.metrics.PrometheusText;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.log.Reads;
+import io.netty.channel.ChannelPipeline;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A peer's HTTP endpoints: /livez, /readyz, /health, /status, /version, /metrics, and the web UI at / with its data at
+ * /cluster. Listens on the metrics port from the start, and serves connections that the client port hands over. Only
+ * those get the API below /v3/: the metrics port is often open to more callers.
+ */
+public final class HttpEndpoints {
+    /** Enough for a few blocked probes and a scraper; these endpoints are not meant for heavy load. */
+    private static final int THREADS = 4;
+
+    /** Queue capacity; further requests are rejected immediately. */
+    private static final int WAITING = 64;
+
+    private static final int OK = 200;
+    private static final int UNAVAILABLE = 503;
+
+    private final Map<String, Page> pages;
+
+    /** Non-blocking handlers, by path. */
+    private final Map<String, HttpHandler> prompt = new HashMap<>(BrowserFile.all());
+
+    private final ThreadPoolExecutor threads = threads();
+    private final HttpServer server;
+    private volatile HttpHandler clientPort = HttpEndpoints::notFound;
+
+    private HttpEndpoints(InetSocketAddress address, PortBudgets budgets, Map<String, Page> pages, HttpHandler cluster)
+            throws IOException {
+        this.pages = pages;
+        prompt.put("/cluster", cluster);
+        server = new HttpServer(address, this::handle, budgets, 0);
+    }
+
+    /** @param etcd the etcd server version, followed by the cluster, storage and Cairn versions */
+    public record Versions(String etcd, String cluster, String storage, String cairn) {}
+
+    /**
+     * Listens and serves.
+     *
+     * @param budgets of the metrics port
+     * @param status this peer's status, as JSON
+     * @param cluster the status of all peers, as JSON; called once a second while it is being requested, and never
+     *     blocks
+     * @throws IOException when the address cannot be bound
+     */
+    public static HttpEndpoints start(
+            InetSocketAddress address,
+            PortBudgets budgets,
+            PeerInfo peer,
+            Reads reads,
+            MetricsPage metrics,
+            Versions versions,
+            Supplier<String> status,
+            Supplier<CompletableFuture<String>> cluster)
+            throws IOException {
+        Map<String, Page> pages = new HashMap<>();
+        probes(peer, new Health(peer, reads)).forEach((path, source) -> pages.put(path, new Page(source)));
+        pages.put("/version", new Page(request -> new Page.Answer(OK, Page.JSON, json(versions))));
+        pages.put("/status", new Page(request -> new Page.Answer(OK, Page.JSON, status.get())));
+        pages.put("/metrics", new Page(request -> new Page.Answer(OK, PrometheusText.CONTENT_TYPE, metrics.text())));
+        return new HttpEndpoints(address, budgets, pages, new SharedPage(cluster));
+    }
+
+    private static Map<String, Page.Source> probes(PeerInfo peer, Health health) {
+        Map<String, Page.Source> probes = new HashMap<>();
+        probes.put("/livez", new HealthChecks(live(health)));
+        probes.put("/livez/serializable_read", new HealthChecks(live(health)));
+        probes.put("/readyz", new HealthChecks(ready(peer, health)));
+        ready(peer, health)
+                .forEach((name, check) -> probes.put("/readyz/" + name, new HealthChecks(Map.of(name, check))));
+        probes.put("/health", health);
+        return probes;
+    }
+
+    /**
+     * Listens on an additional address.
+     *
+     * @throws IOException when it cannot be bound
+     */
+    public void listen(InetSocketAddress address) throws IOException {
+        server.listen(address);
+    }
+
+    /**
+     * Sets how requests on the client port are served. Call it before that port opens.
+     *
+     * @param api serves /v3/ and /v3beta/; null if the JSON API is disabled
+     */
+    public void serveClientPort(@Nullable HttpHandler api, BrowserGuard guard) {
+        clientPort = exchange ->
+                guard.handle(exchange, api != null && exchange.request().isApiCall() ? api : this::handle);
+    }
+
+    /** Serves a connection of the client port. Call it on its event loop, before the first request is read. */
+    public void serve(ChannelPipeline connection, int bodyBytesMax) {
+        server.serve(connection, exchange -> clientPort.handle(exchange), bodyBytesMax);
+    }
+
+    /** The bound address, with the actual port if 0 was requested. */
+    public InetSocketAddress address() {
+        return server.address();
+    }
+
+    /** Stops listening, waits for in-flight responses until the deadline, then aborts the rest. */
+    public void close(Duration deadline) {
+        server.close(deadline);
+        threads.shutdownNow();
+    }
+
+    private void handle(Exchange exchange) {
+        String path = exchange.request().path();
+        if (prompt.containsKey(path)) {
+            prompt.get(path).handle(exchange);
+        } else if (pages.containsKey(path)) {
+            answer(pages.get(path), exchange);
+        } else {
+            notFound(exchange);
+        }
+    }
+
+    private static void notFound(Exchange exchange) {
+        new Page.Answer(404, Page.TEXT, "404 page not found\n").send(exchange);
+    }
+
+    private void answer(Page page, Exchange exchange) {
+        try {
+            threads.execute(() -> page.answer(exchange));
+        } catch (RejectedExecutionException busy) {
+            new Page.Answer(UNAVAILABLE, Page.TEXT, "too many requests\n").send(exchange);
+        }
+    }
+
+    private static Map<String, Supplier<String>> live(Health health) {
+        return Map.of("serializable_read", health::serializableRead);
+    }
+
+    /** Most informative first, starting with Cairn's own readiness reason. */
+    private static Map<String, Supplier<String>> ready(PeerInfo peer, Health health) {
+        Map<String, Supplier<String>> checks = new LinkedHashMap<>();
+        checks.put("peer", () -> peer.status().getReason());
+        checks.put("data_corruption", health::corruption);
+        checks.put("serializable_read", health::serializableRead);
+        checks.put("linearizable_read", health::linearizableRead);
+        checks.put("non_learner", () -> peer.status().getRole() == Role.LISTENER ? "the peer is a learner" : "");
+        return checks;
+    }
+
+    private static String json(Versions versions) {
+        JsonObject body = new JsonObject();
+        body.addProperty("etcdserver", versions.etcd());
+        body.addProperty("etcdcluster", versions.cluster());
+        body.addProperty("storage", versions.storage());
+        body.addProperty("cairn", versions.cairn());
+        return body + "\n";
+    }
+
+    private static ThreadPoolExecutor threads() {
+        return new ThreadPoolExecutor(
+                THREADS,
+                THREADS,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(WAITING),
+                DaemonThreads.named("cairn-http"));
+    }
+}

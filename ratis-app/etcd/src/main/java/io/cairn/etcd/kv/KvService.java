@@ -1,0 +1,243 @@
+package io.cairn.etcd.kv;
+
+import io.cairn.api.etcd.CompactionRequest;
+import io.cairn.api.etcd.CompactionResponse;
+import io.cairn.api.etcd.DeleteRangeRequest;
+import io.cairn.api.etcd.DeleteRangeResponse;
+import io.cairn.api.etcd.KVGrpc;
+import io.cairn.api.etcd.PutRequest;
+import io.cairn.api.etcd.PutResponse;
+import io.cairn.api.etcd.RangeRequest;
+import io.cairn.api.etcd.RangeResponse;
+import io.cairn.api.etcd.RangeStreamResponse;
+import io.cairn.api.etcd.TxnRequest;
+import io.cairn.api.etcd.TxnResponse;
+import io.cairn.etcd.metrics.KvCounts;
+import io.cairn.etcd.rpc.Caller;
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.etcd.rpc.Headers;
+import io.cairn.etcd.rpc.MaxStaleness;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.etcd.space.PhysicalCompaction;
+import io.cairn.log.Proposals;
+import io.cairn.log.Reads;
+import io.cairn.log.UnavailableException;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Command.Compact;
+import io.cairn.statemachine.command.Operation.Range;
+import io.cairn.statemachine.command.Operation.Txn;
+import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.command.RequiredPermission;
+import io.cairn.statemachine.store.View;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** etcd's KV service. Handlers run on event loops and never block. */
+public final class KvService extends KVGrpc.KVImplBase {
+    /** Deleting the rows of a huge compaction takes minutes; a client that waits longer has its own deadline. */
+    private static final long PHYSICAL_WAIT_MINUTES = 10;
+
+    private final Proposals proposals;
+    private final Reads reads;
+    private final PhysicalCompaction compaction;
+    private final BooleanSupplier learner;
+    private final RequestLimits limits;
+    private final KvCounts counts;
+    private final Headers headers;
+    private final KvResponses responses;
+    private final Replies replies;
+
+    /**
+     * @param learner true while this peer is a listener: it then serves only serializable reads
+     * @param counts counts reads; commands are counted where they are applied
+     */
+    public KvService(
+            PeerInfo peer,
+            Proposals proposals,
+            Reads reads,
+            PhysicalCompaction compaction,
+            BooleanSupplier learner,
+            RequestLimits limits,
+            KvCounts counts,
+            Replies replies) {
+        this.proposals = proposals;
+        this.reads = reads;
+        this.compaction = compaction;
+        this.learner = learner;
+        this.limits = limits;
+        this.counts = counts;
+        this.headers = new Headers(peer);
+        this.responses = new KvResponses(headers);
+        this.replies = replies;
+    }
+
+    @Override
+    public void range(RangeRequest request, StreamObserver<RangeResponse> call) {
+        EtcdError error =
+                learner.getAsBoolean() && !request.getSerializable() ? EtcdError.LEARNER : KvValidation.check(request);
+        if (error != null) {
+            replies.refuse(call, error);
+            return;
+        }
+        Range range = KvRequests.range(request);
+        Caller caller = Caller.ofCall();
+        Function<View, RangeResponse> response = view -> range(caller, range, view);
+        boolean lookup = range.range().isSingle() && range.revision() <= 0;
+        if (!lookup || MaxStaleness.ofCall() != null) {
+            replies.encode(view(request.getSerializable()), call, (view, attempt, out) -> {
+                caller.check(view, new RequiredPermission.Execute(range));
+                counts.add(new RangeEncoder(view, attempt, headers).range(range, out));
+            });
+        } else if (request.getSerializable()) {
+            replies.localLookup(reads, call, response);
+        } else {
+            replies.lookup(reads, call, response);
+        }
+    }
+
+    private RangeResponse range(Caller caller, Range range, View view) {
+        caller.check(view, new RequiredPermission.Execute(range));
+        return responses.range(counted(view.range(range)));
+    }
+
+    @Override
+    public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> call) {
+        EtcdError error = KvValidation.check(request);
+        Status refused = error != null ? error.status() : RangeStream.refuse(request);
+        if (refused != null) {
+            call.onError(refused.asRuntimeException());
+            return;
+        }
+        Range range = KvRequests.range(request);
+        Caller caller = Caller.ofCall();
+        if (request.getCountOnly()) {
+            replies.view(
+                    view(request.getSerializable()),
+                    call,
+                    view -> RangeStreamResponse.newBuilder()
+                            .setRangeResponse(range(caller, range, view))
+                            .build());
+            return;
+        }
+        ServerCallStreamObserver<RangeStreamResponse> observer = (ServerCallStreamObserver<RangeStreamResponse>) call;
+        RangeStream stream = new RangeStream(reads, caller, replies, headers, range, observer);
+        observer.setOnReadyHandler(stream::ready);
+        replies.withView(reads, request.getSerializable(), call, stream::begin);
+    }
+
+    @Override
+    public void put(PutRequest request, StreamObserver<PutResponse> call) {
+        EtcdError error = KvValidation.check(request);
+        if (error == null) {
+            error = limits.checkSize(request);
+        }
+        if (error != null) {
+            replies.refuse(call, error);
+            return;
+        }
+        write(KvRequests.put(request), call, responses::put);
+    }
+
+    @Override
+    public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
+        EtcdError error = KvValidation.check(request);
+        if (error == null) {
+            error = limits.checkSize(request);
+        }
+        if (error != null) {
+            replies.refuse(call, error);
+            return;
+        }
+        write(KvRequests.deleteRange(request), call, responses::deleteRange);
+    }
+
+    @Override
+    public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
+        boolean readOnly = TxnValidation.isReadOnly(request);
+        EtcdError error = TxnValidation.check(request, limits.txnOps());
+        if (error == null && !readOnly) {
+            error = limits.checkSize(request);
+        }
+        if (error != null) {
+            replies.refuse(call, error);
+            return;
+        }
+        Txn txn = KvRequests.txn(request);
+        if (readOnly) {
+            boolean serializable = TxnValidation.isSerializable(request);
+            Caller caller = Caller.ofCall();
+            replies.encode(view(serializable), call, (view, attempt, out) -> {
+                caller.check(view, new RequiredPermission.Execute(txn));
+                counts.add(new RangeEncoder(view, attempt, headers).txn(txn, out));
+            });
+        } else {
+            write(txn, call, responses::txn);
+        }
+    }
+
+    @Override
+    public void compact(CompactionRequest request, StreamObserver<CompactionResponse> call) {
+        Caller caller = Caller.ofCall();
+        CompletableFuture<Outcome> outcome = caller.propose(proposals, new Compact(request.getRevision()));
+        if (request.getPhysical()) {
+            outcome = outcome.thenCompose(applied -> afterDeletion(caller, request.getRevision(), applied));
+        }
+        replies.write(outcome, call, responses::compact);
+    }
+
+    /** Waits even if the revision was already compacted: that compaction may still be deleting rows. */
+    private CompletableFuture<Outcome> afterDeletion(Caller caller, long revision, Outcome applied) {
+        EtcdError error = applied instanceof Outcome.Rejected rejected ? EtcdError.of(rejected.reason()) : null;
+        if (error != null && error != EtcdError.COMPACTED) {
+            return CompletableFuture.completedFuture(applied);
+        }
+        return compaction
+                .done(revision, caller.requester())
+                .thenApply(deleted -> applied)
+                .orTimeout(PHYSICAL_WAIT_MINUTES, TimeUnit.MINUTES);
+    }
+
+    private Outcome counted(Outcome read) {
+        counts.add(Replies.accepted(read));
+        return read;
+    }
+
+    private <R> void write(Command command, StreamObserver<R> call, Function<Outcome, R> response) {
+        Caller caller = Caller.ofCall();
+        CompletableFuture<Outcome> outcome = caller.propose(proposals, command);
+        if (reads.tokenKey() != null) {
+            outcome = outcome.exceptionally(failure -> {
+                throw failed(caller, command, failure);
+            });
+        }
+        replies.write(outcome, call, response);
+    }
+
+    /** As in etcd, a permission error takes precedence over NO_SPACE. */
+    private RuntimeException failed(Caller caller, Command command, Throwable failure) {
+        if (failure instanceof UnavailableException unavailable
+                && unavailable.reason() == UnavailableException.Reason.NO_SPACE) {
+            try (View view = reads.local()) {
+                caller.check(view, RequiredPermission.of(command));
+            }
+        }
+        return failure instanceof RuntimeException known ? known : new CompletionException(failure);
+    }
+
+    private CompletableFuture<View> view(boolean serializable) {
+        Duration atMost = MaxStaleness.ofCall();
+        if (!serializable) {
+            return reads.linearizable();
+        }
+        return atMost != null ? reads.fresh(atMost) : CompletableFuture.completedFuture(reads.local());
+    }
+}

@@ -1,0 +1,163 @@
+package io.cairn.etcd.kv;
+
+import io.cairn.api.etcd.DeleteRangeRequest;
+import io.cairn.api.etcd.DeleteRangeResponse;
+import io.cairn.api.etcd.KVGrpc;
+import io.cairn.api.etcd.PutRequest;
+import io.cairn.api.etcd.PutResponse;
+import io.cairn.api.etcd.TxnRequest;
+import io.cairn.api.etcd.TxnResponse;
+import io.cairn.api.session.OpenSessionRequest;
+import io.cairn.api.session.OpenSessionResponse;
+import io.cairn.api.session.SessionGrpc;
+import io.cairn.etcd.rpc.Caller;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.log.Proposals;
+import io.cairn.log.Requester;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Command.OpenSession;
+import io.cairn.statemachine.command.Command.RequestId;
+import io.cairn.statemachine.command.Command.SessionWrite;
+import io.cairn.statemachine.command.Command.UserCommand;
+import io.cairn.statemachine.command.Outcome;
+import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** cairn.v1.Session: the writes of the KV service, applied once however often they are sent. Never blocks. */
+public final class SessionService implements SessionGrpc.AsyncService, BindableService {
+    private static final Status NOT_YET =
+            Status.UNIMPLEMENTED.withDescription("cairn: not every member has confirmed that it knows sessions");
+    private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");
+    private static final Status APPLIED =
+            Status.ALREADY_EXISTS.withDescription("cairn: the write was applied, but its answer was lost");
+
+    private final Proposals proposals;
+    private final SessionSupport support;
+    private final KvService keys;
+    private final Replies replies;
+    private final SecureRandom random = new SecureRandom();
+
+    /** @param keys creates a KV service on top of the given proposals */
+    public SessionService(
+            Proposals proposals, SessionSupport support, Function<Proposals, KvService> keys, Replies replies) {
+        this.proposals = proposals;
+        this.support = support;
+        this.replies = replies;
+        this.keys = keys.apply(this::proposeOnce);
+    }
+
+    /** Maps a full method name of this service to its etcd equivalent; returns other names unchanged. */
+    public static String etcdName(String method) {
+        boolean write = method.startsWith(SessionGrpc.SERVICE_NAME + "/")
+                && !method.equals(SessionGrpc.getOpenMethod().getFullMethodName());
+        return write ? method.replace(SessionGrpc.SERVICE_NAME, KVGrpc.SERVICE_NAME) : method;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return ServerInterceptors.intercept(SessionGrpc.bindService(this), new RequestIds());
+    }
+
+    @Override
+    public void open(OpenSessionRequest request, StreamObserver<OpenSessionResponse> call) {
+        Caller caller = Caller.ofCall();
+        long nonce = random.nextLong();
+        CompletableFuture<Outcome> opened = caller.propose(this::proposeIfSupported, new OpenSession(nonce));
+        replies.write(
+                opened,
+                call,
+                outcome -> OpenSessionResponse.newBuilder()
+                        .setSession(RequestIds.session(((Outcome.SessionOpened) outcome).slot(), nonce))
+                        .build());
+    }
+
+    @Override
+    public void put(PutRequest request, StreamObserver<PutResponse> call) {
+        keys.put(request, call);
+    }
+
+    @Override
+    public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
+        keys.deleteRange(request, call);
+    }
+
+    @Override
+    public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
+        keys.txn(request, call);
+    }
+
+    private CompletableFuture<Outcome> proposeOnce(Command command, Requester requester) {
+        RequestId id = RequestIds.ofCall();
+        Command once = command instanceof UserCommand asked
+                ? new UserCommand(asked.by(), new SessionWrite(id, asked.command()))
+                : new SessionWrite(id, command);
+        return proposeIfSupported(once, requester).thenApply(SessionService::answerable);
+    }
+
+    /** Also guards writes: one with a forged id, or an id from another cluster, must not reach an older peer. */
+    private CompletableFuture<Outcome> proposeIfSupported(Command command, Requester requester) {
+        return support.confirm()
+                .thenCompose(confirmed -> confirmed
+                        ? proposals.propose(command, requester)
+                        : CompletableFuture.failedFuture(NOT_YET.asRuntimeException()));
+    }
+
+    private static Outcome answerable(Outcome outcome) {
+        if (outcome instanceof Outcome.SessionExpired) {
+            throw EXPIRED.asRuntimeException();
+        }
+        if (outcome instanceof Outcome.AlreadyApplied) {
+            throw APPLIED.asRuntimeException();
+        }
+        return outcome;
+    }
+
+    /** Reads a call's session and sequence number; see {@code session.proto}. */
+    static final class RequestIds implements ServerInterceptor {
+        private static final String NAME = "cairn-request-id";
+        private static final Metadata.Key<String> HEADER = Metadata.Key.of(NAME, Metadata.ASCII_STRING_MARSHALLER);
+        private static final Context.Key<String> OF_CALL = Context.keyWithDefault(NAME, "");
+        private static final Pattern FORMAT = Pattern.compile("([0-9]{1,9})-([0-9a-f]{1,16})/([0-9]{1,18})");
+
+        /** The session id as the client sees it. */
+        static String session(long slot, long nonce) {
+            return slot + "-" + Long.toHexString(nonce);
+        }
+
+        /** The request id of the call being handled on this thread. Throws the client-facing error if there is none. */
+        static RequestId ofCall() {
+            Matcher id = FORMAT.matcher(OF_CALL.get());
+            if (!id.matches()) {
+                throw Status.INVALID_ARGUMENT
+                        .withDescription("cairn: " + NAME + " must be SESSION/SEQUENCE")
+                        .asRuntimeException();
+            }
+            return new RequestId(
+                    Long.parseLong(id.group(1)),
+                    HexFormat.fromHexDigitsToLong(id.group(2)),
+                    Long.parseLong(id.group(3)));
+        }
+
+        @Override
+        public <Q, R> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            return Contexts.interceptCall(
+                    Context.current().withValue(OF_CALL, headers.get(HEADER)), call, headers, next);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.cairn.etcd.lease;
+
+import io.cairn.api.etcd.LeaseKeepAliveRequest;
+import io.cairn.api.etcd.LeaseKeepAliveResponse;
+import io.cairn.api.etcd.ResponseHeader;
+import io.cairn.etcd.rpc.Caller;
+import io.cairn.etcd.rpc.Headers;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.log.Reads;
+import io.cairn.statemachine.command.RequiredPermission;
+import io.cairn.statemachine.store.View;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+
+/**
+ * One client's keep-alive stream; responses are sent in request order. Renewals are pipelined, since a client may hold
+ * thousands of leases. Requests are read only as fast as responses are sent, so a stalled client costs little.
+ */
+final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
+    private record Renewal(long id, ResponseHeader header, CompletableFuture<Long> seconds) {}
+
+    private final ServerCallStreamObserver<LeaseKeepAliveResponse> call;
+    private final Caller caller = Caller.ofCall();
+    private final LeaseTimes leases;
+    private final Reads reads;
+    private final Headers headers;
+    private final Replies replies;
+    private final RenewalWindow window;
+    private final Executor replier;
+    private final Queue<Renewal> inProgress = new ConcurrentLinkedQueue<>();
+    private volatile boolean halfClosed;
+    /** Confined to the replier. */
+    private boolean ended;
+
+    private KeepAliveStream(
+            ServerCallStreamObserver<LeaseKeepAliveResponse> call,
+            LeaseTimes leases,
+            Reads reads,
+            Headers headers,
+            Replies replies,
+            RenewalWindow window) {
+        this.call = call;
+        this.leases = leases;
+        this.reads = reads;
+        this.headers = headers;
+        this.replies = replies;
+        this.window = window;
+        this.replier = replies.replier();
+    }
+
+    static KeepAliveStream begin(
+            ServerCallStreamObserver<LeaseKeepAliveResponse> call,
+            LeaseTimes leases,
+            Reads reads,
+            Headers headers,
+            Replies replies,
+            RenewalWindow window) {
+        KeepAliveStream stream = new KeepAliveStream(call, leases, reads, headers, replies, window);
+        call.disableAutoRequest();
+        call.setOnReadyHandler(stream::answerSoon);
+        call.setOnCancelHandler(stream::close);
+        call.setOnCloseHandler(stream::close);
+        call.request(RenewalWindow.INITIAL);
+        return stream;
+    }
+
+    @Override
+    public void onNext(LeaseKeepAliveRequest request) {
+        // As in etcd, the header reflects the state before the renewal.
+        ResponseHeader header;
+        try (View view = reads.local()) {
+            header = headers.at(view.revision());
+        }
+        CompletableFuture<Long> seconds = renew(request.getID());
+        inProgress.add(new Renewal(request.getID(), header, seconds));
+        int more = window.received();
+        seconds.whenComplete((done, failure) -> answerSoon());
+        if (more > 0) {
+            call.request(more);
+        }
+    }
+
+    private void close() {
+        inProgress.clear();
+        window.close();
+    }
+
+    private CompletableFuture<Long> renew(long lease) {
+        if (reads.tokenKey() == null) {
+            return leases.renew(lease, caller.client());
+        }
+        // Checks every key attached to the lease, so it must not run on the event loop.
+        return replies.foundHere(reads, view -> {
+                    caller.check(view, new RequiredPermission.WriteLease(lease));
+                    return lease;
+                })
+                .thenCompose(id -> leases.renew(id, caller.client()));
+    }
+
+    private void answerSoon() {
+        replier.execute(this::answer);
+    }
+
+    private void answer() {
+        try {
+            answerDone();
+        } catch (RuntimeException ended) {
+            // The client has just disconnected.
+            this.ended = true;
+            inProgress.clear();
+        }
+    }
+
+    private void answerDone() {
+        Renewal next;
+        while (!ended
+                && call.isReady()
+                && (next = inProgress.peek()) != null
+                && next.seconds().isDone()) {
+            inProgress.poll();
+            answer(next);
+        }
+        if (!ended && halfClosed && inProgress.isEmpty()) {
+            ended = true;
+            call.onCompleted();
+        }
+    }
+
+    private void answer(Renewal renewal) {
+        if (renewal.seconds().isCompletedExceptionally()) {
+            ended = true;
+            inProgress.clear();
+            renewal.seconds().whenComplete((none, failure) -> replies.fail(call, failure));
+            return;
+        }
+        call.onNext(LeaseKeepAliveResponse.newBuilder()
+                .setHeader(renewal.header())
+                .setID(renewal.id())
+                .setTTL(renewal.seconds().join())
+                .build());
+        window.answered();
+        call.request(1);
+    }
+
+    @Override
+    public void onError(Throwable gone) {
+        inProgress.clear();
+    }
+
+    @Override
+    public void onCompleted() {
+        halfClosed = true;
+        answerSoon();
+    }
+}

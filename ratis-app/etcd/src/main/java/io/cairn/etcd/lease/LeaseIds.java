@@ -1,0 +1,20 @@
+package io.cairn.etcd.lease;
+
+import java.security.SecureRandom;
+
+/**
+ * Random lease ids for clients that supply none. Chosen before proposing, since the state machine must be
+ * deterministic. Thread-safe.
+ */
+public final class LeaseIds {
+    private final SecureRandom random = new SecureRandom();
+
+    /** A positive id. 63 random bits make a collision unlikely; the second grant would be rejected. */
+    public long next() {
+        long id = 0;
+        while (id == 0) {
+            id = random.nextLong() & Long.MAX_VALUE;
+        }
+        return id;
+    }
+}

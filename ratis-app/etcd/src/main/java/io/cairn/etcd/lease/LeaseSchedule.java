@@ -1,0 +1,328 @@
+package io.cairn.etcd.lease;
+
+import io.cairn.etcd.lease.LeaseChanges.LeaseChange;
+import io.cairn.log.UnavailableException;
+import io.cairn.statemachine.Lease;
+import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.View;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The lease deadlines for one term of this peer's leadership, brought up to date on access. Thread-safe. */
+final class LeaseSchedule {
+    /**
+     * Returned by {@link #restart} once a lease's expiry is proposed: either the lease or this leadership ends soon.
+     */
+    static final long EXPIRING = -1;
+
+    /** Returned by {@link #restart} for a lease that does not exist. */
+    static final long UNKNOWN = 0;
+
+    /** @param seconds the remaining TTL; meaningless if the lease is unknown */
+    record Left(boolean known, long seconds) {}
+
+    /** @param pauseMillis time until more leases are due */
+    record Due(List<Lease> leases, long pauseMillis) {}
+
+    private final LongSupplier currentTerm;
+    private final LongSupplier millis;
+    private final LeaseChanges changes;
+    private final ReentrantLock lock = new ReentrantLock();
+    /** Guarded by the lock, as are the next two. */
+    private Deadlines deadlines = new Deadlines();
+    /** 0 while this peer is not tracking leases. */
+    private long term;
+    /** Changes up to this index were included in the initial view. */
+    private long readAt;
+    /** The last term that ended, kept for handover to the next leader. */
+    private Ended ended = new Ended(0, new Deadlines(), 0);
+
+    /** @param atMillis when this peer noticed: no other peer could renew until then, so later time is not counted */
+    private record Ended(long term, Deadlines deadlines, long atMillis) {}
+
+    /**
+     * @param currentTerm the log's current term
+     * @param millis a monotonic clock
+     */
+    LeaseSchedule(LongSupplier currentTerm, LongSupplier millis) {
+        this.currentTerm = currentTerm;
+        this.millis = millis;
+        this.changes = new LeaseChanges(millis);
+    }
+
+    /** An entry was applied. Apply thread only. */
+    void applied(long index, List<Applied> applied) {
+        if (changes.isFull()) {
+            // The lessor thread is starved, so drain the queue here.
+            lock.lock();
+            try {
+                drain();
+            } finally {
+                lock.unlock();
+            }
+        }
+        changes.applied(index, applied);
+    }
+
+    /** The term being tracked, or 0 if none. */
+    long term() {
+        lock.lock();
+        try {
+            return term;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void end() {
+        lock.lock();
+        try {
+            if (term != 0) {
+                ended = new Ended(term, deadlines, millis.getAsLong());
+            }
+            term = 0;
+            deadlines = new Deadlines();
+        } finally {
+            lock.unlock();
+        }
+        changes.stop();
+    }
+
+    /** Call before taking the view for {@link #begin}, so that no change is missed in between. */
+    void collect() {
+        changes.collect();
+    }
+
+    /**
+     * Gives every lease in the view its full TTL plus the extension. Reading is slow, so it is done without the lock.
+     */
+    void begin(long leading, View view, long extensionMillis) {
+        Deadlines all = new Deadlines();
+        view.leases().forEach(lease -> all.assume(lease, fullTime(lease, millis.getAsLong()) + extensionMillis));
+        lock.lock();
+        try {
+            if (!changes.isFull()) {
+                deadlines = all;
+                readAt = view.position().index();
+                term = leading;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static long fullTime(Lease lease, long from) {
+        return from + TimeUnit.SECONDS.toMillis(lease.ttlSeconds());
+    }
+
+    /** The caller must hold the lock. */
+    private void drain() {
+        LeaseChange change;
+        while (term != 0 && (change = changes.poll()) != null) {
+            if (change.index() > readAt) {
+                take(change);
+            }
+        }
+    }
+
+    private void take(LeaseChange change) {
+        if (change instanceof LeaseChange.Granted granted) {
+            deadlines.start(granted.lease(), fullTime(granted.lease(), granted.atMillis()));
+        } else if (change instanceof LeaseChange.Revoked revoked) {
+            deadlines.end(revoked.id());
+        } else if (change instanceof LeaseChange.Failed failed) {
+            Deadlines.Held held = deadlines.get(failed.lease().id());
+            if (held != null && held.lease().equals(failed.lease()) && held.expiring()) {
+                deadlines.move(held, millis.getAsLong() + pauseAfter(held.attempts()));
+            }
+        }
+    }
+
+    private static long pauseAfter(int attempts) {
+        long doubled = LeaseLimits.RETRY_FIRST.toMillis() << Math.min(attempts - 1, Integer.SIZE);
+        return Math.min(doubled, LeaseLimits.RETRY_MOST.toMillis());
+    }
+
+    /** Returns the leases past their deadline and marks them expiring. */
+    Due takeDue(long leading, int max) {
+        lock.lock();
+        try {
+            drain();
+            long now = millis.getAsLong();
+            renewDuringMigration(now);
+            int room = term == leading ? max : 0;
+            List<Lease> due = deadlines.takeDue(now, room).stream()
+                    .map(Deadlines.Held::lease)
+                    .toList();
+            long next = room > 0 ? Math.max(1, deadlines.next() - now) : Long.MAX_VALUE;
+            return new Due(due, next);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** See {@link Lease#MIGRATION}. The caller must hold the lock. */
+    private void renewDuringMigration(long now) {
+        if (isMigrating()) {
+            deadlines.due(now).stream()
+                    .filter(held -> !held.lease().equals(Lease.MIGRATION))
+                    .forEach(held -> deadlines.renew(held, fullTime(held.lease(), now)));
+        }
+    }
+
+    private boolean isMigrating() {
+        Deadlines.Held held = deadlines.get(Lease.MIGRATION.id());
+        return held != null && held.lease().equals(Lease.MIGRATION);
+    }
+
+    /** Reports an expiry that could not be proposed, was only partly applied, or has an unknown outcome. */
+    void failed(Lease lease) {
+        changes.add(new LeaseChange.Failed(Long.MAX_VALUE, lease));
+    }
+
+    /**
+     * Renews leases. Returns for each, in order: seconds granted, {@link #UNKNOWN} or {@link #EXPIRING}. Fails with
+     * {@link UnavailableException} if the term has changed.
+     */
+    List<Long> restart(List<Long> ids, long expected) {
+        lock.lock();
+        try {
+            drain();
+            check(expected);
+            return ids.stream().map(this::restart).toList();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private long restart(long id) {
+        Deadlines.Held held = deadlines.get(id);
+        if (held == null) {
+            return UNKNOWN;
+        }
+        if (held.expiring() || held.at() <= millis.getAsLong() && !isMigrating()) {
+            return EXPIRING;
+        }
+        deadlines.renew(held, fullTime(held.lease(), millis.getAsLong()));
+        return held.lease().ttlSeconds();
+    }
+
+    /** The leases that have their full TTL only because this leader does not know their remaining time. */
+    List<Lease> assumed(long leading) {
+        lock.lock();
+        try {
+            return term == leading ? deadlines.assumed() : List.of();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Adopts the previous leader's remaining TTLs, except for leases renewed since. A delayed response can only extend
+     * a lease, never shorten it.
+     *
+     * @param left remaining milliseconds, in the same order; negative if unknown
+     * @param leastMillis minimum remaining time, so that a client that got no response during the leader change can
+     *     renew. Not added to the remaining TTL, or repeated leader changes would keep a lease alive forever
+     */
+    void takeOver(long leading, List<Lease> leases, List<Long> left, long leastMillis) {
+        lock.lock();
+        try {
+            drain();
+            long now = millis.getAsLong();
+            for (int i = 0; i < leases.size() && term == leading; i++) {
+                Deadlines.Held held = deadlines.get(leases.get(i).id());
+                long at = now + Math.max(left.get(i), leastMillis);
+                if (left.get(i) >= 0
+                        && held != null
+                        && held.assumed()
+                        && !held.expiring()
+                        && held.lease().equals(leases.get(i))
+                        && at < held.at()) {
+                    deadlines.move(held, at);
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * For {@link #takeOver} by the next leader. Includes every renewal acknowledged in that term: nothing is
+     * acknowledged once a majority knows of a later term.
+     *
+     * @param grants indexes of the grants, in the order of the ids
+     * @return milliseconds left, negative where unknown; null if this peer tracked no leases in that term, or did so
+     *     before its last restart
+     */
+    @Nullable
+    List<Long> handOver(long of, List<Long> ids, List<Long> grants) {
+        lock.lock();
+        try {
+            if (of == 0 || (of != term && of != ended.term())) {
+                return null;
+            }
+            drain();
+            Deadlines last = of == term ? deadlines : ended.deadlines();
+            long at = of == term ? millis.getAsLong() : ended.atMillis();
+            return IntStream.range(0, ids.size())
+                    .mapToObj(i -> leftAt(at, last.get(ids.get(i)), grants.get(i)))
+                    .toList();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static long leftAt(long millis, Deadlines.@Nullable Held held, long granted) {
+        if (held == null || held.lease().granted() != granted) {
+            return -1;
+        }
+        return held.expiring() ? 0 : Math.max(0, held.at() - millis);
+    }
+
+    /** The remaining TTLs, in order. Fails like {@link #restart}. */
+    List<Left> left(List<Long> ids, long expected) {
+        lock.lock();
+        try {
+            drain();
+            check(expected);
+            return ids.stream().map(this::left).toList();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Left left(long id) {
+        Deadlines.Held held = deadlines.get(id);
+        if (held == null) {
+            return new Left(false, 0);
+        }
+        long left = held.expiring() ? 0 : held.at() - millis.getAsLong();
+        return new Left(true, Math.floorDiv(left, TimeUnit.SECONDS.toMillis(1)));
+    }
+
+    /** Returns the answer if the term is unchanged; otherwise fails like {@link #restart}. */
+    <T> T still(long expected, T answer) {
+        lock.lock();
+        try {
+            check(expected);
+            return answer;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The caller must hold the lock. */
+    private void check(long expected) {
+        if (term == 0) {
+            throw new UnavailableException(UnavailableException.Reason.NO_LEADER);
+        }
+        if (term != expected || currentTerm.getAsLong() != expected) {
+            throw new UnavailableException(UnavailableException.Reason.LEADER_CHANGED);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.cairn.etcd.lease;
+
+import io.cairn.common.CloseStack;
+import io.cairn.log.FailStop;
+import io.cairn.log.LogOptions;
+import io.cairn.log.Proposals;
+import io.cairn.log.Replica;
+import io.cairn.log.ReplicatedLog;
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.raft.LogState;
+import io.cairn.statemachine.store.Applied;
+import java.time.Duration;
+import java.util.List;
+
+/** A peer's leases: their deadlines while it leads, the way to the leader while it does not, and their quota. */
+public final class Leases implements ReplicatedLog.Listener, AutoCloseable {
+    private final Lessor lessor;
+    private final LeaseRouter router;
+    private final LeaseQuota quota;
+
+    public Leases(ReplicatedLog log, LogOptions options, FailStop failStop) {
+        Replica replica = log.replica();
+        LogState raft = replica.raft();
+        PeerCalls calls = replica.network().calls();
+        lessor = new Lessor(
+                raft,
+                log::local,
+                replica::confirmLeadership,
+                replica::termBefore,
+                new FormerLeader(replica.memberId(), raft, calls),
+                log,
+                options.electionTimeout(),
+                failStop);
+        Duration minTtl = options.electionTimeout().multipliedBy(3).dividedBy(2);
+        router = new LeaseRouter(replica.memberId(), raft, replica.appliedIndex(), lessor, calls, minTtl);
+        quota = new LeaseQuota(options.memory().leases(), log::local, log);
+        replica.network().service().serve(CallCase.LEASE, new LeaseCallService(lessor, raft));
+    }
+
+    /** Call once the peer has joined its cluster. */
+    public void start() {
+        lessor.start();
+    }
+
+    public LeaseTimes times() {
+        return router;
+    }
+
+    /** The way into the log that refuses grants above the quota. */
+    public Proposals proposals() {
+        return quota;
+    }
+
+    /** For tests: advances the clock by which leases expire. */
+    public void advanceClock(Duration time) {
+        lessor.skip(time);
+    }
+
+    @Override
+    public void applied(long index, List<Applied> batches) {
+        lessor.applied(index, batches);
+        quota.applied(index, batches);
+    }
+
+    @Override
+    public void leadershipChanged() {
+        lessor.wake();
+    }
+
+    @Override
+    public void close() {
+        CloseStack.inOrder(router, lessor);
+    }
+}

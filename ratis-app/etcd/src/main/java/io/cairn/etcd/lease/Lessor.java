@@ -1,0 +1,302 @@
+package io.cairn.etcd.lease;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Wakeup;
+import io.cairn.log.FailStop;
+import io.cairn.log.Proposals;
+import io.cairn.log.Requester;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.raft.LogState;
+import io.cairn.statemachine.Lease;
+import io.cairn.statemachine.command.Command.LeaseExpire;
+import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.View;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks lease deadlines while this peer is leader, and revokes expired leases. Starts once this peer has applied an
+ * entry of its own term, and gives every lease its full TTL, because renewals are not in the log. If the previous
+ * leader is reachable, its remaining TTLs are adopted. A renewal is acknowledged only after a majority has subsequently
+ * confirmed this peer's leadership: any successor unaware of it started later and also gave the full TTL.
+ */
+public final class Lessor implements AutoCloseable {
+    /** Confirms this peer's leadership: completes with an index that covers every write acknowledged before. */
+    @FunctionalInterface
+    public interface Barrier {
+        CompletableFuture<Long> index();
+    }
+
+    /** The previous leader, if it is still reachable. */
+    @FunctionalInterface
+    public interface Predecessor {
+        /**
+         * Requests the remaining TTLs in batches.
+         *
+         * @param term the term in which it must have been leader
+         * @param answers receives each batch of leases with their remaining milliseconds; negative if unknown
+         */
+        void ask(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> answers);
+    }
+
+    /** @param index the log index of the state that was queried */
+    record Answer(long index, List<LeaseSchedule.Left> left) {}
+
+    private final LogState log;
+    private final Supplier<View> views;
+    private final Barrier barrier;
+    private final LongUnaryOperator termBefore;
+    private final Predecessor predecessor;
+    private final Proposals proposals;
+    private final FailStop failStop;
+    private final long extensionMillis;
+    private final LeaseSchedule schedule;
+    private final AtomicInteger expiring = new AtomicInteger();
+    private final AtomicLong skippedMillis = new AtomicLong();
+    private final Wakeup wakeup = new Wakeup();
+    private final Thread thread;
+    private volatile boolean closed;
+
+    /** Lessor thread only. */
+    private boolean asked;
+
+    /**
+     * @param views supplies views of the published state
+     * @param termBefore maps a term in which this peer leads to the latest earlier term with a log entry, or 0 if not
+     *     known yet. Any leader in between never led a majority, and renewed nothing
+     * @param extension extra time that leases get on a leader change: roughly the duration of the change
+     */
+    public Lessor(
+            LogState log,
+            Supplier<View> views,
+            Barrier barrier,
+            LongUnaryOperator termBefore,
+            Predecessor predecessor,
+            Proposals proposals,
+            Duration extension,
+            FailStop failStop) {
+        this(
+                log,
+                views,
+                barrier,
+                termBefore,
+                predecessor,
+                proposals,
+                extension,
+                failStop,
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    }
+
+    /** @param millis a monotonic clock */
+    Lessor(
+            LogState log,
+            Supplier<View> views,
+            Barrier barrier,
+            LongUnaryOperator termBefore,
+            Predecessor predecessor,
+            Proposals proposals,
+            Duration extension,
+            FailStop failStop,
+            LongSupplier millis) {
+        this.log = log;
+        this.views = views;
+        this.barrier = barrier;
+        this.termBefore = termBefore;
+        this.predecessor = predecessor;
+        this.proposals = proposals;
+        this.extensionMillis = extension.toMillis();
+        this.failStop = failStop;
+        this.schedule = new LeaseSchedule(log::term, () -> millis.getAsLong() + skippedMillis.get());
+        this.thread = DaemonThreads.of("lease-keeper", this::run);
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /** Advances the lease clock. For tests; thread-safe. */
+    public void skip(Duration time) {
+        skippedMillis.addAndGet(time.toMillis());
+        wake();
+    }
+
+    /** Leadership may have changed. Thread-safe. */
+    public void wake() {
+        wakeup.wake();
+    }
+
+    /** Call on the apply thread, once the entry is published. */
+    public void applied(long index, List<Applied> applied) {
+        schedule.applied(index, applied);
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                long pause = round();
+                wakeup.sleep(TimeUnit.MILLISECONDS.toNanos(pause));
+            }
+        } catch (RuntimeException | Error e) {
+            if (!closed) {
+                failStop.stop("keeping leases", e);
+            }
+        }
+    }
+
+    /** Runs one pass; returns the milliseconds until the next is due. Lessor thread only. */
+    long round() {
+        long leading = leadingTerm();
+        if (leading != schedule.term()) {
+            schedule.end();
+            if (leading != 0) {
+                begin(leading);
+            }
+        }
+        if (leading != 0 && !asked) {
+            askPredecessor(leading);
+        }
+        long pause = leading == 0 ? Long.MAX_VALUE : expireDue(leading);
+        return Math.min(LeaseLimits.POLL_INTERVAL.toMillis(), pause);
+    }
+
+    /** The current term if this peer is leader and knows all committed entries, otherwise 0. */
+    private long leadingTerm() {
+        long now = log.term();
+        return log.leadsReady() && log.term() == now ? now : 0;
+    }
+
+    private void begin(long leading) {
+        schedule.collect();
+        try (View view = views.get()) {
+            schedule.begin(leading, view, extensionMillis);
+        }
+        asked = false;
+    }
+
+    private void askPredecessor(long leading) {
+        long before = termBefore.applyAsLong(leading);
+        if (before == 0) {
+            return;
+        }
+        asked = true;
+        List<Lease> assumed = schedule.assumed(leading);
+        if (assumed.isEmpty()) {
+            return;
+        }
+        List<Long> own = handOver(
+                before,
+                assumed.stream().map(Lease::id).toList(),
+                assumed.stream().map(Lease::granted).toList());
+        if (own != null) {
+            schedule.takeOver(leading, assumed, own, extensionMillis);
+        } else {
+            predecessor.ask(before, assumed, (leases, left) -> {
+                schedule.takeOver(leading, leases, left, extensionMillis);
+                wake();
+            });
+        }
+    }
+
+    /** Serves the next leader's request; see {@link LeaseSchedule#handOver}. Thread-safe. */
+    @Nullable
+    List<Long> handOver(long term, List<Long> ids, List<Long> grants) {
+        return schedule.handOver(term, ids, grants);
+    }
+
+    private long expireDue(long leading) {
+        LeaseSchedule.Due due = schedule.takeDue(leading, LeaseLimits.EXPIRING_MAX - expiring.get());
+        due.leases().forEach(lease -> expire(lease, leading));
+        return due.pauseMillis();
+    }
+
+    /** The term is checked when the entry is applied, so a late entry is harmless. */
+    private void expire(Lease lease, long leading) {
+        expiring.incrementAndGet();
+        proposals
+                .propose(new LeaseExpire(lease.id(), lease.granted(), leading), Requester.CLUSTER)
+                .whenComplete((outcome, failure) -> settled(lease, outcome instanceof Outcome.Revoked));
+    }
+
+    /**
+     * Usually runs on the apply thread. A full revocation arrives as a change; anything else, including a partial one,
+     * is retried.
+     */
+    private void settled(Lease lease, boolean revoked) {
+        if (!revoked) {
+            schedule.failed(lease);
+        }
+        if (expiring.decrementAndGet() == LeaseLimits.EXPIRING_MAX / 2) {
+            wake();
+        }
+    }
+
+    /**
+     * Renews leases. Returns for each, in order: seconds granted, {@link LeaseSchedule#UNKNOWN} or
+     * {@link LeaseSchedule#EXPIRING}. Fails with {@link UnavailableException} if this peer is not, or no longer, the leader.
+     * Thread-safe.
+     */
+    CompletableFuture<List<Long>> renew(List<Long> ids) {
+        long before = keeping();
+        List<Long> first = schedule.restart(ids, before);
+        return barrier.index().thenCompose(index -> {
+            // Only after the barrier is every lease granted before the request known here.
+            List<Long> second = new ArrayList<>(first);
+            boolean found = false;
+            List<Long> again = schedule.restart(unknown(ids, first), before);
+            for (int i = 0, next = 0; i < ids.size(); i++) {
+                if (first.get(i) == LeaseSchedule.UNKNOWN) {
+                    second.set(i, again.get(next));
+                    found |= again.get(next++) > 0;
+                }
+            }
+            return found
+                    ? barrier.index().thenApply(later -> schedule.still(before, second))
+                    : done(schedule.still(before, second));
+        });
+    }
+
+    private static CompletableFuture<List<Long>> done(List<Long> answer) {
+        return CompletableFuture.completedFuture(answer);
+    }
+
+    private static List<Long> unknown(List<Long> ids, List<Long> answers) {
+        List<Long> unknown = new ArrayList<>();
+        for (int i = 0; i < ids.size(); i++) {
+            if (answers.get(i) == LeaseSchedule.UNKNOWN) {
+                unknown.add(ids.get(i));
+            }
+        }
+        return unknown;
+    }
+
+    /** The remaining TTLs. Fails like {@link #renew}. Thread-safe. */
+    CompletableFuture<Answer> left(List<Long> ids) {
+        long before = keeping();
+        return barrier.index().thenApply(index -> new Answer(index, schedule.left(ids, before)));
+    }
+
+    private long keeping() {
+        long term = schedule.term();
+        if (term == 0) {
+            throw new UnavailableException(UnavailableException.Reason.NO_LEADER);
+        }
+        return term;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        wake();
+    }
+}

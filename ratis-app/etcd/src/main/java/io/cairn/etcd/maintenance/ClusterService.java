@@ -1,0 +1,184 @@
+package io.cairn.etcd.maintenance;
+
+import com.google.protobuf.MessageLite;
+import io.cairn.api.etcd.ClusterGrpc;
+import io.cairn.api.etcd.Member;
+import io.cairn.api.etcd.MemberAddRequest;
+import io.cairn.api.etcd.MemberAddResponse;
+import io.cairn.api.etcd.MemberListRequest;
+import io.cairn.api.etcd.MemberListResponse;
+import io.cairn.api.etcd.MemberPromoteRequest;
+import io.cairn.api.etcd.MemberPromoteResponse;
+import io.cairn.api.etcd.MemberRemoveRequest;
+import io.cairn.api.etcd.MemberRemoveResponse;
+import io.cairn.api.etcd.MemberUpdateRequest;
+import io.cairn.api.etcd.MemberUpdateResponse;
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.etcd.rpc.Headers;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.log.MemberControl;
+import io.cairn.log.MemberControl.MemberChange;
+import io.cairn.log.Reads;
+import io.cairn.statemachine.store.View;
+import io.grpc.stub.StreamObserver;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** etcd's Cluster service. Its response headers have revision 0. */
+public final class ClusterService extends ClusterGrpc.ClusterImplBase {
+    private final Reads reads;
+    private final MemberControl members;
+    private final Headers headers;
+    private final RequestLimits limits;
+    private final Replies replies;
+    private final RandomGenerator ids = new SecureRandom();
+
+    public ClusterService(PeerInfo peer, Reads reads, MemberControl members, RequestLimits limits, Replies replies) {
+        this.reads = reads;
+        this.members = members;
+        this.headers = new Headers(peer);
+        this.limits = limits;
+        this.replies = replies;
+    }
+
+    @Override
+    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> call) {
+        if (request.getLinearizable()) {
+            replies.linearizable(reads, call, this::list);
+        } else {
+            replies.local(reads, call, this::list);
+        }
+    }
+
+    @Override
+    public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> call) {
+        List<String> urls = request.getPeerURLsList().stream().sorted().toList();
+        if (isRefused(request, urls, call)) {
+            return;
+        }
+        MemberChange.Add add = new MemberChange.Add(newId(), urls, request.getIsLearner());
+        replies.view(
+                members.change(add),
+                call,
+                view -> MemberAddResponse.newBuilder()
+                        .setHeader(headers.at(0))
+                        .setMember(Member.newBuilder()
+                                .setID(add.id())
+                                .addAllPeerURLs(urls)
+                                .setIsLearner(add.learner()))
+                        .addAllMembers(all(view).toList())
+                        .build());
+    }
+
+    private boolean isRefused(MessageLite request, List<String> urls, StreamObserver<?> call) {
+        EtcdError error = MemberUrls.areValid(urls) ? limits.checkSize(request) : EtcdError.MEMBER_URLS_INVALID;
+        if (error != null) {
+            replies.refuse(call, error);
+        }
+        return error != null;
+    }
+
+    private long newId() {
+        long id = 0;
+        while (id == 0) {
+            id = ids.nextLong();
+        }
+        return id;
+    }
+
+    @Override
+    public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> call) {
+        long id = request.getID();
+        // If this peer is the one being removed, it will not see its own removal.
+        replies.view(
+                members.change(new MemberChange.Remove(id)),
+                call,
+                view -> MemberRemoveResponse.newBuilder()
+                        .setHeader(headers.at(0))
+                        .addAllMembers(all(view).filter(m -> m.getID() != id).toList())
+                        .build());
+    }
+
+    @Override
+    public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> call) {
+        if (isRefused(request, request.getPeerURLsList(), call)) {
+            return;
+        }
+        MemberChange update = new MemberChange.Update(request.getID(), request.getPeerURLsList());
+        replies.view(
+                members.change(update),
+                call,
+                view -> MemberUpdateResponse.newBuilder()
+                        .setHeader(headers.at(0))
+                        .addAllMembers(all(view).toList())
+                        .build());
+    }
+
+    @Override
+    public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> call) {
+        MemberChange promote = new MemberChange.Promote(request.getID());
+        replies.view(
+                members.change(promote),
+                call,
+                view -> MemberPromoteResponse.newBuilder()
+                        .setHeader(headers.at(0))
+                        .addAllMembers(all(view).toList())
+                        .build());
+    }
+
+    private MemberListResponse list(View view) {
+        return MemberListResponse.newBuilder()
+                .setHeader(headers.at(0))
+                .addAllMembers(all(view).toList())
+                .build();
+    }
+
+    private static Stream<Member> all(View view) {
+        return view.members().stream().map(ClusterService::member);
+    }
+
+    private static Member member(io.cairn.statemachine.Member member) {
+        return Member.newBuilder()
+                .setID(member.id())
+                .setName(member.name())
+                .addAllPeerURLs(member.peerUrls())
+                .addAllClientURLs(member.clientUrls())
+                .setIsLearner(!member.voter())
+                .build();
+    }
+
+    /** etcd's rules for the URLs of a new member: a known scheme, a host with a port, and nothing after them. */
+    static final class MemberUrls {
+        private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
+
+        /** {@link URI#getHost} does not support underscores, which occur in container host names. */
+        private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[^\\]@]+\\]|[^\\[\\]:@]+):[1-9][0-9]{0,4}");
+
+        private MemberUrls() {}
+
+        static boolean areValid(List<String> urls) {
+            return !urls.isEmpty() && urls.stream().allMatch(MemberUrls::isValid);
+        }
+
+        private static boolean isValid(String url) {
+            try {
+                URI uri = new URI(url);
+                return uri.getScheme() != null
+                        && SCHEMES.contains(uri.getScheme())
+                        && uri.getRawAuthority() != null
+                        && HOST_AND_PORT.matcher(uri.getRawAuthority()).matches()
+                        && (uri.getRawPath() == null || uri.getRawPath().isEmpty());
+            } catch (URISyntaxException e) {
+                return false;
+            }
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.cairn.etcd.maintenance;
+
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.Role;
+import io.cairn.api.etcd.AlarmRequest;
+import io.cairn.api.etcd.AlarmResponse;
+import io.cairn.api.etcd.DefragmentRequest;
+import io.cairn.api.etcd.DefragmentResponse;
+import io.cairn.api.etcd.DowngradeInfo;
+import io.cairn.api.etcd.DowngradeRequest;
+import io.cairn.api.etcd.DowngradeResponse;
+import io.cairn.api.etcd.HashKVRequest;
+import io.cairn.api.etcd.HashKVResponse;
+import io.cairn.api.etcd.HashRequest;
+import io.cairn.api.etcd.HashResponse;
+import io.cairn.api.etcd.MaintenanceGrpc;
+import io.cairn.api.etcd.MoveLeaderRequest;
+import io.cairn.api.etcd.MoveLeaderResponse;
+import io.cairn.api.etcd.SnapshotRequest;
+import io.cairn.api.etcd.SnapshotResponse;
+import io.cairn.api.etcd.StatusRequest;
+import io.cairn.api.etcd.StatusResponse;
+import io.cairn.etcd.rpc.Audit;
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.etcd.rpc.EtcdVersion;
+import io.cairn.etcd.rpc.Headers;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.Streaming;
+import io.cairn.etcd.snapshotfile.BackupSource;
+import io.cairn.etcd.space.Defragmentation;
+import io.cairn.etcd.space.StoreSize;
+import io.cairn.log.LeaderTransfer;
+import io.cairn.log.Proposals;
+import io.cairn.log.Reads;
+import io.cairn.statemachine.store.View;
+import io.cairn.statemachine.store.View.HashResult;
+import io.grpc.stub.StreamObserver;
+import java.util.regex.Pattern;
+
+/** etcd's Maintenance service. Everything except alarms concerns this peer only. */
+public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase implements Streaming {
+    private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+)?");
+
+    /**
+     * The service's dependencies.
+     *
+     * @param quotaBytes the store's quota, from --quota-backend-bytes
+     */
+    public record Parts(
+            PeerInfo peer,
+            Reads reads,
+            Proposals proposals,
+            StoreSize size,
+            long quotaBytes,
+            LeaderTransfer leadership,
+            Defragmentation defragmentation,
+            BackupSource backups) {}
+
+    private final Parts parts;
+    private final Headers headers;
+    private final Alarms alarms;
+    private final SnapshotSender snapshots;
+    private final Replies replies;
+
+    public MaintenanceService(Parts parts, Replies replies) {
+        this.parts = parts;
+        this.headers = new Headers(parts.peer());
+        this.alarms = new Alarms(parts.reads(), parts.proposals(), headers, replies);
+        this.snapshots = new SnapshotSender(parts.backups(), replies);
+        this.replies = replies;
+    }
+
+    @Override
+    public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> call) {
+        alarms.answer(request, call);
+    }
+
+    @Override
+    public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
+        replies.local(parts.reads(), call, this::status);
+    }
+
+    @Override
+    public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> call) {
+        replies.later(parts.defragmentation().defragment(), call, done -> DefragmentResponse.getDefaultInstance());
+    }
+
+    /** A scan of the whole state: it has its own thread, so that reads do not wait behind it. */
+    @Override
+    public void hash(HashRequest request, StreamObserver<HashResponse> call) {
+        replies.scan(
+                parts.reads(),
+                call,
+                view -> HashResponse.newBuilder()
+                        .setHeader(headers.at(view.revision()))
+                        .setHash(view.stateHash())
+                        .build());
+    }
+
+    /** Runs on the scan thread, like {@link #hash}. */
+    @Override
+    public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> call) {
+        replies.scan(parts.reads(), call, view -> hash(view, request.getRevision()));
+    }
+
+    @Override
+    public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> call) {
+        snapshots.send(call);
+    }
+
+    @Override
+    public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> call) {
+        Audit audit = Audit.ofCall();
+        replies.later(parts.leadership().transfer(request.getTargetID()), call, result -> switch (result) {
+            case DONE -> {
+                audit.changed("member " + Long.toHexString(request.getTargetID()) + ": MoveLeader");
+                yield MoveLeaderResponse.getDefaultInstance();
+            }
+            case NOT_LEADER -> throw EtcdError.NOT_LEADER.exception();
+            case BAD_TRANSFEREE -> throw EtcdError.BAD_TRANSFEREE.exception();
+            case TIMED_OUT -> throw EtcdError.TRANSFER_TIMED_OUT.exception();
+        });
+    }
+
+    /** Cairn's formats have one version so far: there is nothing to downgrade to, and never a job to cancel. */
+    @Override
+    public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> call) {
+        if (request.getAction() == DowngradeRequest.DowngradeAction.CANCEL) {
+            replies.local(
+                    parts.reads(),
+                    call,
+                    view -> DowngradeResponse.newBuilder()
+                            .setHeader(headers.at(view.revision()))
+                            .setVersion(EtcdVersion.CLUSTER.substring(0, EtcdVersion.CLUSTER.lastIndexOf('.')))
+                            .build());
+            return;
+        }
+        if (request.getAction() == DowngradeRequest.DowngradeAction.UNRECOGNIZED) {
+            replies.refuse(call, EtcdError.UNKNOWN_METHOD);
+            return;
+        }
+        boolean wellFormed = VERSION.matcher(request.getVersion()).matches();
+        replies.refuse(call, wellFormed ? EtcdError.DOWNGRADE_TARGET : EtcdError.DOWNGRADE_FORMAT);
+    }
+
+    private StatusResponse status(View view) {
+        PeerStatusResponse status = parts.peer().status();
+        // Clients interpret a size of 0 as unknown.
+        long bytes = Math.max(1, parts.size().bytes());
+        StatusResponse.Builder response = StatusResponse.newBuilder()
+                .setHeader(headers.at(view.revision()))
+                .setVersion(EtcdVersion.SERVER)
+                .setStorageVersion(EtcdVersion.STORAGE)
+                .setDbSize(bytes)
+                .setDbSizeInUse(Math.max(1, Math.min(bytes, parts.size().bytesInUse())))
+                .setDbSizeQuota(parts.quotaBytes())
+                .setLeader(status.getLeaderId())
+                .setRaftTerm(status.getTerm())
+                // An entry may be applied between the two reads; applied implies committed.
+                .setRaftIndex(Math.max(status.getCommit(), status.getApplied()))
+                .setRaftAppliedIndex(status.getApplied())
+                .setIsLearner(status.getRole() == Role.LISTENER)
+                .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
+        if (status.getLeaderId() == 0) {
+            response.addErrors(EtcdError.NO_LEADER.text());
+        }
+        view.alarms().forEach(alarm -> response.addErrors(Alarms.text(alarm)));
+        return response.build();
+    }
+
+    private HashKVResponse hash(View view, long revision) {
+        HashResult result = view.hash(revision);
+        if (result instanceof HashResult.Rejected rejected) {
+            throw EtcdError.of(rejected.reason()).exception();
+        }
+        HashResult.Hash hash = (HashResult.Hash) result;
+        return HashKVResponse.newBuilder()
+                .setHeader(headers.at(view.revision()))
+                .setHash(hash.hash())
+                .setCompactRevision(hash.compactedRevision())
+                .setHashRevision(hash.revision())
+                .build();
+    }
+
+    @Override
+    public void endStreams() {
+        snapshots.endStreams();
+    }
+}

@@ -1,0 +1,88 @@
+package io.cairn.etcd.maintenance;
+
+import io.cairn.api.admin.AuthorsRequest;
+import io.cairn.api.admin.AuthorsResponse;
+import io.cairn.api.admin.HistoryRequest;
+import io.cairn.api.admin.HistoryResponse;
+import io.cairn.api.admin.RequestLogRequest;
+import io.cairn.api.admin.RequestLogResponse;
+import io.cairn.api.admin.TopRequest;
+import io.cairn.api.admin.TopResponse;
+import io.cairn.api.admin.TrafficGrpc;
+import io.cairn.common.Bytes;
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.traffic.TrafficLimits;
+import io.cairn.etcd.traffic.TrafficMonitor;
+import io.cairn.log.Reads;
+import io.cairn.statemachine.store.View;
+import io.cairn.statemachine.store.View.KeyChange;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+
+/** Tells administrators what the clients of this peer do. Handlers run on event loops and never block. */
+public final class TrafficService extends TrafficGrpc.TrafficImplBase {
+    private static final Status OUT_OF_BOUNDS =
+            Status.INVALID_ARGUMENT.withDescription("cairn: ask for 1 to " + TrafficLimits.HISTORY_MAX + " changes");
+
+    private final TrafficMonitor traffic;
+    private final Reads reads;
+    private final Replies replies;
+
+    public TrafficService(TrafficMonitor traffic, Reads reads, Replies replies) {
+        this.traffic = traffic;
+        this.reads = reads;
+        this.replies = replies;
+    }
+
+    @Override
+    public void top(TopRequest request, StreamObserver<TopResponse> call) {
+        replies.soon(call, () -> traffic.poll(request));
+    }
+
+    @Override
+    public void requestLog(RequestLogRequest request, StreamObserver<RequestLogResponse> call) {
+        replies.soon(call, () -> traffic.poll(request));
+    }
+
+    @Override
+    public void history(HistoryRequest request, StreamObserver<HistoryResponse> call) {
+        if (request.getLimit() < 1 || request.getLimit() > TrafficLimits.HISTORY_MAX) {
+            call.onError(OUT_OF_BOUNDS.asRuntimeException());
+            return;
+        }
+        replies.linearizable(reads, call, view -> history(request, view));
+    }
+
+    private static HistoryResponse history(HistoryRequest request, View view) {
+        long revision = request.getRevision() > 0 ? request.getRevision() : view.revision();
+        if (revision < view.compactedRevision()) {
+            throw EtcdError.COMPACTED.exception();
+        }
+        HistoryResponse.Builder history = HistoryResponse.newBuilder();
+        for (KeyChange change :
+                view.changes(Bytes.wrap(request.getKey().toByteArray()), revision, request.getLimit())) {
+            history.addChangesBuilder()
+                    .setRevision(change.revision())
+                    .setDeleted(change.deleted())
+                    .setValueBytes(change.valueBytes())
+                    .setLease(change.lease());
+        }
+        return history.build();
+    }
+
+    @Override
+    public void authors(AuthorsRequest request, StreamObserver<AuthorsResponse> call) {
+        if (request.getRevisionsCount() > TrafficLimits.HISTORY_MAX) {
+            call.onError(OUT_OF_BOUNDS.asRuntimeException());
+            return;
+        }
+        replies.soon(call, () -> {
+            AuthorsResponse.Builder known = AuthorsResponse.newBuilder();
+            for (long revision : request.getRevisionsList()) {
+                traffic.authors().of(revision).ifPresent(known::addAuthors);
+            }
+            return known.build();
+        });
+    }
+}

@@ -1,0 +1,30 @@
+package io.cairn.etcd.metrics;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.etcd.budget.Budget;
+import io.cairn.etcd.budget.PortBudgets;
+import io.cairn.log.metrics.MetricName;
+
+/** How much of each budget the clients of a port hold. */
+public final class BudgetGauges {
+    private BudgetGauges() {}
+
+    /** Adds the gauges to the registry. They are evaluated on read. */
+    public static void register(MetricRegistry registry, PortBudgets port) {
+        for (Budget budget : port.all()) {
+            String[] labels = {"port", port.port(), "budget", budget.name()};
+            Gauge<Long> used = budget::used;
+            Gauge<Long> limit = budget::limit;
+            registry.register(MetricName.of("cairn_budget_used_bytes", labels), used);
+            registry.register(MetricName.of("cairn_budget_limit_bytes", labels), limit);
+            registry.register(MetricName.of("cairn_budget_shortages_total", labels), new Counter() {
+                @Override
+                public long getCount() {
+                    return budget.shortages();
+                }
+            });
+        }
+    }
+}

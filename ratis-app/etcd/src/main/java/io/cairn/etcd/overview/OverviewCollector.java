@@ -1,0 +1,170 @@
+package io.cairn.etcd.overview;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
+import io.cairn.api.admin.ClusterOverview;
+import io.cairn.api.admin.MemberOverview;
+import io.cairn.api.admin.PeerOverview;
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.log.Reads;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerNetwork;
+import io.cairn.log.proto.OverviewRequest;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.proto.Refusal;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Member;
+import io.cairn.statemachine.store.View;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Collects every member's overview, and serves this peer's to the others. A member that times out is reported as
+ * silent. Thread-safe; never blocks the caller.
+ */
+public final class OverviewCollector implements Supplier<CompletableFuture<String>> {
+    /** A live peer responds in milliseconds and a dead one fails at once; this timeout is for partitioned machines. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Each other member asks once a second at most, so the queue fills only when the disk hangs. */
+    private static final int WAITING_MAX = 16;
+
+    private static final long IDLE_SECONDS = 10;
+
+    private static final JsonFormat.Printer PRINTER = JsonFormat.printer()
+            .preservingProtoFieldNames()
+            .alwaysPrintFieldsWithNoPresence()
+            .omittingInsignificantWhitespace();
+
+    private final PeerNetwork neighbours;
+    private final Supplier<PeerOverview> own;
+    private final Reads reads;
+
+    /** A dedicated thread, because reading the status accesses the disk. It exits when idle. */
+    private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WAITING_MAX),
+            DaemonThreads.named("cairn-overview"));
+
+    /** Starts serving the other members' requests. */
+    public OverviewCollector(PeerNetwork neighbours, Supplier<PeerOverview> own, Reads reads) {
+        this.neighbours = neighbours;
+        this.own = own;
+        this.reads = reads;
+        worker.allowCoreThreadTimeOut(true);
+        neighbours
+                .service()
+                .serve(
+                        CallCase.OVERVIEW,
+                        request -> later(() ->
+                                PeerResponse.newBuilder().setOverview(own.get().toByteString())));
+    }
+
+    private <T> CompletableFuture<T> later(Supplier<T> task) {
+        try {
+            return CompletableFuture.supplyAsync(task, worker);
+        } catch (RejectedExecutionException busy) {
+            return CompletableFuture.failedFuture(
+                    new PeerRefusal(Refusal.Reason.TOO_BUSY, "too many ask for overviews"));
+        }
+    }
+
+    /** A {@link ClusterOverview} as JSON. Every call asks all members, so share the answer. */
+    @Override
+    public CompletableFuture<String> get() {
+        return later(this::askAll).thenCompose(answer -> answer);
+    }
+
+    private CompletableFuture<String> askAll() {
+        ClusterOverview.Builder cluster = ClusterOverview.newBuilder().setAskedId(neighbours.ownId());
+        Map<Long, String> names = Map.of();
+        try (View view = reads.local()) {
+            names = view.members().stream().collect(Collectors.toMap(Member::id, Member::name));
+            view.alarms().stream().map(alarm -> alarm.type().name()).distinct().forEach(cluster::addAlarms);
+        } catch (UnavailableException noState) {
+            // Members are then shown by id, and missing alarms are the lesser problem.
+        }
+        List<CompletableFuture<MemberOverview>> answers = new ArrayList<>();
+        for (Participant member : members()) {
+            answers.add(ask(
+                    member.id(),
+                    MemberOverview.newBuilder()
+                            .setId(member.id())
+                            .setName(names.getOrDefault(member.id(), ""))
+                            .setVoter(member.voter())));
+        }
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApplyAsync(
+                        done -> json(cluster.addAllMembers(
+                                answers.stream().map(CompletableFuture::join).toList())),
+                        worker);
+    }
+
+    /** Always includes this peer, even before it belongs to a cluster. */
+    private List<Participant> members() {
+        List<Participant> members =
+                new ArrayList<>(neighbours.configuration().get().current());
+        if (members.stream().noneMatch(member -> member.id() == neighbours.ownId())) {
+            members.add(new Participant(neighbours.ownId(), "", false));
+        }
+        return members;
+    }
+
+    private CompletableFuture<MemberOverview> ask(long id, MemberOverview.Builder member) {
+        if (id == neighbours.ownId()) {
+            return CompletableFuture.completedFuture(told(member, own.get()));
+        }
+        PeerRequest.Builder question = PeerRequest.newBuilder().setOverview(OverviewRequest.getDefaultInstance());
+        return neighbours
+                .calls()
+                .call(id, question, REQUEST_TIMEOUT)
+                .handle((answer, failure) -> failure == null
+                        ? told(member, decode(answer.getOverview()))
+                        : member.setSilence(reason(failure)).build());
+    }
+
+    private static MemberOverview told(MemberOverview.Builder member, PeerOverview overview) {
+        return member.setName(overview.getStatus().getName())
+                .setOverview(overview)
+                .build();
+    }
+
+    private static String reason(Throwable failure) {
+        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+        return cause instanceof PeerRefusal
+                ? "answers, but does not say how it is: it is starting, busy, or older than this peer"
+                : "does not answer";
+    }
+
+    private static String json(ClusterOverview.Builder cluster) {
+        try {
+            return PRINTER.print(cluster) + "\n";
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private static PeerOverview decode(ByteString encoded) {
+        try {
+            return PeerOverview.parseFrom(encoded);
+        } catch (InvalidProtocolBufferException e) {
+            return PeerOverview.getDefaultInstance();
+        }
+    }
+}

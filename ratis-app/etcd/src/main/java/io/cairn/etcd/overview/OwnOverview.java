@@ -1,0 +1,61 @@
+package io.cairn.etcd.overview;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.admin.CallDurations;
+import io.cairn.api.admin.PeerOverview;
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.etcd.metrics.CallTimes;
+import io.cairn.log.metrics.MetricName;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * This peer's overview, available without authentication. Built only from its status and metrics, so that it reveals no
+ * more than they do. Thread-safe; accesses the disk.
+ */
+public final class OwnOverview implements Supplier<PeerOverview> {
+    private static final String KEYS = "etcdserverpb.KV";
+    private static final List<String> PORTS = List.of("client", "peer");
+
+    private final Supplier<PeerStatusResponse> status;
+    private final MetricRegistry registry;
+
+    public OwnOverview(Supplier<PeerStatusResponse> status, MetricRegistry registry) {
+        this.status = status;
+        this.registry = registry;
+    }
+
+    @Override
+    public PeerOverview get() {
+        PeerOverview.Builder overview = PeerOverview.newBuilder()
+                .setStatus(status.get())
+                .setDbInUseBytes((long) gauge("etcd_mvcc_db_total_size_in_use_in_bytes", 0))
+                .setDbMaxBytes((long) gauge("etcd_server_quota_backend_bytes", 0))
+                .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
+                .setReads(message(CallTimes.of(registry, KEYS, "Range")))
+                .setWrites(message(CallTimes.of(registry, KEYS, "Put", "DeleteRange", "Txn")));
+        for (String port : PORTS) {
+            double days = gauge(MetricName.of("cairn_certificate_days_left", "port", port), Double.NaN);
+            if (!Double.isNaN(days)) {
+                overview.putCertificateDaysLeft(port, days);
+            }
+        }
+        return overview.build();
+    }
+
+    private double gauge(String name, double otherwise) {
+        return registry.getMetrics().get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number
+                ? number.doubleValue()
+                : otherwise;
+    }
+
+    private static CallDurations message(CallTimes times) {
+        return CallDurations.newBuilder()
+                .addAllUpToMicros(times.upToMicros())
+                .addAllCounts(times.counts())
+                .setTotalMicros(times.totalMicros())
+                .build();
+    }
+}

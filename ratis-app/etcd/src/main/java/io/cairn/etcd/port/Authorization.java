@@ -1,0 +1,116 @@
+package io.cairn.etcd.port;
+
+import io.cairn.etcd.auth.Tokens;
+import io.cairn.etcd.port.MethodRules.Rule;
+import io.cairn.etcd.rpc.Caller;
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.etcd.rpc.Origin;
+import io.cairn.log.ClientId;
+import io.cairn.log.Reads;
+import io.cairn.log.Requester;
+import io.cairn.statemachine.Principal;
+import io.cairn.statemachine.TokenKey;
+import io.cairn.statemachine.command.RequiredPermission;
+import io.cairn.statemachine.store.View;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/** Identifies the caller and enforces {@link MethodRules}, for both network and in-process calls. */
+final class Authorization implements ServerInterceptor {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final String BEARER = "Bearer ";
+
+    private final Reads reads;
+    private final Tokens tokens;
+
+    Authorization(Reads reads, Tokens tokens) {
+        this.reads = reads;
+        this.tokens = tokens;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        TokenKey key = reads.tokenKey();
+        Rule rule = key == null ? Rule.UNASKED : MethodRules.of(call.getMethodDescriptor());
+        if (key == null || rule == Rule.UNASKED) {
+            return Contexts.interceptCall(anonymous(call, headers, false).context(), call, headers, next);
+        }
+        Caller caller;
+        EtcdError refused;
+        try (View view = reads.local()) {
+            caller = identify(call, headers, key, view);
+            refused = refuse(caller, rule, view);
+        }
+        if (refused != null) {
+            call.close(refused.status(), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        return Contexts.interceptCall(caller.context(), call, headers, next);
+    }
+
+    private static @Nullable EtcdError refuse(Caller caller, @Nullable Rule rule, View view) {
+        if (rule == null) {
+            return EtcdError.PERMISSION_DENIED;
+        }
+        return switch (rule) {
+            case UNASKED, HANDLER -> null;
+            case ANYBODY -> caller.unknownToken() ? EtcdError.INVALID_TOKEN : null;
+            case USER -> caller.refuse(view, RequiredPermission.USER);
+            case ADMIN -> caller.refuse(view, RequiredPermission.ADMIN);
+        };
+    }
+
+    /**
+     * A token takes precedence over a certificate. JSON gateway calls carry no certificate: it would not be their
+     * client's.
+     */
+    private Caller identify(ServerCall<?, ?> call, Metadata headers, TokenKey key, View view) {
+        String token = token(headers);
+        if (token == null) {
+            String name = call.getAttributes().get(ClientProtocols.COMMON_NAME);
+            return name == null ? anonymous(call, headers, false) : user(new Principal(name, 0));
+        }
+        Principal principal = tokens.identify(token, key, view.auth());
+        return principal == null ? anonymous(call, headers, true) : user(principal);
+    }
+
+    private static Caller user(Principal principal) {
+        return new Caller(principal, false, requester(new ClientId.User(principal.user())));
+    }
+
+    private static Caller anonymous(ServerCall<?, ?> call, Metadata headers, boolean unknownToken) {
+        InetSocketAddress address = Origin.address(call, headers);
+        return new Caller(
+                null, unknownToken, requester(address == null ? ClientId.LOCAL : new ClientId.Connection(address)));
+    }
+
+    /** gRPC cancels a call's context when its client cancels or disconnects, and at its deadline. */
+    private static Requester requester(ClientId client) {
+        return new Requester(client, Context.current()::isCancelled);
+    }
+
+    private static @Nullable String token(Metadata headers) {
+        String token = first(headers, TOKEN);
+        if (token != null) {
+            return token;
+        }
+        String authorization = first(headers, AUTHORIZATION);
+        return authorization != null && authorization.startsWith(BEARER)
+                ? authorization.substring(BEARER.length())
+                : authorization;
+    }
+
+    private static @Nullable String first(Metadata headers, Metadata.Key<String> key) {
+        Iterable<String> all = headers.getAll(key);
+        return all == null ? null : all.iterator().next();
+    }
+}

@@ -1,0 +1,154 @@
+package io.cairn.etcd.port;
+
+import io.cairn.api.session.SessionGrpc;
+import io.cairn.etcd.rpc.EtcdError;
+import io.cairn.etcd.rpc.MaxStaleness;
+import io.cairn.etcd.rpc.PeerInfo;
+import io.grpc.Contexts;
+import io.grpc.InternalMetadata;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Rejects calls that this peer cannot serve in its current role, before reading their message. */
+final class RoleInterceptor implements ServerInterceptor {
+    private static final Metadata.Key<String> HAS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Read as bytes, because conversion to a string would lose non-ASCII data. */
+    private static final Metadata.Key<byte[]> CLIENT_API_VERSION =
+            InternalMetadata.keyOf("client-api-version", new AsSent());
+
+    /** Methods that etcd's learners serve. The KV service further restricts ranges to serializable ones. */
+    private static final Set<String> FOR_LEARNERS =
+            Set.of("etcdserverpb.KV/Range", "etcdserverpb.Maintenance/Status", "etcdserverpb.Maintenance/Snapshot");
+
+    private static final Set<String> READS_OF_KEYS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/Txn");
+
+    private static final String OWN_SERVICES = "cairn.";
+
+    /** Methods served before the peer has caught up. */
+    private static final Set<String> FROM_THE_START =
+            Set.of("etcdserverpb.Maintenance/Status", "cairn.v1.Admin/Status");
+
+    private final PeerInfo peer;
+    private final BooleanSupplier learner;
+    private final LeaderLoss leaderLoss;
+    private final OpenStreams streams;
+    private volatile boolean open;
+
+    RoleInterceptor(PeerInfo peer, BooleanSupplier learner, LeaderLoss leaderLoss, OpenStreams streams) {
+        this.peer = peer;
+        this.learner = learner;
+        this.leaderLoss = leaderLoss;
+        this.streams = streams;
+    }
+
+    /** Starts admitting calls, once the peer has caught up. */
+    void open() {
+        open = true;
+    }
+
+    /** Ends streams and waiting calls on shutdown, so that their clients fail over. */
+    void endStreams() {
+        streams.stop();
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        EtcdError error = check(call.getMethodDescriptor(), headers);
+        if (error == null) {
+            if (MaxStaleness.isAskedFor(headers)) {
+                return bounded(call, headers, next);
+            }
+            return OpenStreams.isStream(call.getMethodDescriptor())
+                    ? streams.start(call, headers, next, needsLeader(headers))
+                    : next.startCall(call, headers);
+        }
+        call.close(error.status(), new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    /**
+     * Staleness bounds apply only to unary key reads. Other calls are rejected rather than served without the bound.
+     */
+    private static <Q, R> ServerCall.Listener<Q> bounded(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        Duration atMost = MaxStaleness.read(headers);
+        boolean read = READS_OF_KEYS.contains(call.getMethodDescriptor().getFullMethodName());
+        if (atMost != null && read) {
+            return Contexts.interceptCall(MaxStaleness.context(atMost), call, headers, next);
+        }
+        String why = read ? " must be a number of milliseconds" : " is only for Range and Txn";
+        call.close(Status.INVALID_ARGUMENT.withDescription("cairn: " + MaxStaleness.NAME + why), new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    private @Nullable EtcdError check(MethodDescriptor<?, ?> called, Metadata headers) {
+        String method = called.getFullMethodName();
+        if (!open && !FROM_THE_START.contains(method)) {
+            return EtcdError.NOT_READY;
+        }
+        if (learner.getAsBoolean() && !FOR_LEARNERS.contains(method) && !isAdministration(called)) {
+            return EtcdError.LEARNER;
+        }
+        byte[] version = first(headers, CLIENT_API_VERSION);
+        if (version != null && !isUtf8(version)) {
+            return EtcdError.CLIENT_API_VERSION;
+        }
+        return needsLeader(headers) && !hasLeader(called) ? EtcdError.NO_LEADER : null;
+    }
+
+    private static boolean isAdministration(MethodDescriptor<?, ?> called) {
+        return called.getFullMethodName().startsWith(OWN_SERVICES)
+                && !SessionGrpc.SERVICE_NAME.equals(called.getServiceName());
+    }
+
+    /** More lenient for streams, because etcd clients treat a rejected watch as permanently ended. */
+    private boolean hasLeader(MethodDescriptor<?, ?> called) {
+        return called.getType() == MethodType.BIDI_STREAMING ? !leaderLoss.isLost() : peer.leaderId() != 0;
+    }
+
+    private static boolean needsLeader(Metadata headers) {
+        return "true".equals(first(headers, HAS_LEADER));
+    }
+
+    /** etcd looks at the first of several values, where {@link Metadata#get} takes the last. */
+    private static <T> @Nullable T first(Metadata headers, Metadata.Key<T> key) {
+        Iterable<T> all = headers.getAll(key);
+        return all == null ? null : all.iterator().next();
+    }
+
+    private static boolean isUtf8(byte[] text) {
+        try {
+            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(text));
+            return true;
+        } catch (CharacterCodingException e) {
+            return false;
+        }
+    }
+
+    private static final class AsSent implements InternalMetadata.TrustedAsciiMarshaller<byte[]> {
+        @Override
+        public byte[] toAsciiString(byte[] value) {
+            return value;
+        }
+
+        @Override
+        public byte[] parseAsciiString(byte[] sent) {
+            return sent;
+        }
+    }
+}

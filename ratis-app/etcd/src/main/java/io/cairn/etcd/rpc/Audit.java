@@ -1,0 +1,41 @@
+package io.cairn.etcd.rpc;
+
+import io.cairn.statemachine.Principal;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs one line for each operator change and each rejected login: user, origin and action. Created when the handler
+ * runs, written once the outcome is known.
+ *
+ * @param who null if anonymous
+ */
+public record Audit(@Nullable Principal who, String from) {
+    private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
+
+    /** Clients choose the names, and must not be able to inject log lines with them. */
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
+
+    private static final int NAME_MAX = 200;
+
+    public static Audit ofCall() {
+        return new Audit(Caller.ofCall().principal(), Origin.ofCall());
+    }
+
+    /** @param change shown by its {@code toString}, which must hold no secret */
+    public void changed(Object change) {
+        LOG.info(
+                "{} by {} from {}", printable(change.toString()), who == null ? "nobody" : printable(who.user()), from);
+    }
+
+    public void refusedLogin(String user) {
+        LOG.warn("refused a login as {} from {}", printable(user), from);
+    }
+
+    private static String printable(String text) {
+        String line = CONTROL.matcher(text).replaceAll("?");
+        return line.length() <= NAME_MAX ? line : line.substring(0, NAME_MAX) + "...";
+    }
+}

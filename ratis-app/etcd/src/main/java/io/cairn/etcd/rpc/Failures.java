@@ -1,0 +1,78 @@
+package io.cairn.etcd.rpc;
+
+import io.cairn.common.LogThrottle;
+import io.cairn.etcd.budget.SpoolException;
+import io.cairn.log.MemberControl.MemberRefusal;
+import io.cairn.log.Reads.TooStaleException;
+import io.cairn.log.UnavailableException;
+import io.cairn.statemachine.FaultException;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Maps exceptions to client-facing statuses and decides which are fatal. Thread-safe. */
+public final class Failures {
+    private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+
+    private final Consumer<Throwable> failStop;
+    private final LogThrottle unforeseen = new LogThrottle();
+
+    /**
+     * @param failStop receives failures that leave the peer's state in doubt: a {@link FaultException}. Any other
+     *     failure, even of the JVM, ends its call only: serving a call changes no state
+     */
+    public Failures(Consumer<Throwable> failStop) {
+        this.failStop = failStop;
+    }
+
+    /** Returns the status to respond with; logs the failure or stops the peer if necessary. */
+    public StatusRuntimeException answerTo(Throwable thrown) {
+        Throwable cause = unwrapped(thrown);
+        if (cause instanceof StatusRuntimeException decided) {
+            return decided;
+        }
+        if (cause instanceof UnavailableException unavailable) {
+            return EtcdError.of(unavailable.reason()).exception();
+        }
+        if (cause instanceof TooStaleException stale) {
+            return Status.UNAVAILABLE.withDescription(stale.getMessage()).asRuntimeException();
+        }
+        if (cause instanceof MemberRefusal refusal) {
+            return EtcdError.of(refusal.reason()).exception();
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return EtcdError.TOO_MANY_REQUESTS.exception();
+        }
+        if (cause instanceof SpoolException full) {
+            return Status.RESOURCE_EXHAUSTED.withDescription(full.getMessage()).asRuntimeException();
+        }
+        if (cause instanceof TimeoutException) {
+            return EtcdError.TIMED_OUT.exception();
+        }
+        if (cause instanceof FaultException) {
+            failStop.accept(cause);
+        } else {
+            // This is a bug, so the stack trace is needed; but a client may trigger it with every request.
+            unforeseen.log(
+                    line -> LOG.error(line, cause),
+                    "A client's call failed in a way that was not foreseen; the peer goes on");
+        }
+        return Status.UNKNOWN
+                .withDescription(
+                        "cairn: unexpected " + cause.getClass().getSimpleName() + "; see the log of the server")
+                .asRuntimeException();
+    }
+
+    private static Throwable unwrapped(Throwable thrown) {
+        Throwable cause = thrown;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+}

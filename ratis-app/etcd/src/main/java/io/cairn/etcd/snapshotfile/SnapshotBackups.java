@@ -1,0 +1,111 @@
+package io.cairn.etcd.snapshotfile;
+
+import io.cairn.etcd.snapshotfile.BackupSource.Kept;
+import io.cairn.log.SnapshotControl;
+import io.cairn.log.UnavailableException;
+import io.cairn.statemachine.Restore;
+import io.cairn.statemachine.snapshot.Manifest;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.snapshot.SnapshotStore.Pin;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.StoredState;
+import io.cairn.statemachine.store.View;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Backups of the live state: a single file built from a view, or a snapshot that is pinned while it is read. */
+public final class SnapshotBackups implements BackupSource {
+    /** A concurrent snapshot may retire the newest one between two steps here. */
+    private static final int TRIES = 3;
+
+    private final SnapshotStore checkpoints;
+    private final SnapshotControl snapshots;
+    private final Supplier<View> views;
+
+    /** @param views of the live state */
+    public SnapshotBackups(SnapshotStore checkpoints, SnapshotControl snapshots, Supplier<View> views) {
+        this.checkpoints = checkpoints;
+        this.snapshots = snapshots;
+        this.views = views;
+    }
+
+    @Override
+    public CompletableFuture<Backup> open() {
+        return CompletableFuture.completedFuture(new SnapshotFile(views.get()));
+    }
+
+    /** Retries with a newer snapshot if a compaction happens between taking the snapshot and the view. */
+    @Override
+    public CompletableFuture<Kept> keep() {
+        return keep(TRIES);
+    }
+
+    private CompletableFuture<Kept> keep(int tries) {
+        return snapshots.create().thenCompose(created -> {
+            Pin pin = pinNewest();
+            StoredState state;
+            try {
+                state = Store.readState(pin.snapshot().files());
+            } catch (IOException | RuntimeException e) {
+                pin.close();
+                return CompletableFuture.failedFuture(e);
+            }
+            View view = views.get();
+            boolean fits = view.compactedRevision() == state.compactedRevision() && view.revision() >= state.revision();
+            if (fits) {
+                return CompletableFuture.completedFuture(new KeptSnapshot(checkpoints, pin, state, view));
+            }
+            view.close();
+            pin.close();
+            return tries > 1 ? keep(tries - 1) : CompletableFuture.failedFuture(notReady());
+        });
+    }
+
+    private static UnavailableException notReady() {
+        return new UnavailableException(UnavailableException.Reason.NOT_READY);
+    }
+
+    private Pin pinNewest() {
+        for (int i = 0; i < TRIES; i++) {
+            Snapshot newest = checkpoints.newest();
+            @Nullable Pin pin = newest == null ? null : checkpoints.pin(newest);
+            if (pin != null) {
+                return pin;
+            }
+        }
+        throw notReady();
+    }
+
+    /** A pinned snapshot and a live view with the same compacted revision, so their hashes are comparable. */
+    record KeptSnapshot(SnapshotStore checkpoints, Pin pin, StoredState state, View view) implements Kept {
+        @Override
+        public Manifest manifest() {
+            return pin.snapshot().manifest();
+        }
+
+        @Override
+        public List<Restore> lineage() {
+            return view.lineage();
+        }
+
+        @Override
+        public int hash() {
+            return ((View.HashResult.Hash) view.hash(state.revision())).hash();
+        }
+
+        @Override
+        public byte[] read(String file, long offset, int length) throws IOException {
+            return checkpoints.read(pin.snapshot(), file, offset, length);
+        }
+
+        @Override
+        public void close() {
+            view.close();
+            pin.close();
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.cairn.etcd.space;
+
+import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.etcd.space.CompactionRule.PeriodicRule;
+import io.cairn.etcd.space.CompactionRule.RevisionRule;
+import io.cairn.log.Proposals;
+import io.cairn.log.Requester;
+import io.cairn.statemachine.command.Command.Compact;
+import io.cairn.statemachine.command.Outcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compacts according to a rule while this peer is leader. A compaction proposed by one leader and appended by a later
+ * one is harmless: the revision has only become older, and an already compacted one is rejected.
+ */
+public final class AutoCompactor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoCompactor.class);
+
+    private final CompactionRule rule;
+    private final LongSupplier nanos;
+    private final LongSupplier revision;
+    private final BooleanSupplier leads;
+    private final BooleanSupplier authenticates;
+    private final Proposals proposals;
+    private volatile Future<?> schedule = CompletableFuture.completedFuture(null);
+
+    AutoCompactor(
+            CompactionRule rule,
+            LongSupplier nanos,
+            LongSupplier revision,
+            BooleanSupplier leads,
+            BooleanSupplier authenticates,
+            Proposals proposals) {
+        this.rule = rule;
+        this.nanos = nanos;
+        this.revision = revision;
+        this.leads = leads;
+        this.authenticates = authenticates;
+        this.proposals = proposals;
+    }
+
+    /**
+     * @param revision the store's current revision
+     * @param leads whether this peer is the one to compact
+     * @param authenticates whether authentication is on
+     */
+    public static AutoCompactor of(
+            AutoCompaction settings,
+            LongSupplier revision,
+            BooleanSupplier leads,
+            BooleanSupplier authenticates,
+            Proposals proposals) {
+        CompactionRule rule = settings.mode() == AutoCompaction.Mode.REVISION
+                ? new RevisionRule(settings.revisions())
+                : new PeriodicRule(settings.period(), System.nanoTime());
+        return new AutoCompactor(rule, System::nanoTime, revision, leads, authenticates, proposals);
+    }
+
+    public void start() {
+        schedule = SharedScheduler.every(rule.every(), this::poll);
+    }
+
+    /** A failed compaction is retried at the next check. */
+    void poll() {
+        long to = rule.due(nanos.getAsLong(), revision.getAsLong(), leads.getAsBoolean());
+        if (to != CompactionRule.NOTHING) {
+            compact(to);
+        }
+    }
+
+    private void compact(long to) {
+        CompletableFuture<Outcome> compacted =
+                proposals.propose(new Compact(to, authenticates.getAsBoolean()), Requester.CLUSTER);
+        compacted.whenCompleteAsync(
+                (outcome, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("automatic compaction to {} failed: {}", to, failure.toString());
+                        return;
+                    }
+                    boolean refused = outcome instanceof Outcome.Rejected rejected
+                            && rejected.reason() != Outcome.Reason.COMPACTED;
+                    if (refused) {
+                        LOG.warn("automatic compaction to {} refused: {}", to, outcome);
+                    } else {
+                        LOG.info("compacted automatically to {}", to);
+                        rule.done(nanos.getAsLong(), to);
+                    }
+                },
+                SharedScheduler::execute);
+    }
+
+    @Override
+    public void close() {
+        schedule.cancel(false);
+    }
+}

@@ -1,0 +1,105 @@
+package io.cairn.etcd.space;
+
+import io.cairn.common.CloseStack;
+import io.cairn.log.FailStop;
+import io.cairn.log.Proposals;
+import io.cairn.log.Replica;
+import io.cairn.log.ReplicatedLog;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.View;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the store small: the quota, automatic compaction, garbage collection and defragmentation. */
+public final class Housekeeping implements AutoCloseable {
+    /** Longer than a restart takes, even with a supervisor's restart delay. */
+    private static final Duration GONE_AFTER = Duration.ofMinutes(1);
+
+    private final ReplicatedLog log;
+    private final LiveSize size;
+    private final GarbageCollector garbage;
+    private final Defragmenter defragmenter;
+    private final Quota quota;
+    private final @Nullable AutoCompactor autoCompactor;
+
+    /** @param watched the last revision that was delivered to watches; later ones are not collected */
+    public Housekeeping(
+            ReplicatedLog log,
+            Proposals proposals,
+            long quotaBytes,
+            AutoCompaction compaction,
+            LongSupplier watched,
+            FailStop failStop) {
+        this.log = log;
+        Store store = log.store();
+        Replica replica = log.replica();
+        size = new LiveSize(store);
+        garbage = new GarbageCollector(store, watched, failStop);
+        defragmenter = new Defragmenter(store, proposals, failStop);
+        Quota.Inputs inputs = new Quota.Inputs(
+                size, () -> read(View::compactedRevision), store::alarms, replica.disk(), this::isGone, defragmenter);
+        quota = new Quota(replica.memberId(), quotaBytes, inputs, proposals, failStop);
+        autoCompactor = compaction.mode() == AutoCompaction.Mode.OFF
+                ? null
+                : AutoCompactor.of(
+                        compaction,
+                        () -> read(View::revision),
+                        replica.raft()::leadsReady,
+                        () -> store.tokenKey() != null,
+                        proposals);
+    }
+
+    private long read(ToLongFunction<View> field) {
+        try (View view = log.local()) {
+            return field.applyAsLong(view);
+        }
+    }
+
+    /** Only the leader can tell; always false on followers. */
+    private boolean isGone(long member) {
+        Replica replica = log.replica();
+        return replica.raft().leadsReady() && replica.silentMillis(member) >= GONE_AFTER.toMillis();
+    }
+
+    public StoreSize size() {
+        return size;
+    }
+
+    public PhysicalCompaction compaction() {
+        return garbage;
+    }
+
+    public Defragmentation defragmentation() {
+        return defragmenter;
+    }
+
+    /** The way into the log that refuses commands which would exceed the quota. */
+    public Proposals proposals() {
+        return quota;
+    }
+
+    /** Call once the peer has joined its cluster. */
+    public void start() {
+        garbage.start();
+        quota.start();
+        if (autoCompactor != null) {
+            autoCompactor.start();
+        }
+    }
+
+    /** Stops proposing commands. */
+    public void stop() {
+        if (autoCompactor != null) {
+            autoCompactor.close();
+        }
+        quota.close();
+    }
+
+    /** Must be called before the store is closed. */
+    @Override
+    public void close() {
+        CloseStack.inOrder(this::stop, defragmenter, garbage);
+    }
+}

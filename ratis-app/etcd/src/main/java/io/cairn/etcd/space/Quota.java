@@ -1,0 +1,250 @@
+package io.cairn.etcd.space;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Wakeup;
+import io.cairn.log.DiskHeadroom;
+import io.cairn.log.FailStop;
+import io.cairn.log.Proposals;
+import io.cairn.log.Requester;
+import io.cairn.log.UnavailableException;
+import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Growth;
+import io.cairn.statemachine.command.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the store within its quota and the available disk space. Commands that would grow it are rejected before they
+ * reach the log; the replicated alarm makes all other peers reject them too. While this peer's alarm is active, it
+ * defragments periodically to reclaim what clients delete and compact, and then clears the alarm.
+ */
+public final class Quota implements Proposals, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Quota.class);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Minimum interval between defragmentations. */
+    private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(5);
+
+    private static final Duration RECLAIM_TIMEOUT = Duration.ofHours(1);
+
+    /** Limits defragmentation to a twentieth of the time. */
+    private static final int RECLAIM_PAUSE = 20;
+
+    /** Room for the new files, and as much again for concurrent writes. */
+    private static final int FILES_TWICE = 2;
+
+    private final long ownId;
+    private final QuotaRule rule;
+    private final Inputs inputs;
+    private final Proposals proposals;
+    private final FailStop failStop;
+    private final Wakeup wakeup = new Wakeup();
+    private final Thread thread;
+
+    /** Bytes admitted since the store's size was last checked. */
+    private final AtomicLong admitted = new AtomicLong();
+
+    private volatile long used;
+    private volatile boolean wanting;
+    private volatile boolean closed;
+    private boolean told;
+    private long nextReclaim = System.nanoTime();
+    private long reclaimedRevision = -1;
+
+    /**
+     * The dependencies of the quota check. All are thread-safe.
+     *
+     * @param size the store's size
+     * @param compacted the compacted revision
+     * @param alarms the active alarms; cheap to call
+     * @param gone whether this peer, as leader, knows that a member has long been unresponsive
+     */
+    public record Inputs(
+            StoreSize size,
+            LongSupplier compacted,
+            Supplier<List<Alarm>> alarms,
+            DiskHeadroom disk,
+            LongPredicate gone,
+            Defragmentation defragmentation) {}
+
+    public Quota(long ownId, long quotaBytes, Inputs inputs, Proposals proposals, FailStop failStop) {
+        this.ownId = ownId;
+        this.rule = new QuotaRule(quotaBytes);
+        this.inputs = inputs;
+        this.proposals = proposals;
+        this.failStop = failStop;
+        this.thread = DaemonThreads.of("quota", this::run);
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    @Override
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+        long growth = Growth.of(command);
+        if (growth > 0) {
+            // Check the disk too, because raising the alarm takes a moment.
+            if (inputs.disk().refuses()
+                    || inputs.alarms().get().stream().anyMatch(a -> a.type() == Alarm.Type.NOSPACE)) {
+                return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
+            }
+            if (rule.isFull(used, admitted.get() + growth)) {
+                wanting = true;
+                wakeup.wake();
+                return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
+            }
+            admitted.addAndGet(growth);
+        }
+        CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
+        outcome.whenComplete((applied, failure) -> {
+            // Otherwise a flood of refused writes would raise the alarm for everybody.
+            if (failure instanceof UnavailableException refusal
+                    && refusal.reason() == UnavailableException.Reason.TOO_MANY_REQUESTS) {
+                admitted.updateAndGet(bytes -> Math.max(0, bytes - growth));
+            }
+        });
+        return outcome;
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                poll();
+                wakeup.sleep(POLL_INTERVAL.toNanos());
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException unexpected) {
+            if (!closed) {
+                failStop.stop("watching the size of the store", unexpected);
+            }
+        }
+    }
+
+    private void poll() throws InterruptedException {
+        admitted.set(0);
+        used = inputs.size().bytes();
+        Alarm own = inputs.alarms().get().stream()
+                .filter(a -> a.is(ownId, Alarm.Type.NOSPACE))
+                .findFirst()
+                .orElse(null);
+        boolean full = wanting || rule.isFull(used, 0);
+        wanting = false;
+        if (own == null && (full || inputs.disk().refuses())) {
+            raise(full);
+        } else if (own != null && own.automatic()) {
+            giveSpaceBack();
+        }
+        clearOfGone();
+    }
+
+    private void raise(boolean full) throws InterruptedException {
+        if (full && !told) {
+            LOG.error("the store has {} bytes, its quota is {}: refusing what makes it grow", used, rule.bytes());
+        }
+        told = true;
+        set(ownId, true);
+    }
+
+    /**
+     * A peer that went down with a full disk may never return, and must not block writes. If it does return, it raises
+     * its alarm again.
+     */
+    private void clearOfGone() throws InterruptedException {
+        for (Alarm alarm : inputs.alarms().get()) {
+            boolean its = alarm.type() == Alarm.Type.NOSPACE && alarm.automatic() && alarm.member() != ownId;
+            if (its && inputs.gone().test(alarm.member())) {
+                LOG.warn("clearing the alarm NOSPACE of {}: it is down", Long.toHexString(alarm.member()));
+                set(alarm.member(), false);
+            }
+        }
+    }
+
+    private void giveSpaceBack() throws InterruptedException {
+        if (mayReclaim() && System.nanoTime() - nextReclaim >= 0) {
+            reclaimedRevision = inputs.compacted().getAsLong();
+            long start = System.nanoTime();
+            await(inputs.defragmentation().defragment(), RECLAIM_TIMEOUT);
+            long took = System.nanoTime() - start;
+            nextReclaim = System.nanoTime() + Math.max(RECLAIM_INTERVAL.toNanos(), RECLAIM_PAUSE * took);
+            used = inputs.size().bytes();
+        }
+        if (rule.isClear(used) && !inputs.disk().refuses()) {
+            LOG.warn(
+                    "the store has {} bytes of {} again, and the disk has room: clearing the alarm",
+                    used,
+                    rule.bytes());
+            told = false;
+            set(ownId, false);
+        }
+    }
+
+    /**
+     * Defragmentation writes all new files before deleting the old ones, which snapshots retain for a while. The disk
+     * must have room for that, and there must be something to gain.
+     */
+    private boolean mayReclaim() {
+        return inputs.disk().has(FILES_TWICE * inputs.size().bytesOnDisk())
+                && (inputs.disk().refuses()
+                        ? inputs.compacted().getAsLong() != reclaimedRevision
+                        : !rule.isClear(used));
+    }
+
+    /** A failure is harmless: the next check retries. */
+    private void set(long member, boolean active) throws InterruptedException {
+        await(
+                proposals.propose(new SetAlarm(new Alarm(member, Alarm.Type.NOSPACE, true), active), Requester.CLUSTER),
+                REQUEST_TIMEOUT);
+    }
+
+    private static void await(CompletableFuture<?> future, Duration within) throws InterruptedException {
+        try {
+            future.get(within.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("not done now", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            thread.join(REQUEST_TIMEOUT.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * The thresholds for raising and clearing the alarm.
+     *
+     * @param bytes the size at which growth is rejected
+     */
+    record QuotaRule(long bytes) {
+        /** Usage must fall 10% below the quota, or the alarm would flap with every put. */
+        private static final double CLEAR_BELOW = 0.9;
+
+        boolean isFull(long used, long more) {
+            return used + more >= bytes;
+        }
+
+        boolean isClear(long used) {
+            return used < CLEAR_BELOW * bytes;
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.cairn.etcd.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.cairn.common.Bytes;
+import io.cairn.etcd.rpc.FakeUsers;
+import io.cairn.statemachine.PasswordHash;
+import io.cairn.statemachine.Principal;
+import io.cairn.statemachine.TokenKey;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class SimpleTokensTest {
+    private static final Duration LIFETIME = Duration.ofSeconds(300);
+    private static final TokenKey KEY = new TokenKey(Bytes.utf8("a key of some length"));
+    private static final PasswordHash HASH = new PasswordHash(Bytes.utf8("$2a$10$the-hash-of-eve"));
+
+    private final Map<String, PasswordHash> users = new HashMap<>(Map.of("eve", HASH, "bob", HASH));
+    private long seconds = 1_000_000;
+    private final SimpleTokens tokens = peer();
+
+    /** Peers share only the clock, the users and the key. */
+    private SimpleTokens peer() {
+        return new SimpleTokens(LIFETIME, () -> seconds * 1000, () -> TimeUnit.SECONDS.toNanos(seconds));
+    }
+
+    private @Nullable Principal identify(SimpleTokens by, String token) {
+        return by.identify(token, KEY, new FakeUsers(users, 1));
+    }
+
+    @Test
+    void shouldBeGoodOnEveryPeerAndAfterARestart() {
+        String token = tokens.issue(KEY, "eve", HASH, 1);
+        Principal eve = new Principal("eve", HASH.id());
+        assertEquals(eve, identify(tokens, token));
+        assertEquals(eve, identify(peer(), token));
+    }
+
+    @Test
+    void shouldEndAWhileAfterTheLastUse() {
+        String token = tokens.issue(KEY, "eve", HASH, 1);
+        for (int i = 0; i < 10; i++) {
+            assertNotNull(identify(tokens, token), "use " + i);
+            seconds += 299;
+        }
+        seconds += 2;
+        assertNull(identify(tokens, token));
+        assertNull(identify(peer(), token), "a peer that never saw it goes by the time it was made");
+    }
+
+    @Test
+    void shouldAllowForClocksThatDiffer() {
+        String token = tokens.issue(KEY, "eve", HASH, 1);
+        seconds -= 200;
+        assertNotNull(identify(peer(), token));
+        seconds -= 200;
+        assertNull(identify(peer(), token));
+    }
+
+    @Test
+    void shouldEndWithThePasswordTheUserAndTheKey() {
+        String token = tokens.issue(KEY, "eve", HASH, 1);
+        assertNotNull(identify(tokens, token));
+        assertNull(tokens.identify(token, new TokenKey(Bytes.utf8("another")), new FakeUsers(users, 1)));
+        users.put("eve", new PasswordHash(Bytes.utf8("$2a$10$another-hash-of-eve")));
+        assertNull(identify(peer(), token));
+        users.put("eve", PasswordHash.NONE);
+        assertNull(identify(peer(), token));
+        users.remove("eve");
+        assertNull(identify(peer(), token));
+    }
+
+    @Test
+    void shouldNotBeMadeByOthers() {
+        String token = tokens.issue(KEY, "eve", HASH, 1);
+        String signature = token.substring(token.indexOf('.'));
+        String bobs = tokens.issue(KEY, "bob", HASH, 1);
+        for (String forged : List.of(
+                "",
+                ".",
+                "..",
+                "eve",
+                "not base 64.\u00e4",
+                token.substring(1),
+                token.substring(0, token.length() - 4),
+                token + token,
+                signature,
+                bobs.substring(0, bobs.indexOf('.')) + signature)) {
+            assertNull(identify(peer(), forged), forged);
+        }
+        assertNull(identify(peer(), tokens.issue(new TokenKey(Bytes.utf8("guessed")), "eve", HASH, 1)));
+    }
+}

@@ -1,0 +1,24 @@
+package io.cairn.etcd.budget;
+
+import java.nio.file.Path;
+
+/** Budgets for tests. Spool files have no names, so they need no directory of their own. */
+public final class TestBudgets {
+    public static final SpoolDisk DISK = SpoolDisk.keepingFree(Path.of(System.getProperty("java.io.tmpdir")), 0);
+
+    private TestBudgets() {}
+
+    /** Too large for a test to notice. */
+    public static PortBudgets ample() {
+        return of(256 << 20, 256 << 20, 256 << 20);
+    }
+
+    public static PortBudgets of(long connections, long requests, long responses) {
+        return new PortBudgets("client", new PortBudgets.Sizes(connections, requests, responses), DISK);
+    }
+
+    public static PortBudgets withDisk(long responses, long diskBytes) {
+        SpoolDisk disk = new SpoolDisk(DISK.directory(), used -> diskBytes);
+        return new PortBudgets("client", new PortBudgets.Sizes(4 << 20, 8 << 20, responses), disk);
+    }
+}

@@ -1,0 +1,189 @@
+package io.cairn.etcd.lease;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.log.Requester;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.raft.ScriptedLog;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Lease;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Command.LeaseExpire;
+import io.cairn.statemachine.command.Command.LeaseGrant;
+import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.StoreOptions;
+import io.cairn.statemachine.store.View;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+
+/** A keeper over a real store, with a scripted clock, log and barrier. */
+final class KeeperRun implements AutoCloseable {
+    static final long EXTENSION_SECONDS = 1;
+
+    /** A proposed expiry that waits for the test. */
+    record Proposed(LeaseExpire command, CompletableFuture<Outcome> outcome) {}
+
+    /** A request to the previous leader. */
+    record Asked(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> answers) {}
+
+    final ScriptedLog log = new ScriptedLog();
+    final AtomicLong millis = new AtomicLong(5_000);
+    final Queue<CompletableFuture<Long>> barriers = new ArrayDeque<>();
+    final Queue<Proposed> proposed = new ArrayDeque<>();
+    final List<String> stops = new ArrayList<>();
+    final Lessor keeper;
+    private final Store store;
+    /** The previous leader's term, or 0 if unknown. */
+    long termBefore;
+
+    final Queue<Asked> asked = new ArrayDeque<>();
+    Runnable whenViewed = () -> {};
+    private long index;
+    private long sequence;
+
+    KeeperRun(Path directory) throws IOException {
+        store = Store.open(directory, new StoreOptions(1 << 20, 1 << 20));
+        try (View view = store.view()) {
+            index = view.position().index();
+        }
+        Participant self = new Participant(1, "1", true);
+        store.applyConfiguration(new Position(1, ++index), new Configuration(List.of(self), List.of()));
+        log.term = 1;
+        keeper = new Lessor(
+                log,
+                this::view,
+                this::barrier,
+                term -> termBefore,
+                (term, leases, answers) -> asked.add(new Asked(term, leases, answers)),
+                (command, requester) -> propose((LeaseExpire) command, requester),
+                Duration.ofSeconds(EXTENSION_SECONDS),
+                (what, cause) -> stops.add(what),
+                millis::get);
+    }
+
+    private View view() {
+        View view = store.view();
+        whenViewed.run();
+        return view;
+    }
+
+    private CompletableFuture<Long> barrier() {
+        CompletableFuture<Long> barrier = new CompletableFuture<>();
+        barriers.add(barrier);
+        return barrier;
+    }
+
+    private CompletableFuture<Outcome> propose(LeaseExpire command, Requester requester) {
+        assertTrue(requester.isCluster(), "must not wait behind clients");
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        proposed.add(new Proposed(command, outcome));
+        return outcome;
+    }
+
+    KeeperRun lead(long term) {
+        log.term = term;
+        log.ready = true;
+        keeper.round();
+        return this;
+    }
+
+    void follow(long term) {
+        log.term = term;
+        log.ready = false;
+    }
+
+    List<Outcome> apply(Command... commands) {
+        Position position = new Position(log.term, ++index);
+        List<Applied> applied = store.apply(position, List.of(new Batch(1, 1, 1, ++sequence, List.of(commands))));
+        keeper.applied(index, applied);
+        return ((Applied.Executed) applied.get(0)).outcomes();
+    }
+
+    void grant(long id, long seconds) {
+        apply(new LeaseGrant(id, seconds));
+    }
+
+    void seconds(long more) {
+        millis.addAndGet(1000 * more);
+    }
+
+    /** Runs a round and returns the ids of the leases proposed for expiry since the last call. */
+    List<Long> round() {
+        keeper.round();
+        return proposed.stream().map(p -> p.command().id()).toList();
+    }
+
+    /** Executes what was proposed, as the log would. */
+    void commitProposed() {
+        Proposed next;
+        while ((next = proposed.poll()) != null) {
+            next.outcome().complete(apply(next.command()).get(0));
+        }
+    }
+
+    void failProposed() {
+        Proposed next;
+        while ((next = proposed.poll()) != null) {
+            next.outcome().completeExceptionally(new UnavailableException(UnavailableException.Reason.TIMED_OUT));
+        }
+    }
+
+    void confirm() {
+        CompletableFuture<Long> barrier = barriers.remove();
+        barrier.complete(index);
+    }
+
+    /** Returns the renewal's result, after completing as many barriers as it needs. */
+    long renew(long id) {
+        CompletableFuture<List<Long>> renewed = keeper.renew(List.of(id));
+        while (!barriers.isEmpty()) {
+            confirm();
+        }
+        return renewed.join().get(0);
+    }
+
+    List<Long> leases() {
+        try (View view = store.view()) {
+            return view.leases().stream().map(lease -> lease.id()).toList();
+        }
+    }
+
+    /** Index of the entry that granted a lease. */
+    long granted(long id) {
+        try (View view = store.view()) {
+            return view.leases().stream()
+                    .filter(lease -> lease.id() == id)
+                    .findFirst()
+                    .orElseThrow()
+                    .granted();
+        }
+    }
+
+    static UnavailableException.Reason reason(CompletableFuture<?> failed) {
+        try {
+            failed.join();
+            throw new AssertionError("did not fail");
+        } catch (CompletionException e) {
+            return ((UnavailableException) e.getCause()).reason();
+        }
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,133 @@
+package io.cairn.etcd.overview;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.google.protobuf.util.JsonFormat;
+import io.cairn.api.admin.ClusterOverview;
+import io.cairn.api.admin.MemberOverview;
+import io.cairn.api.admin.PeerOverview;
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.etcd.rpc.FakePeer;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.peer.PeerNetwork;
+import io.cairn.log.peer.PeerService;
+import io.cairn.log.peer.ScriptedTransport;
+import io.cairn.log.proto.OverviewRequest;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.proto.Refusal;
+import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Member;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Peer 1 queries peers 2, 3 and 4, whose responses are scripted. */
+class OverviewCollectorTest {
+    private static final long CLUSTER = 9;
+
+    private final FakePeer peer = new FakePeer();
+    private final ScriptedTransport transport = new ScriptedTransport();
+    private final PeerService service = new PeerService(1, () -> CLUSTER);
+    private volatile Configuration configuration = new Configuration(
+            List.of(
+                    new Participant(1, "1", true),
+                    new Participant(2, "2", true),
+                    new Participant(3, "3", true),
+                    new Participant(4, "4", false)),
+            List.of());
+    private final OverviewCollector survey = new OverviewCollector(
+            new PeerNetwork(1, () -> configuration, transport.calls(), service), () -> overview("n1"), peer);
+
+    @AfterEach
+    void closeViews() {
+        peer.assertNoViewLeft();
+    }
+
+    private static PeerOverview overview(String name) {
+        return PeerOverview.newBuilder()
+                .setStatus(PeerStatusResponse.newBuilder().setName(name))
+                .build();
+    }
+
+    private static ClusterOverview parsed(CompletableFuture<String> json) throws Exception {
+        ClusterOverview.Builder cluster = ClusterOverview.newBuilder();
+        JsonFormat.parser().merge(json.get(60, TimeUnit.SECONDS), cluster);
+        return cluster.build();
+    }
+
+    @Test
+    void shouldTellWhatEachMemberAnswersAndWhoIsSilent() throws Exception {
+        peer.members = List.of(new Member(3, "n3", List.of(), List.of(), true));
+        peer.alarms = List.of(new Alarm(1, Alarm.Type.NOSPACE, true), new Alarm(2, Alarm.Type.NOSPACE, true));
+        CompletableFuture<String> json = survey.get();
+        for (int i = 0; i < 3; i++) {
+            ScriptedTransport.Sent sent = transport.next();
+            switch (sent.address()) {
+                case "2" ->
+                    sent.answer(
+                            PeerResponse.newBuilder().setOverview(overview("n2").toByteString()));
+                case "3" -> sent.fail();
+                default ->
+                    sent.answer(PeerResponse.newBuilder()
+                            .setRefusal(Refusal.newBuilder().setReason(Refusal.Reason.NOT_READY)));
+            }
+        }
+        ClusterOverview cluster = parsed(json);
+        assertEquals(1, cluster.getAskedId());
+        assertEquals(List.of("NOSPACE"), cluster.getAlarmsList());
+        assertEquals(
+                List.of(
+                        MemberOverview.newBuilder()
+                                .setId(1)
+                                .setName("n1")
+                                .setVoter(true)
+                                .setOverview(overview("n1"))
+                                .build(),
+                        MemberOverview.newBuilder()
+                                .setId(2)
+                                .setName("n2")
+                                .setVoter(true)
+                                .setOverview(overview("n2"))
+                                .build(),
+                        MemberOverview.newBuilder()
+                                .setId(3)
+                                .setName("n3")
+                                .setVoter(true)
+                                .setSilence("does not answer")
+                                .build(),
+                        MemberOverview.newBuilder()
+                                .setId(4)
+                                .setSilence("answers, but does not say how it is: it is starting, busy, or older than"
+                                        + " this peer")
+                                .build()),
+                cluster.getMembersList());
+    }
+
+    @Test
+    void shouldTellOfItselfBeforeItBelongsToACluster() throws Exception {
+        configuration = Configuration.EMPTY;
+        peer.localFails = UnavailableException.Reason.NOT_READY;
+        ClusterOverview cluster = parsed(survey.get());
+        assertEquals(1, cluster.getMembersCount());
+        assertEquals("n1", cluster.getMembers(0).getName());
+        assertFalse(cluster.getMembers(0).getVoter());
+    }
+
+    @Test
+    void shouldAnswerOtherPeers() throws Exception {
+        byte[] request = PeerRequest.newBuilder()
+                .setTarget(1)
+                .setClusterId(CLUSTER)
+                .setOverview(OverviewRequest.getDefaultInstance())
+                .build()
+                .toByteArray();
+        PeerResponse answer = PeerResponse.parseFrom(service.handle(request).get(60, TimeUnit.SECONDS));
+        assertEquals(overview("n1"), answer.getOverview());
+    }
+}

@@ -1,0 +1,260 @@
+package io.cairn.etcd.rpc;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.ProbePeersResponse;
+import io.cairn.api.admin.Role;
+import io.cairn.api.etcd.ClusterGrpc;
+import io.cairn.api.etcd.KVGrpc;
+import io.cairn.api.etcd.LeaseGrpc;
+import io.cairn.api.etcd.MaintenanceGrpc;
+import io.cairn.etcd.admin.AdminService;
+import io.cairn.etcd.auth.AuthService;
+import io.cairn.etcd.auth.Passwords;
+import io.cairn.etcd.auth.SimpleTokens;
+import io.cairn.etcd.auth.Tokens;
+import io.cairn.etcd.budget.PortBudgets;
+import io.cairn.etcd.budget.TestBudgets;
+import io.cairn.etcd.concurrency.ElectionService;
+import io.cairn.etcd.concurrency.LockService;
+import io.cairn.etcd.gateway.CommonNameFilter;
+import io.cairn.etcd.gateway.Gateway;
+import io.cairn.etcd.http.ClientPort;
+import io.cairn.etcd.http.HttpEndpoints;
+import io.cairn.etcd.kv.KvService;
+import io.cairn.etcd.lease.LeaseService;
+import io.cairn.etcd.maintenance.AuthorizedMembers;
+import io.cairn.etcd.maintenance.ClusterService;
+import io.cairn.etcd.maintenance.HealthService;
+import io.cairn.etcd.maintenance.MaintenanceService;
+import io.cairn.etcd.metrics.KvCounts;
+import io.cairn.etcd.metrics.MetricsPage;
+import io.cairn.etcd.port.ClientServer;
+import io.cairn.etcd.traffic.TrafficMonitor;
+import io.cairn.etcd.watch.WatchPump;
+import io.cairn.etcd.watch.WatchService;
+import io.cairn.log.MemoryPlan;
+import io.cairn.log.metrics.SlowRequests;
+import io.cairn.log.transport.EventLoops;
+import io.cairn.tls.endpoint.LiveCredentials;
+import io.cairn.tls.endpoint.TlsEndpoint;
+import io.cairn.tls.endpoint.TlsProtocols;
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.Executable;
+
+/** The real client port on loopback, over a scripted peer. */
+public final class TestServer implements AutoCloseable {
+    public static final EventLoops LOOPS = new EventLoops();
+
+    public static final long QUOTA = 8L << 30;
+    private static final long CALL_SECONDS = 60;
+
+    public final FakePeer peer = new FakePeer();
+    public final MetricRegistry registry = new MetricRegistry();
+    public final Queue<Throwable> stops = new ConcurrentLinkedQueue<>();
+    public final ManagedChannel channel;
+    public final WatchPump pump;
+    private final Workers workers = new Workers();
+    private final Passwords passwords = new Passwords(4);
+    public final MaintenanceService maintenanceService;
+    private final HttpEndpoints http;
+    private final ClientServer server;
+    private final Gateway gateway;
+
+    public TestServer() {
+        this(Duration.ofMinutes(10), Duration.ofSeconds(1));
+    }
+
+    public TestServer(Duration progressEvery, Duration electionTimeout) {
+        this(progressEvery, electionTimeout, null, null, TestBudgets.ample(), Integer.MAX_VALUE);
+    }
+
+    /** @param streams maximum calls at once on one connection */
+    public TestServer(PortBudgets budgets, int streams) {
+        this(Duration.ofMinutes(10), Duration.ofSeconds(1), null, null, budgets, streams);
+    }
+
+    /** Uses TLS for both the port and the client. */
+    public TestServer(LiveCredentials tls, SslContext client) {
+        this(Duration.ofMinutes(10), Duration.ofSeconds(1), tls, client, TestBudgets.ample(), Integer.MAX_VALUE);
+    }
+
+    private TestServer(
+            Duration progressEvery,
+            Duration electionTimeout,
+            @Nullable LiveCredentials tls,
+            @Nullable SslContext client,
+            PortBudgets budgets,
+            int streams) {
+        pump = new WatchPump(peer::view, progressEvery, MemoryPlan.DEFAULT, (what, fault) -> stops.add(fault));
+        pump.start();
+        Tokens tokens = new SimpleTokens(Duration.ofMinutes(5));
+        BooleanSupplier learner = () -> peer.role == Role.LISTENER;
+        Failures failures = new Failures(stops::add);
+        Replies replies = new Replies(workers, failures, new SlowRequests(Duration.ofHours(1)), budgets.spools());
+        maintenanceService = new MaintenanceService(
+                new MaintenanceService.Parts(peer, peer, peer, peer, QUOTA, peer, peer, peer), replies);
+        RequestLimits limits = new RequestLimits(1_572_864, 128, streams);
+        List<BindableService> services = List.of(
+                new KvService(peer, peer, peer, peer, learner, limits, new KvCounts(registry), replies),
+                new LeaseService(peer, peer, peer, peer, budgets.renewals(), replies),
+                new LockService(peer, peer, peer, peer, pump, limits, replies),
+                new ElectionService(peer, peer, peer, peer, pump, limits, replies),
+                new WatchService(peer, pump, limits, budgets.spools(), failures),
+                maintenanceService,
+                new ClusterService(peer, peer, new AuthorizedMembers(peer, peer, replies), limits, replies),
+                new AuthService(peer, peer, peer, passwords, tokens, limits, replies),
+                new HealthService(),
+                new AdminService(
+                        peer,
+                        peer,
+                        peer,
+                        peer,
+                        peer,
+                        peer,
+                        new AuthorizedMembers(peer, peer, replies),
+                        () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
+                        "0.1.0",
+                        replies));
+        InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try {
+            http = HttpEndpoints.start(
+                    anyPort,
+                    PortBudgets.ofMetricsPort(TestBudgets.DISK),
+                    peer,
+                    peer,
+                    new MetricsPage(registry, List.of()),
+                    new HttpEndpoints.Versions("3.7.4", "3.7.0", "3.7.0", "0.1.0"),
+                    () -> "{}",
+                    CompletableFuture::new);
+            server = ClientServer.create(
+                    LOOPS,
+                    List.of(anyPort),
+                    limits,
+                    budgets,
+                    services,
+                    peer,
+                    peer,
+                    tokens,
+                    learner,
+                    failures,
+                    registry,
+                    new TrafficMonitor(),
+                    null,
+                    electionTimeout,
+                    connection -> http.serve(connection, limits.jsonBytes()),
+                    tls == null ? null : new TlsEndpoint(tls, TlsProtocols.ALL),
+                    Set.of());
+            server.open();
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+        gateway = new Gateway(server::channel);
+        http.serveClientPort(tls == null ? gateway : new CommonNameFilter(gateway, peer), ClientPort.guard());
+        channel = channel(client);
+    }
+
+    /** A new connection, which the caller must close. */
+    public ManagedChannel channel(int windowBytes) {
+        return NettyChannelBuilder.forAddress(server.addresses().get(0))
+                .usePlaintext()
+                .flowControlWindow(windowBytes)
+                .maxInboundMessageSize(Integer.MAX_VALUE)
+                .build();
+    }
+
+    /** @param tls null for plaintext */
+    public ManagedChannel channel(@Nullable SslContext tls) {
+        NettyChannelBuilder builder =
+                NettyChannelBuilder.forAddress(server.addresses().get(0)).maxInboundMessageSize(Integer.MAX_VALUE);
+        return tls == null
+                ? builder.usePlaintext().build()
+                : builder.sslContext(tls).build();
+    }
+
+    /** The address of the HTTP-only port, which never uses TLS. */
+    public InetSocketAddress httpAddress() {
+        return http.address();
+    }
+
+    public SocketAddress address() {
+        return server.addresses().get(0);
+    }
+
+    /** An in-process channel. */
+    public Channel inside() {
+        return server.channel(Runnable::run);
+    }
+
+    public KVGrpc.KVBlockingStub kv() {
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public LeaseGrpc.LeaseBlockingStub lease() {
+        return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
+        return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public ClusterGrpc.ClusterBlockingStub cluster() {
+        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public AdminGrpc.AdminBlockingStub admin() {
+        return AdminGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** The call's error, as "CODE text". */
+    public static String error(Executable call) {
+        Status status = assertThrows(StatusRuntimeException.class, call).getStatus();
+        return status.getCode() + " " + status.getDescription();
+    }
+
+    public static String wire(EtcdError error) {
+        return error.status().getCode() + " " + error.text();
+    }
+
+    public void close(Duration deadline) {
+        server.close(deadline);
+    }
+
+    /** Stops only the port. */
+    public void stop(Duration within) {
+        server.close(within);
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+        pump.close();
+        gateway.endStreams();
+        server.close(Duration.ofSeconds(2));
+        gateway.close();
+        http.close(Duration.ZERO);
+        workers.close();
+        passwords.close();
+    }
+}

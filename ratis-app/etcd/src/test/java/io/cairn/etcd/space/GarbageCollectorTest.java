@@ -1,0 +1,28 @@
+package io.cairn.etcd.space;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.cairn.log.ClientId;
+import io.cairn.log.Requester;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.StoreOptions;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class GarbageCollectorTest {
+    @Test
+    void shouldNotKeepAWaiterThatCancelled(@TempDir Path directory) throws Exception {
+        try (Store store = Store.open(directory, StoreOptions.DEFAULTS);
+                GarbageCollector collector = new GarbageCollector(store, () -> Long.MAX_VALUE, (what, cause) -> {})) {
+            CompletableFuture<Void> cancelled = collector.done(1, new Requester(ClientId.LOCAL, () -> true));
+            CompletableFuture<Void> wanted = collector.done(1, Requester.LOCAL);
+            collector.start();
+            wanted.get(60, TimeUnit.SECONDS);
+            assertThrows(ExecutionException.class, () -> cancelled.get(60, TimeUnit.SECONDS));
+        }
+    }
+}

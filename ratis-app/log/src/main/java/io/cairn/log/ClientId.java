@@ -1,0 +1,19 @@
+package io.cairn.log;
+
+import io.cairn.log.propose.FairQueue;
+import java.net.InetSocketAddress;
+
+/** Whose turn a piece of work uses in a {@link FairQueue}. Compared by value. */
+public sealed interface ClientId {
+    /** The program that embeds the peer, or a caller inside the peer. */
+    ClientId LOCAL = new Local();
+
+    /** An authenticated user, however many connections it has. */
+    record User(String name) implements ClientId {}
+
+    /** A connection whose caller is not authenticated. */
+    record Connection(InetSocketAddress address) implements ClientId {}
+
+    /** See {@link #LOCAL}. */
+    record Local() implements ClientId {}
+}

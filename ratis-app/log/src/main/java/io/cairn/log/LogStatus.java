@@ -1,0 +1,27 @@
+package io.cairn.log;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A peer's progress, for operators.
+ *
+ * @param log the entries on disk and their size
+ * @param commit the highest index known to be committed on any peer
+ * @param snapshot the newest snapshot; null if there is none
+ * @param toleratedFailures how many more voters may fail; -1 unless this peer is the leader
+ * @param notReady why clients should use another peer, as a clause such as "knows no leader"; empty if it is ready
+ */
+public record LogStatus(
+        SnapshotControl.LogExtent log,
+        long commit,
+        long applied,
+        SnapshotControl.@Nullable Taken snapshot,
+        int toleratedFailures,
+        String notReady,
+        DiskSpace disk,
+        List<Transfer> transfers) {
+    public LogStatus {
+        transfers = List.copyOf(transfers);
+    }
+}

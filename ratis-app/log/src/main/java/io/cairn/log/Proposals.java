@@ -1,0 +1,21 @@
+package io.cairn.log;
+
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Outcome;
+import java.util.concurrent.CompletableFuture;
+
+/** The interface through which services submit commands. Thread-safe; never blocks. */
+public interface Proposals {
+    /**
+     * Completes when this peer has applied the command; fails with {@link UnavailableException}. The future may complete on
+     * the apply thread: dependents must be quick or hop to their own executor.
+     *
+     * @param requester whose turn the command uses. If it cancels before the command is sent, the command is dropped
+     */
+    CompletableFuture<Outcome> propose(Command command, Requester requester);
+
+    /** Proposes as {@link Requester#LOCAL}. */
+    default CompletableFuture<Outcome> propose(Command command) {
+        return propose(command, Requester.LOCAL);
+    }
+}

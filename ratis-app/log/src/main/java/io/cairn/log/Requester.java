@@ -1,0 +1,31 @@
+package io.cairn.log;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * Who asked for a piece of work that may have to wait.
+ *
+ * @param client whose turn the work uses
+ * @param cancellation true once nobody waits for the result; called on any thread, and must not block
+ */
+public record Requester(ClientId client, BooleanSupplier cancellation) {
+    /** The program that embeds the peer. */
+    public static final Requester LOCAL = of(ClientId.LOCAL);
+
+    /** The cluster's own work, such as lease expiry. It goes before the work of all clients. */
+    public static final Requester CLUSTER = of(ClientId.LOCAL);
+
+    /** A requester that never cancels. */
+    public static Requester of(ClientId client) {
+        return new Requester(client, () -> false);
+    }
+
+    /** Whether work that has not begun may be dropped. */
+    public boolean isCancelled() {
+        return cancellation.getAsBoolean();
+    }
+
+    public boolean isCluster() {
+        return this == CLUSTER;
+    }
+}

@@ -1,0 +1,115 @@
+package io.cairn.log.application;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.log.FailStop;
+import io.cairn.log.FailStop.Diverged;
+import io.cairn.log.peer.PeerNetwork;
+import io.cairn.log.proto.DigestsRequest;
+import io.cairn.log.proto.DigestsResponse;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.StateMachine;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/**
+ * Compares what the application's state machine did here with what it did on the voters, and stops this peer if its result has
+ * no majority. Runs in the background: no write waits for it.
+ */
+public final class DeterminismCheck implements AutoCloseable {
+    /** Bounds how long a peer may serve an unverified result. Voters already compared on all entries are skipped. */
+    private static final Duration COMPARE_INTERVAL = Duration.ofMillis(500);
+
+    /** Generous: a slow peer holds up nobody else. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+    private final String name;
+    private final HashingMachine machine;
+    private final PeerNetwork neighbours;
+    private final FailStop failStop;
+    private final Digests digests = new Digests();
+    private volatile Future<?> schedule = CompletableFuture.completedFuture(null);
+
+    /** The last compared index per voter; incomplete while a request is in flight. */
+    private final Map<Long, CompletableFuture<Long>> compared = new HashMap<>();
+
+    public DeterminismCheck(StateMachine application, PeerNetwork neighbours, FailStop failStop) {
+        this.name = application.getClass().getName();
+        this.machine = new HashingMachine(application);
+        this.neighbours = neighbours;
+        this.failStop = failStop;
+    }
+
+    /** The state machine that the store must run in place of the application's. */
+    public StateMachine machine() {
+        return machine;
+    }
+
+    /** Call after each entry. Apply thread only. */
+    public void applied(long index) {
+        HashingMachine.Digest digest = machine.endEntry();
+        if (digest != null) {
+            digests.add(index, digest);
+        }
+    }
+
+    public void start() {
+        neighbours.service().serve(CallCase.DIGESTS, request -> answer(request.getDigests()));
+        schedule = SharedScheduler.every(COMPARE_INTERVAL, this::round);
+    }
+
+    private CompletableFuture<PeerResponse.Builder> answer(DigestsRequest request) {
+        return CompletableFuture.completedFuture(PeerResponse.newBuilder()
+                .setDigests(DigestsResponse.newBuilder()
+                        .putAllDigests(digests.between(request.getAfter(), request.getThrough()))));
+    }
+
+    private void round() {
+        List<Long> others = neighbours.configuration().get().current().stream()
+                .filter(peer -> peer.voter() && peer.id() != neighbours.ownId())
+                .map(Participant::id)
+                .toList();
+        compared.keySet().retainAll(others);
+        for (long peer : others) {
+            CompletableFuture<Long> last = compared.getOrDefault(peer, CompletableFuture.completedFuture(0L));
+            if (last.isDone() && last.join() < digests.lastIndex()) {
+                compared.put(peer, compare(peer, last.join()));
+            }
+        }
+        digests.judge(others.size() + 1).ifPresent(this::stop);
+    }
+
+    private CompletableFuture<Long> compare(long peer, long after) {
+        PeerRequest.Builder request = PeerRequest.newBuilder()
+                .setDigests(DigestsRequest.newBuilder().setAfter(after).setThrough(digests.lastIndex()));
+        return neighbours.calls().call(peer, request, REQUEST_TIMEOUT).handle((answer, failure) -> {
+            Map<Long, Integer> theirs = failure == null ? answer.getDigests().getDigestsMap() : Map.of();
+            theirs.forEach(digests::compare);
+            return theirs.keySet().stream().reduce(after, Math::max);
+        });
+    }
+
+    private void stop(Digests.Divergence found) {
+        close();
+        String changed = found.firstKey().isEmpty() ? "no key" : "the key '" + found.firstKey() + "' first";
+        String why = "the state machine " + name + " is not deterministic: log entry " + found.index()
+                + ", which changed " + changed
+                + " here, had another result on another peer, and no majority confirms this one."
+                + " Fix it and keep this data directory. If the other members serve clients, start this peer on an empty one;"
+                + " if a majority has stopped, restore a backup";
+        // Stopping writes to the disk, which the scheduler must not wait for.
+        DaemonThreads.start("diverged", () -> failStop.stop(why, new Diverged(why)));
+    }
+
+    @Override
+    public void close() {
+        schedule.cancel(false);
+    }
+}

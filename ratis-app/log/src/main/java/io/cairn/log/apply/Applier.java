@@ -1,0 +1,233 @@
+package io.cairn.log.apply;
+
+import io.cairn.log.FailStop;
+import io.cairn.log.FailStop.Removed;
+import io.cairn.log.ReplicatedLog;
+import io.cairn.log.raft.LogConsumer;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.CrashPoint;
+import io.cairn.statemachine.FaultException;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.DedupEntry;
+import io.cairn.statemachine.store.Store;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies committed entries to the store and notifies waiters. The store's only writer. */
+public final class Applier implements LogConsumer {
+    private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+
+    /** @param committed the log's commit index */
+    public record Listeners(
+            OwnBatches own, Installs installs, ReplicatedLog.Listener entries, LongSupplier committed) {}
+
+    private final Store store;
+    private final OwnIdentity identity;
+    private final FailStop failStop;
+    private final ApplyProgress progress;
+    private final ApplyMeter meter;
+    private final Listeners listeners;
+
+    private volatile boolean paused;
+    private volatile boolean stopping;
+
+    /** @param identity identifies this process's own batches */
+    public Applier(Store store, OwnIdentity identity, ApplyProgress progress, Listeners listeners, FailStop failStop) {
+        this.store = store;
+        this.identity = identity;
+        this.progress = progress;
+        this.meter = progress.meter();
+        this.listeners = listeners;
+        this.failStop = failStop;
+    }
+
+    /** Signals shutdown: from now on, the Ratis division closing is not a failure. */
+    public void stopping() {
+        stopping = true;
+    }
+
+    @Override
+    public Position delivered() {
+        return progress.delivered();
+    }
+
+    @Override
+    public Position reported() {
+        return progress.reported();
+    }
+
+    @Override
+    public Position report() {
+        return progress.report();
+    }
+
+    @Override
+    public void batches(Position position, List<Batch> batches, int bytes) {
+        if (paused) {
+            return;
+        }
+        expectNext(position);
+        CrashPoint.ENTRY_DELIVERED.reached();
+        meter.begins(System.nanoTime());
+        List<Applied> applied = store.apply(position, batches);
+        progress.deliver(position, true);
+        CrashPoint.ENTRY_PUBLISHED.reached();
+        listeners.entries().applied(position.index(), applied);
+        notifyProposer(batches, applied);
+        CrashPoint.ENTRY_ANSWERED.reached();
+        publish(position);
+        meter.applied(bytes, System.nanoTime(), more(position));
+    }
+
+    /** Whether there is more to apply already. */
+    private boolean more(Position position) {
+        return listeners.committed().getAsLong() > position.index();
+    }
+
+    /** Notifies the proposer of its batches. */
+    private void notifyProposer(List<Batch> batches, List<Applied> applied) {
+        for (int i = 0; i < batches.size(); i++) {
+            Batch batch = batches.get(i);
+            if (batch.origin() == identity.id()) {
+                identity.check(batch);
+                listeners.own().applied(batch, applied.get(i));
+            }
+        }
+    }
+
+    @Override
+    public void configuration(Position position, Configuration configuration) {
+        if (paused) {
+            return;
+        }
+        expectNext(position);
+        boolean tookPart = store.origin(identity.id()) != null;
+        store.applyConfiguration(position, configuration);
+        CrashPoint.CONFIGURATION_APPLIED.reached();
+        progress.deliver(position, true);
+        publish(position);
+        meter.went(System.nanoTime(), more(position));
+        listeners.entries().leadershipChanged();
+        // Ids are never reused, so a removed member cannot reappear later in the log.
+        if (tookPart && store.origin(identity.id()) == null) {
+            removed();
+        }
+    }
+
+    @Override
+    public void advance(Position position) {
+        // Configuration entries have already been delivered.
+        if (paused || position.index() <= delivered().index()) {
+            return;
+        }
+        expectNext(position);
+        store.advance(position);
+        progress.deliver(position, false);
+        publish(position);
+        meter.went(System.nanoTime(), more(position));
+    }
+
+    private void expectNext(Position position) {
+        if (position.index() != delivered().index() + 1) {
+            throw new FaultException("the log delivered " + position + " after " + delivered());
+        }
+    }
+
+    private void publish(Position position) {
+        progress.publish();
+        listeners.own().reachedTerm(position.term());
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Position> install(long leader, Position first) {
+        return listeners.installs().fetch(leader, first);
+    }
+
+    @Override
+    public void pause() {
+        paused = true;
+        listeners.installs().abandonSnapshots();
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        Installs installs = listeners.installs();
+        Installs.Fetched fetched = installs.fetched();
+        boolean opened = store.install(fetched.files());
+        installs.finished();
+        progress.installed(fetched.lastIncluded());
+        CrashPoint.INSTALL_CONTINUES.reached();
+        LOG.info(
+                "installed the snapshot {}; {}",
+                fetched.lastIncluded(),
+                opened ? "the store is now at " + store.position() : "the live store was ahead and stays");
+        meter.forget();
+        paused = false;
+        listeners.own().installed(store.origin(identity.id()));
+        progress.publish();
+    }
+
+    @Override
+    public void leadershipChanged() {
+        listeners.entries().leadershipChanged();
+    }
+
+    @Override
+    public void removed() {
+        if (!stopping) {
+            Removed cause = new Removed();
+            failStop.stop(String.valueOf(cause.getMessage()), cause);
+        }
+    }
+
+    @Override
+    public void failed(String what, Throwable cause) {
+        if (!stopping) {
+            failStop.stop(what, cause);
+        }
+    }
+
+    /** Supplies snapshots from other peers when the required log entries have been purged. */
+    public interface Installs {
+        /** A fetched snapshot: its claimed position and verified files. */
+        record Fetched(Position lastIncluded, Path files) {}
+
+        /**
+         * Fetches and verifies a snapshot that a log starting at {@code first} can continue from; null if the leader
+         * has none and needs none. Thread-safe; must not block. The caller cancels by failing the future.
+         */
+        CompletableFuture<@Nullable Position> fetch(long leader, Position first);
+
+        /** The result of the last fetch. Apply thread only. */
+        Fetched fetched();
+
+        /** Adopts the files as a local snapshot once they were opened or found unnecessary. Apply thread only. */
+        void finished() throws IOException;
+
+        /**
+         * Starts the install of the last fetch, which lasts until {@link #finished}. Snapshots in progress capture
+         * state that the install replaces and must not be published. Must not block.
+         */
+        void abandonSnapshots();
+    }
+
+    /** Apply callbacks for the proposer. They run on the apply thread and must be quick. */
+    public interface OwnBatches {
+        /** One of this peer's own batches was delivered. */
+        void applied(Batch batch, Applied applied);
+
+        /** An entry of this term was applied: copies appended in lower terms and not seen by now are lost. */
+        void reachedTerm(long term);
+
+        /** A snapshot install skipped entries; the row shows which of this peer's batches it covers. */
+        void installed(@Nullable DedupEntry row);
+    }
+}

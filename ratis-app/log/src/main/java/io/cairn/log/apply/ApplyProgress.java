@@ -1,0 +1,123 @@
+package io.cairn.log.apply;
+
+import io.cairn.log.raft.AppliedIndex;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.store.Store;
+import java.io.IOException;
+
+/** How far the log has been applied, and how far it may be purged. The {@link Applier} writes it; any thread reads it. */
+public final class ApplyProgress {
+    private final Store store;
+    private final ApplyMeter meter;
+    private final AppliedIndex appliedIndex = new AppliedIndex();
+
+    private volatile Position delivered;
+    /** Term of the last entry preceding the term of {@link #delivered}. Written before that field. */
+    private volatile long termBefore;
+
+    private volatile Position lastIncluded;
+    private volatile Position reportable;
+    private volatile Position reported;
+    private volatile long lastChange;
+
+    /** @param from the position to replay from: that of the snapshot last reported to the log */
+    public ApplyProgress(Store store, Position from, ApplyMeter meter) {
+        this.store = store;
+        this.meter = meter;
+        this.delivered = from;
+        this.lastIncluded = from;
+        this.reportable = from;
+        this.reported = from;
+        this.lastChange = store.position().index();
+        publish();
+    }
+
+    /** The last entry that the log delivered. */
+    public Position delivered() {
+        return delivered;
+    }
+
+    public AppliedIndex appliedIndex() {
+        return appliedIndex;
+    }
+
+    public ApplyMeter meter() {
+        return meter;
+    }
+
+    /** Index of the last entry that changed the state; reads need not wait for later ones. Thread-safe. */
+    public long lastChange() {
+        return lastChange;
+    }
+
+    /**
+     * The position that a snapshot started now may claim: both delivered by the log and present in the store's files.
+     * After an install or restart, the files are ahead of the log. Thread-safe.
+     */
+    public Position lastIncluded() {
+        return lastIncluded;
+    }
+
+    /** Raises the purge limit to a finished snapshot's position for the log's next query. Thread-safe. */
+    public synchronized void allowPurge(Position lastIncluded) {
+        if (lastIncluded.index() > reportable.index()) {
+            reportable = lastIncluded;
+        }
+    }
+
+    /**
+     * The term of the last entry preceding the given term, or 0 unless the latest delivered entry has the given term.
+     * Thread-safe.
+     */
+    public long termBefore(long term) {
+        return delivered.term() == term ? termBefore : 0;
+    }
+
+    /** The purge limit that the log was last told; never decreases. */
+    public Position reported() {
+        return reported;
+    }
+
+    /** Hands the purge limit to the log. */
+    public synchronized Position report() {
+        reported = reportable;
+        return reported;
+    }
+
+    /** Starts from a snapshot instead of the empty store. Call before the log exists. */
+    public void startFrom(Snapshot snapshot) throws IOException {
+        store.install(snapshot.files());
+        installed(snapshot.lastIncluded());
+        publish();
+    }
+
+    synchronized void installed(Position snapshot) {
+        delivered = snapshot;
+        lastIncluded = snapshot;
+        reportable = snapshot;
+        reported = snapshot;
+        lastChange = store.position().index();
+    }
+
+    /** @param changes false for an entry that leaves the state as it is */
+    void deliver(Position position, boolean changes) {
+        if (position.term() != delivered.term()) {
+            termBefore = delivered.term();
+        }
+        delivered = position;
+        if (changes) {
+            lastChange = position.index();
+        }
+    }
+
+    /** Lets snapshots include what was delivered, and completes the reads that wait for it. */
+    void publish() {
+        lastIncluded = lower(delivered, store.position());
+        appliedIndex.publish(store.published().index());
+    }
+
+    private static Position lower(Position one, Position other) {
+        return one.index() <= other.index() ? one : other;
+    }
+}

@@ -1,0 +1,49 @@
+package io.cairn.log.bootstrap;
+
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.ratis.storage.LogContents;
+import io.cairn.log.ratis.storage.LogContents.LogDamage;
+import io.cairn.log.ratis.storage.LogFiles;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Validates the log before Ratis reads it. Ratis would reject an entry torn by a power loss without suggesting a fix,
+ * and would silently drop some acknowledged entries.
+ */
+final class CheckedLog {
+    private static final Logger LOG = LoggerFactory.getLogger(CheckedLog.class);
+
+    private CheckedLog() {}
+
+    /**
+     * Truncates an unacknowledged torn tail, completes an interrupted purge, and rejects any other corruption.
+     *
+     * @param committed an index known to be committed; damage up to it cannot be a torn write
+     * @return index of the last entry, or the index preceding an empty log; 0 if there is no log
+     */
+    static long check(DataDirectory directory, LogFiles files, long committed)
+            throws IOException, StartRefusedException {
+        if (files.exists()) {
+            files.endPurge(committed);
+        }
+        LogContents contents = files.read(committed, null);
+        LogDamage damage = contents.damage();
+        long start = files.exists() ? files.firstIndex() : 0;
+        long end = Math.max(contents.last().index(), start - 1);
+        if (damage == null) {
+            return end;
+        }
+        if (!damage.torn() || damage.index() <= committed) {
+            throw new StartRefusedException("the log is damaged where it may have been acknowledged: " + damage
+                    + ". Nothing was" + " changed, and without it this peer must not vote. " + directory.remedy());
+        }
+        LOG.warn(
+                "the last write before a power loss or a kill got to the disk in part; nobody was told that it was"
+                        + " done: cutting off the rest of {}",
+                damage);
+        files.cut(damage);
+        return end;
+    }
+}

@@ -1,0 +1,333 @@
+package io.cairn.log.bootstrap;
+
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.bootstrap.Identity.Phase;
+import io.cairn.log.disk.FileTrees;
+import io.cairn.log.disk.OwnerOnly;
+import io.cairn.statemachine.Configuration.Participant;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A peer's data directory, locked by this process: identity, log, store and snapshots, all on one file system.
+ * Identity changes are durable on return. Not thread-safe.
+ */
+public final class DataDirectory implements AutoCloseable {
+    static final String LOCK = "lock";
+
+    /** Harmless leftovers of an aborted first start, or files owned by the file system. */
+    private static final Set<String> IGNORED_WHEN_NEW = Set.of(LOCK, "identity.tmp", "lost+found");
+
+    /** What k3s, RKE2 and Bitnami's image write into the data directory before they start the server. */
+    private static final Set<String> OF_INSTALLERS = Set.of("config", "name", "member_id", "new_member_envs");
+
+    /** Marker file: the store may be corrupt. */
+    private static final String SUSPECT = "store-suspect";
+
+    /** Marker file: this peer applied an entry differently from the others. Names the entry. */
+    private static final String DIVERGED = "diverged";
+
+    private static final String RAFT = "raft";
+    private static final String STORE = "store";
+    private static final String DAMAGED_STORE = "store.damaged";
+    private static final String SNAPSHOTS = "checkpoints";
+    private static final String INCOMING = "incoming";
+    private static final String FOUNDING = "founding";
+
+    private static final Set<String> STATE = Set.of(
+            IdentityFile.NAME,
+            RAFT,
+            STORE,
+            DAMAGED_STORE,
+            SNAPSHOTS,
+            INCOMING,
+            FOUNDING,
+            RestoredStore.DIRECTORY,
+            SUSPECT,
+            DIVERGED);
+
+    private final Path path;
+    private final FileChannel lockFile;
+    private final IdentityFile identityFile;
+    private volatile Identity identity;
+
+    private DataDirectory(Path path, FileChannel lockFile, IdentityFile identityFile, Identity identity) {
+        this.path = path;
+        this.lockFile = lockFile;
+        this.identityFile = identityFile;
+        this.identity = identity;
+    }
+
+    /** Opens the directory, or creates it with a new identity, and increments the incarnation. */
+    public static DataDirectory open(Path path, String name, String token) throws StartRefusedException {
+        try {
+            Files.createDirectories(path);
+            refuseOtherFiles(path);
+            FileChannel lockFile = lock(path);
+            try {
+                IdentityFile file = new IdentityFile(path);
+                Identity known = file.exists() ? known(file, path, name, token) : fresh(name, token);
+                Identity counted = known.nextIncarnation();
+                file.write(counted);
+                // Only now is it certain that the path is a data directory, and not a mistyped one.
+                OwnerOnly.restrict(path);
+                return new DataDirectory(path, lockFile, file, counted);
+            } catch (IOException | StartRefusedException | RuntimeException | Error e) {
+                lockFile.close();
+                throw e;
+            }
+        } catch (IOException e) {
+            throw unusable(path, e);
+        }
+    }
+
+    /** Changes nothing. Empty also if the identity is unreadable, which {@link #open} explains. */
+    public static Optional<EarlierStart> earlierStart(Path path) {
+        try {
+            Identity identity = new IdentityFile(path).read();
+            String address = identity.founders().stream()
+                    .filter(member -> member.id() == identity.id())
+                    .map(Participant::address)
+                    .findFirst()
+                    .orElse(null);
+            return Optional.of(new EarlierStart(identity.name(), identity.token(), address));
+        } catch (IOException | StartRefusedException none) {
+            return Optional.empty();
+        }
+    }
+
+    static StartRefusedException unusable(Path path, IOException cause) {
+        String advice = cause instanceof AccessDeniedException
+                ? "; the user " + System.getProperty("user.name") + " must be able to read and write it"
+                : "";
+        return new StartRefusedException("cannot use the data directory " + path + ": " + cause + advice, cause);
+    }
+
+    static FileChannel lock(Path path) throws IOException, StartRefusedException {
+        FileChannel channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        @Nullable FileLock lock;
+        try {
+            lock = channel.tryLock();
+        } catch (OverlappingFileLockException e) {
+            lock = null;
+        }
+        if (lock == null) {
+            channel.close();
+            throw new StartRefusedException(
+                    "another process uses the data directory " + path + "; nothing was changed");
+        }
+        return channel;
+    }
+
+    private static Identity read(IdentityFile file, Path path) throws IOException, StartRefusedException {
+        try {
+            return file.read();
+        } catch (StartRefusedException e) {
+            throw new StartRefusedException(e.getMessage() + ". " + Remedy.reset(path), e);
+        }
+    }
+
+    private static Identity known(IdentityFile file, Path path, String name, String token)
+            throws IOException, StartRefusedException {
+        Identity identity = read(file, path);
+        if (identity.phase() == Phase.NEW
+                && !(identity.name().equals(name) && identity.token().equals(token))) {
+            // It has promised nothing, and a mistyped name or token may be why its first start was refused.
+            return fresh(name, token);
+        }
+        if (!identity.name().equals(name)) {
+            throw new StartRefusedException("the data directory " + path + " belongs to the peer '" + identity.name()
+                    + "', not to '" + name + "'; correct --data-dir or --name");
+        }
+        if (!identity.token().equals(token)) {
+            throw new StartRefusedException("the data directory " + path + " belongs to the cluster with token '"
+                    + identity.token() + "', not to '" + token + "'; correct --data-dir or --initial-cluster-token");
+        }
+        if (Files.exists(path.resolve(DIVERGED))) {
+            throw new StartRefusedException(Files.readString(path.resolve(DIVERGED)));
+        }
+        if (identity.phase() == Phase.REMOVED) {
+            throw new StartRefusedException(
+                    "the data directory " + path + " belongs to a peer that was removed from its cluster;"
+                            + " to add it again, run `" + Remedy.resetCommand(path) + "` and `cairn member add " + name
+                            + " --peer-urls=URL`, then start it with --initial-cluster-state=existing");
+        }
+        return identity;
+    }
+
+    /** Runs before anything is created in the directory, which may be another program's. */
+    private static void refuseOtherFiles(Path path) throws IOException, StartRefusedException {
+        List<String> others = contents(path);
+        if (others.equals(List.of(RestoredStore.DIRECTORY))) {
+            throw new StartRefusedException(
+                    "a restore into the data directory " + path + " has not finished; wait for it, or run it again");
+        }
+        if (!others.isEmpty() && !new IdentityFile(path).exists() && !DirectoryReset.isComplete(path)) {
+            throw new StartRefusedException("the data directory " + path + " has no identity but holds " + others.get(0)
+                    + (DirectoryReset.isOfPeer(path)
+                            ? ": this peer must not vote with these files. " + Remedy.reset(path)
+                            : ", which may be another program's; nothing was changed. Choose another --data-dir"));
+        }
+    }
+
+    /** The names that keep a directory from counting as empty. */
+    static List<String> contents(Path path) throws IOException {
+        return entries(path).stream().filter(name -> !isIgnoredWhenNew(name)).toList();
+    }
+
+    static List<String> entries(Path path) throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    /** Whether this entry of a data directory is part of what its peer knows. */
+    static boolean isState(String name) {
+        return STATE.contains(name);
+    }
+
+    private static boolean isIgnoredWhenNew(String name) {
+        return IGNORED_WHEN_NEW.contains(name) || OF_INSTALLERS.contains(name) || DirectoryReset.isSetAside(name);
+    }
+
+    private static Identity fresh(String name, String token) {
+        return new Identity(Founding.randomId(), name, token, Phase.NEW, 0, List.of(), 0, 0);
+    }
+
+    public Identity identity() {
+        return identity;
+    }
+
+    /** Irrevocably commits to founding a cluster with these peers. */
+    void adopt(long clusterId, List<Participant> founders) throws IOException {
+        save(identity.adopted(clusterId, founders));
+    }
+
+    /** Joins a cluster to replace this peer's lost identity. */
+    void join(long clusterId, List<Participant> members) throws IOException {
+        save(identity.joining(clusterId, members));
+    }
+
+    /** Accepts an invitation: this directory takes the reserved id, unless another directory already has. */
+    void invited(long clusterId, List<Participant> members, long place) throws IOException {
+        save(identity.invited(clusterId, members, place));
+    }
+
+    /** Records that no other directory can use this id any more. */
+    void listed() throws IOException {
+        save(identity.listed());
+    }
+
+    /** Records that the peer was removed from its cluster, which makes the directory unusable. */
+    public void removed() throws IOException {
+        save(identity.removed());
+    }
+
+    /** Records that other peers may now rely on this peer's votes and acknowledgements. */
+    void started() throws IOException {
+        save(identity.started());
+    }
+
+    private void save(Identity next) throws IOException {
+        identityFile.write(next);
+        identity = next;
+    }
+
+    /** Recovery instructions for when this directory is unusable. */
+    String remedy() {
+        return Remedy.reset(path);
+    }
+
+    /** The refusal for an I/O error while the directory was opened. */
+    StartRefusedException unreadable(Exception cause) {
+        return cause instanceof AccessDeniedException denied
+                ? unusable(path, denied)
+                : new StartRefusedException(
+                        "cannot open the data directory: " + cause.getMessage() + ". " + Remedy.replaceDisk(path),
+                        cause);
+    }
+
+    /** Makes the next start verify the whole store before using it. */
+    public void suspect(String why) throws IOException {
+        Files.writeString(path.resolve(SUSPECT), why);
+    }
+
+    /** Makes every later start fail with this message. */
+    public void diverged(String why) throws IOException {
+        Files.writeString(
+                path.resolve(DIVERGED),
+                why,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.SYNC);
+    }
+
+    boolean isSuspect() {
+        return Files.exists(path.resolve(SUSPECT));
+    }
+
+    /** Clears the suspect marker after the store was verified or rebuilt. */
+    void trust() throws IOException {
+        Files.deleteIfExists(path.resolve(SUSPECT));
+    }
+
+    /** Where a damaged store is kept until there is a good one. */
+    Path damagedStore() {
+        return path.resolve(DAMAGED_STORE);
+    }
+
+    Path path() {
+        return path;
+    }
+
+    RestoredStore restored() {
+        return new RestoredStore(path);
+    }
+
+    /** The file with what the founders of a restored cluster agreed on. */
+    Path founding() {
+        return path.resolve(FOUNDING);
+    }
+
+    /** After a crash in a founding: deletes its results if it had not taken effect, or else its input. */
+    void discardInterruptedFounding() throws IOException {
+        if (identity.phase() == Phase.SEEDED) {
+            FileTrees.delete(snapshots());
+            Files.deleteIfExists(founding());
+        } else if (identity.phase() == Phase.RESTORED) {
+            restored().delete();
+        }
+    }
+
+    public Path raft() {
+        return path.resolve(RAFT);
+    }
+
+    public Path store() {
+        return path.resolve(STORE);
+    }
+
+    public Path snapshots() {
+        return path.resolve(SNAPSHOTS);
+    }
+
+    public Path incoming() {
+        return path.resolve(INCOMING);
+    }
+
+    @Override
+    public void close() throws IOException {
+        lockFile.close();
+    }
+}

@@ -1,0 +1,100 @@
+package io.cairn.log.bootstrap;
+
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerService;
+import io.cairn.log.proto.HelloResponse;
+import io.cairn.log.proto.InitialMember;
+import io.cairn.log.proto.PeerMember;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.proto.Refusal;
+import io.cairn.log.raft.LogState;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Member;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.View;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Reports this peer's identity and whether it has a cluster. Reports only durable state. */
+public final class HelloService implements PeerService.Call {
+    private final DataDirectory directory;
+    private final InitialMember me;
+    private final Supplier<List<InitialMember>> founders;
+    private final RestoredFounding restored;
+    private final LogState log;
+    private final Store store;
+
+    /** @param founders the list this peer has adopted; empty before */
+    HelloService(
+            DataDirectory directory,
+            InitialMember me,
+            Supplier<List<InitialMember>> founders,
+            RestoredFounding restored,
+            LogState log,
+            Store store) {
+        this.directory = directory;
+        this.me = me;
+        this.founders = founders;
+        this.restored = restored;
+        this.log = log;
+        this.store = store;
+    }
+
+    @Override
+    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+        Identity identity = directory.identity();
+        if (!request.getHello().getToken().equals(identity.token())) {
+            throw new PeerRefusal(
+                    Refusal.Reason.INVALID,
+                    me.getName() + " has the cluster token '" + identity.token()
+                            + "', the caller another one; correct --initial-cluster-token or --initial-cluster");
+        }
+        // The member list is empty while the log is opening; callers must not mistake that for the real list.
+        boolean started = identity.phase() == Identity.Phase.STARTED
+                && !log.configuration().current().isEmpty();
+        HelloResponse.Builder hello = HelloResponse.newBuilder()
+                .setMe(me)
+                .setClusterId(identity.clusterId())
+                .addAllFounders(founders.get())
+                .setStarted(started);
+        restored.describe(hello);
+        if (started) {
+            try (View view = store.view()) {
+                hello.addAllMembers(members(view)).addAllInvited(invited(view));
+            }
+        }
+        return CompletableFuture.completedFuture(PeerResponse.newBuilder().setHello(hello));
+    }
+
+    private List<PeerMember> invited(View view) {
+        return view.invitations().stream()
+                .filter(i -> !view.configuration().includes(i.id()))
+                .flatMap(i -> i.peerUrls().stream()
+                        .map(url -> PeerMember.newBuilder()
+                                .setId(i.id())
+                                .setAddress(PeerUrls.hostPort(url))
+                                .setVoter(!i.learner())
+                                .build()))
+                .toList();
+    }
+
+    private List<PeerMember> members(View view) {
+        Map<Long, String> names = view.members().stream().collect(Collectors.toMap(Member::id, Member::name));
+        return log.configuration().current().stream()
+                .map(p -> member(p, names.getOrDefault(p.id(), "")))
+                .toList();
+    }
+
+    private static PeerMember member(Participant p, String name) {
+        return PeerMember.newBuilder()
+                .setId(p.id())
+                .setAddress(p.address())
+                .setVoter(p.voter())
+                .setName(name)
+                .build();
+    }
+}

@@ -1,0 +1,102 @@
+package io.cairn.log.bootstrap;
+
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import java.util.List;
+
+/**
+ * The identity of a data directory. It is tied to the directory, not the name: a voter that lost its directory has lost
+ * its votes and acknowledged entries, and must rejoin under a new identity.
+ *
+ * @param id random Raft id, never 0
+ * @param name the peer name that the directory was created for
+ * @param token the cluster token that the directory was created for
+ * @param clusterId 0 until it has a cluster
+ * @param founders the log's initial configuration, used until the store has one
+ * @param incarnation the number of starts
+ * @param claim random number with which this directory claims its invitation; 0 if not invited
+ */
+public record Identity(
+        long id,
+        String name,
+        String token,
+        Phase phase,
+        long clusterId,
+        List<Participant> founders,
+        long incarnation,
+        long claim) {
+    /** Lifecycle phase of a data directory. */
+    public enum Phase {
+        /** Has an id and nothing else. */
+        NEW,
+        /** Has adopted a founder list; no peer relies on its log yet. */
+        ADOPTED,
+        /** Has an id and restored data, with which it waits to found a cluster. */
+        SEEDED,
+        /** Like ADOPTED, with a snapshot of the restored data that the log starts after. */
+        RESTORED,
+        /** A non-voter until it has caught up; either invited or replacing a lost identity. */
+        JOINING,
+        /** Like JOINING, but the log holds this directory's claim, so no other directory can ever use its id. */
+        LISTED,
+        /** Other peers rely on its votes and acknowledgements. */
+        STARTED,
+        /** Left its cluster for good. */
+        REMOVED
+    }
+
+    public Identity {
+        founders = List.copyOf(founders);
+    }
+
+    /**
+     * The log's initial configuration: the store's if it includes this peer, and never one from flags. A joiner's
+     * snapshot predates its membership; the log after it supplies the later changes.
+     */
+    public Configuration begin(Configuration applied) {
+        boolean known = applied.current().stream().anyMatch(p -> p.id() == id);
+        return known ? applied : new Configuration(founders, List.of());
+    }
+
+    Identity adopted(long cluster, List<Participant> list) {
+        return new Identity(
+                id,
+                name,
+                token,
+                phase == Phase.SEEDED ? Phase.RESTORED : Phase.ADOPTED,
+                cluster,
+                list,
+                incarnation,
+                claim);
+    }
+
+    Identity joining(long cluster, List<Participant> members) {
+        return new Identity(id, name, token, Phase.JOINING, cluster, members, incarnation, claim);
+    }
+
+    Identity listed() {
+        return new Identity(id, name, token, Phase.LISTED, clusterId, founders, incarnation, claim);
+    }
+
+    /** Whether the peer is still joining an existing cluster. */
+    boolean joins() {
+        return phase == Phase.JOINING || phase == Phase.LISTED;
+    }
+
+    /** Takes the invitation's id; the directory's original id becomes the claim that proves ownership. */
+    Identity invited(long cluster, List<Participant> members, long place) {
+        return new Identity(place, name, token, Phase.JOINING, cluster, members, incarnation, id);
+    }
+
+    Identity removed() {
+        return new Identity(id, name, token, Phase.REMOVED, clusterId, founders, incarnation, claim);
+    }
+
+    Identity started() {
+        return new Identity(id, name, token, Phase.STARTED, clusterId, founders, incarnation, claim);
+    }
+
+    Identity nextIncarnation() {
+        return new Identity(id, name, token, phase, clusterId, founders, incarnation + 1, claim);
+    }
+}

@@ -1,0 +1,92 @@
+package io.cairn.log.bootstrap;
+
+import io.cairn.log.disk.FileTrees;
+import io.cairn.log.proto.InitialMember;
+import io.cairn.log.proto.RestoredCluster;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Member;
+import io.cairn.statemachine.Restore;
+import io.cairn.statemachine.backup.CheckedText;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.store.Inspection;
+import io.cairn.statemachine.store.Seed;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.StoreOptions;
+import io.cairn.statemachine.store.StoredState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The data that a restore leaves in a data directory. It stays unchanged until the cluster is founded, so a founding that
+ * is interrupted begins again.
+ */
+final class RestoredStore {
+    /** A name that nobody else uses, since a restore replaces what an interrupted one left under it. */
+    static final String DIRECTORY = "cairn-restore";
+
+    private final Path path;
+
+    RestoredStore(Path dataDirectory) {
+        this.path = dataDirectory.resolve(DIRECTORY);
+    }
+
+    Path path() {
+        return path;
+    }
+
+    Path store() {
+        return path.resolve("store");
+    }
+
+    void describe(RestoredData data) throws IOException {
+        Files.write(
+                path.resolve(RestoredData.FILE), data.encode(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+        FileTrees.sync(store());
+        FileTrees.sync(path);
+    }
+
+    RestoredData description() throws IOException {
+        return RestoredData.decode(CheckedText.read(path.resolve(RestoredData.FILE)));
+    }
+
+    /** Makes the snapshot that the cluster's log starts after. Joining peers receive it until a newer one exists. */
+    Snapshot snapshot(RestoredCluster cluster, long clusterId, SnapshotStore snapshots, StoreOptions options)
+            throws IOException {
+        Path copy = path.resolve("copy");
+        FileTrees.delete(copy);
+        Seed.link(Inspection.live(store()), copy);
+        StoredState state = Seed.begin(copy, beginning(cluster));
+        try (Store store = Store.open(copy, options)) {
+            SnapshotInfo info =
+                    new SnapshotInfo(state.position(), state.revision(), System.currentTimeMillis(), clusterId);
+            return Objects.requireNonNull(snapshots.create(info, store::writeCheckpoint, () -> false));
+        }
+    }
+
+    private Seed.Beginning beginning(RestoredCluster cluster) throws IOException {
+        RestoredData data = description();
+        List<InitialMember> founders = cluster.getFoundersList();
+        return new Seed.Beginning(
+                founders.stream()
+                        .map(f -> new Member(
+                                f.getId(), f.getName(), List.of("http://" + f.getPeerUrl()), List.of(), true))
+                        .toList(),
+                new Configuration(Founding.participants(founders), List.of()),
+                new Restore(
+                        data.contents().cluster(),
+                        data.contents().revision(),
+                        cluster.getFirstRevision(),
+                        cluster.getBeganMillis()),
+                data.options().markCompacted());
+    }
+
+    void delete() throws IOException {
+        FileTrees.delete(path);
+    }
+}

@@ -1,0 +1,99 @@
+package io.cairn.log.bootstrap;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays opening the client port at startup. Clients must not see state older than what was acknowledged before, so the
+ * peer first gets the leader's commit index and applies up to it. Only a peer that cannot reach a majority serves its
+ * local state as is. Blocks.
+ */
+public final class StartBarrier {
+    private static final Logger LOG = LoggerFactory.getLogger(StartBarrier.class);
+
+    /** As long as an etcd member waits for its cluster; enough for an election and another peer's startup. */
+    private static final Duration ALONE_AFTER = Duration.ofSeconds(5);
+
+    /** Timeout in case a response is lost; allows for the leader's confirmation round. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+
+    private final Supplier<CompletableFuture<Long>> committed;
+    private final Supplier<CompletableFuture<Boolean>> reachesMajority;
+    private final LongSupplier applied;
+    private final Duration aloneAfter;
+
+    /**
+     * @param committed asks once for an index that covers every write acknowledged so far
+     * @param reachesMajority asks once whether a majority answers
+     * @param applied last index applied here
+     */
+    public StartBarrier(
+            Supplier<CompletableFuture<Long>> committed,
+            Supplier<CompletableFuture<Boolean>> reachesMajority,
+            LongSupplier applied) {
+        this(committed, reachesMajority, applied, ALONE_AFTER);
+    }
+
+    StartBarrier(
+            Supplier<CompletableFuture<Long>> committed,
+            Supplier<CompletableFuture<Boolean>> reachesMajority,
+            LongSupplier applied,
+            Duration aloneAfter) {
+        this.committed = committed;
+        this.reachesMajority = reachesMajority;
+        this.applied = applied;
+        this.aloneAfter = aloneAfter;
+    }
+
+    /** Returns true once this peer has caught up, or false if no majority was reachable for several seconds. */
+    public boolean await() throws InterruptedException {
+        Long target = null;
+        long now = System.nanoTime();
+        long reached = now;
+        long nextProbe = now + PROBE_INTERVAL.toNanos();
+        long nextSay = now + LOG_INTERVAL.toNanos();
+        while (true) {
+            target = target == null ? answer(committed.get()) : target;
+            if (target != null && applied.getAsLong() >= target) {
+                return true;
+            }
+            now = System.nanoTime();
+            if (now - nextProbe >= 0) {
+                if (Boolean.TRUE.equals(answer(reachesMajority.get()))) {
+                    reached = System.nanoTime();
+                } else if (now - reached >= aloneAfter.toNanos()) {
+                    // Uses the time from before the probe: a machine that was paused since then contacted no one.
+                    return false;
+                }
+                nextProbe = System.nanoTime() + PROBE_INTERVAL.toNanos();
+            }
+            if (now - nextSay >= 0) {
+                LOG.info("catching up: applied {} of {}", applied.getAsLong(), target == null ? "unknown" : target);
+                nextSay = now + LOG_INTERVAL.toNanos();
+            }
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    /** Null on failure or timeout; a retry may find another leader. */
+    private static <T> @Nullable T answer(CompletableFuture<T> question) throws InterruptedException {
+        try {
+            return question.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("no answer yet: {}", e.toString());
+            return null;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.cairn.log.bootstrap;
+
+import io.cairn.log.FailStop;
+import io.cairn.log.FailStop.Diverged;
+import io.cairn.log.FailStop.Removed;
+import io.cairn.statemachine.FaultException;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records why the peer stopped, so that the next start can act on it immediately. */
+public record StopReason(DataDirectory directory, FailStop failStop) implements FailStop {
+    private static final Logger LOG = LoggerFactory.getLogger(StopReason.class);
+
+    @Override
+    public void stop(String what, Throwable cause) {
+        String said = what;
+        try {
+            if (cause instanceof Removed) {
+                directory.removed();
+            } else if (cause instanceof Diverged) {
+                directory.diverged(what);
+            } else if (isDamage(cause)) {
+                said = "the store is damaged; the next start gets what it needs from this peer's other files or from"
+                        + " another peer: " + what;
+                directory.suspect(said);
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot note why this peer stops", e);
+        }
+        failStop.stop(said, cause);
+    }
+
+    private static boolean isDamage(Throwable cause) {
+        for (Throwable one = cause; one != null; one = one.getCause()) {
+            if (one instanceof FaultException fault && fault.isDamage()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

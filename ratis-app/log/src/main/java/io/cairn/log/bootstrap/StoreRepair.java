@@ -1,0 +1,187 @@
+package io.cairn.log.bootstrap;
+
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.disk.FileTrees;
+import io.cairn.log.ratis.storage.LogFiles;
+import io.cairn.statemachine.FaultException;
+import io.cairn.statemachine.snapshot.CorruptSnapshotException;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.store.Inspection;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.StoreOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rebuilds a corrupt store before the log starts: from a local snapshot, by replaying the log, or from another peer.
+ * Leaves the log unchanged, and with it the peer's votes and acknowledged entries.
+ */
+final class StoreRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreRepair.class);
+
+    /** Matches snapshot names, including those set aside as corrupt. */
+    private static final Pattern CLAIMED = Pattern.compile("\\d+_(\\d+)(\\.corrupt)?");
+
+    private final DataDirectory directory;
+    private final SnapshotStore snapshots;
+    private final Supply others;
+    private final StoreOptions options;
+
+    StoreRepair(DataDirectory directory, SnapshotStore snapshots, Supply others, StoreOptions options) {
+        this.directory = directory;
+        this.snapshots = snapshots;
+        this.others = others;
+        this.options = options;
+    }
+
+    /** The live store, or an empty one if that is damaged. */
+    Store open() throws IOException {
+        boolean damaged = directory.isSuspect() && !isWhole();
+        if (!damaged) {
+            try {
+                return Store.open(directory.store(), options);
+            } catch (FaultException fault) {
+                if (!fault.isDamage()) {
+                    throw fault;
+                }
+                LOG.error("the live store is damaged: {}", fault.getMessage());
+            }
+        }
+        FileTrees.delete(directory.damagedStore());
+        Files.move(directory.store(), directory.damagedStore(), StandardCopyOption.ATOMIC_MOVE);
+        return Store.open(directory.store(), options);
+    }
+
+    private boolean isWhole() throws IOException {
+        if (!Files.exists(directory.store())) {
+            directory.trust();
+            return true;
+        }
+        LOG.warn("the store may be damaged: reading all of it");
+        try {
+            Inspection.verify(Inspection.live(directory.store()));
+            directory.trust();
+            LOG.warn("the store is whole");
+            return true;
+        } catch (FaultException fault) {
+            LOG.error("the live store is damaged: {}", fault.getMessage());
+            return false;
+        }
+    }
+
+    /**
+     * Advances a store that is empty or behind the newest snapshot to a position that the log continues from.
+     *
+     * @throws StartRefusedException if no source has the required data
+     */
+    void bring(Store store, LogFiles log) throws IOException, StartRefusedException {
+        List<Snapshot> bad = new ArrayList<>();
+        long needed = needed(log);
+        Snapshot good = own(bad, needed);
+        if (good != null) {
+            setAside(bad);
+            LOG.warn("the live store is at {}: going on from the snapshot {}", store.position(), good.lastIncluded());
+            store.install(good.files());
+        } else if (needed > store.position().index()) {
+            fetch(store, needed, bad);
+        } else {
+            setAside(bad);
+            LOG.warn(
+                    "no snapshot can be used: replaying the log from entry {}",
+                    store.position().index() + 1);
+        }
+        FileTrees.delete(directory.damagedStore());
+        directory.trust();
+    }
+
+    /**
+     * The minimum snapshot index that the log can continue from. An empty log ends at its newest snapshot and must
+     * not move back, because this peer has acknowledged everything up to there.
+     */
+    private long needed(LogFiles log) throws IOException, StartRefusedException {
+        long logStart = log.exists() ? log.firstIndex() : 0;
+        if (logStart > 0) {
+            return logStart - 1;
+        }
+        long claimed = 0;
+        try (Stream<Path> all = Files.list(directory.snapshots())) {
+            for (Path path : (Iterable<Path>) all::iterator) {
+                Matcher name = CLAIMED.matcher(path.getFileName().toString());
+                claimed = name.matches() ? Math.max(claimed, Long.parseLong(name.group(1))) : claimed;
+            }
+        }
+        if (claimed == 0) {
+            throw new StartRefusedException(
+                    "the store is damaged, and neither a log nor a snapshot tells how far this peer was. "
+                            + directory.remedy());
+        }
+        return claimed;
+    }
+
+    private @Nullable Snapshot own(List<Snapshot> bad, long needed) throws IOException {
+        for (Snapshot snapshot : snapshots.list()) {
+            try {
+                if (snapshot.lastIncluded().index() >= needed) {
+                    snapshots.verify(snapshot);
+                    return snapshot;
+                }
+            } catch (CorruptSnapshotException e) {
+                LOG.error("the snapshot {} is damaged: {}", snapshot.lastIncluded(), e.getMessage());
+                bad.add(snapshot);
+            }
+        }
+        return null;
+    }
+
+    private void fetch(Store store, long needed, List<Snapshot> bad) throws IOException, StartRefusedException {
+        LOG.warn("no file here brings the store to entry {}: fetching what is missing from another peer", needed);
+        try {
+            others.fetch(needed, snapshots, directory.incoming());
+        } catch (IOException e) {
+            throw new StartRefusedException(
+                    "the store is damaged, no snapshot here can take its place, and " + e.getMessage()
+                            + ". Start the other peers, then this one again; do the following only if that does not help. "
+                            + directory.remedy(),
+                    e);
+        }
+        // Only after the fetch, which reuses their intact files.
+        setAside(bad);
+        Snapshot fetched = snapshots.adoptIfFinished(directory.incoming());
+        if (fetched == null) {
+            throw new IOException("what was fetched is older than what is here");
+        }
+        store.install(fetched.files());
+        LOG.warn("the store is whole again: mended with the snapshot {} of another peer", fetched.lastIncluded());
+    }
+
+    private void setAside(List<Snapshot> bad) throws IOException {
+        for (Snapshot snapshot : bad) {
+            snapshots.setAside(snapshot);
+        }
+    }
+
+    /** Another peer's snapshot, for a peer whose own files are damaged. */
+    @FunctionalInterface
+    public interface Supply {
+        /**
+         * Fetches and verifies a snapshot. Blocks.
+         *
+         * @param minIndex the minimum index that the local log can continue from
+         * @param lenders local snapshots whose intact files need not be fetched
+         * @param directory destination of the finished snapshot
+         * @throws IOException if no peer has one or none responds
+         */
+        void fetch(long minIndex, SnapshotStore lenders, Path folder) throws IOException;
+    }
+}

@@ -1,0 +1,50 @@
+package io.cairn.log.disk;
+
+import io.cairn.log.DiskMarks;
+import io.cairn.log.disk.FreeSpace.DirectoryDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * How much of the data directory's disk a transfer may use. The rest is the reserve, or headroom so that this peer
+ * neither runs out of space nor makes the cluster reject writes. Thread-safe.
+ */
+public final class TransferSpace {
+    private final FreeSpace disk;
+    private final DiskMarks marks;
+    private final Path reserve;
+
+    private TransferSpace(FreeSpace disk, DiskMarks marks, Path dataDir) {
+        this.disk = disk;
+        this.marks = marks;
+        this.reserve = dataDir.resolve(Reserve.NAME);
+    }
+
+    public static TransferSpace of(DiskMarks marks, Path dataDir) {
+        return of(DirectoryDisk.of(dataDir), marks, dataDir);
+    }
+
+    static TransferSpace of(FreeSpace disk, DiskMarks marks, Path dataDir) {
+        return new TransferSpace(disk, marks, dataDir);
+    }
+
+    /** The bytes available now, or {@link Long#MAX_VALUE} if unknown. */
+    public long bytes() {
+        long usable = disk.usableBytes();
+        if (usable == FreeSpace.UNKNOWN) {
+            return Long.MAX_VALUE;
+        }
+        long kept = Math.max(LevelRule.clearBytes(marks.refuseBytes()), StartSpace.NEEDED_BYTES);
+        return Math.max(0, usable - kept - reserveMissing());
+    }
+
+    /** The reserve may have been released, or not built yet. */
+    private long reserveMissing() {
+        try {
+            return Math.max(0, marks.reserveBytes() - Files.size(reserve));
+        } catch (IOException none) {
+            return marks.reserveBytes();
+        }
+    }
+}

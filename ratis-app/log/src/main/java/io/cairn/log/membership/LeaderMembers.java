@@ -1,0 +1,327 @@
+package io.cairn.log.membership;
+
+import io.cairn.log.MemberControl.FollowerProgress;
+import io.cairn.log.MemberControl.MemberChange;
+import io.cairn.log.MemberControl.MemberRefusal;
+import io.cairn.log.MemberControl.MemberRefusal.Reason;
+import io.cairn.log.Proposals;
+import io.cairn.log.Requester;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.bootstrap.PeerUrls;
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.Refusal;
+import io.cairn.log.proto.RemovedRequest;
+import io.cairn.log.raft.MemberChanges;
+import io.cairn.log.raft.RefusedException;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Member;
+import io.cairn.statemachine.command.ClusterCommand;
+import io.cairn.statemachine.command.ClusterCommand.AddMember;
+import io.cairn.statemachine.command.ClusterCommand.RemoveMember;
+import io.cairn.statemachine.command.ClusterCommand.UpdateMember;
+import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.View;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes membership changes on the leader, one at a time. Blocks, with timeouts. Single-threaded unless noted. */
+final class LeaderMembers {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderMembers.class);
+
+    /** Leaves the rest of the 7 s request timeout for finding the leader. */
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration TELL_TIMEOUT = Duration.ofSeconds(2);
+
+    /** As in etcd: the fraction of the leader's log that a learner needs for promotion. */
+    private static final double IN_SYNC = 0.9;
+
+    /** Peers that are silent for this many election timeouts count as down. */
+    private static final int ALIVE_ELECTION_TIMEOUTS = 2;
+
+    private final MemberChanges log;
+    private final Store store;
+    private final Proposals proposals;
+    private final PeerCalls calls;
+    private final int learnersMax;
+    private final long aliveMillis;
+
+    LeaderMembers(
+            MemberChanges log,
+            Store store,
+            Proposals proposals,
+            PeerCalls calls,
+            int learnersMax,
+            Duration electionTimeout) {
+        this.log = log;
+        this.store = store;
+        this.proposals = proposals;
+        this.calls = calls;
+        this.learnersMax = learnersMax;
+        this.aliveMillis = ALIVE_ELECTION_TIMEOUTS * electionTimeout.toMillis();
+    }
+
+    /**
+     * @return an index at which the change is visible
+     * @throws MemberRefusal if etcd would reject the change
+     * @throws PeerRefusal if nothing changed and a retry, later or on another peer, may succeed
+     * @throws UnavailableException if the outcome is unknown
+     */
+    long carryOut(MemberChange change) {
+        if (!log.leadsReady()) {
+            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "does not lead");
+        }
+        if (!log.configuration().isStable()) {
+            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "another change of the configuration is under way");
+        }
+        if (change instanceof MemberChange.Add add) {
+            add(add);
+        } else if (change instanceof MemberChange.Remove remove) {
+            remove(remove.id());
+        } else if (change instanceof MemberChange.Promote promote) {
+            promote(promote.id());
+        } else if (change instanceof MemberChange.Replace replace) {
+            replace(replace.id(), replace.by());
+        } else if (change instanceof MemberChange.Update update) {
+            update(update);
+        }
+        return log.commit();
+    }
+
+    /** Any thread. */
+    List<FollowerProgress> standings() {
+        if (!log.leadsReady()) {
+            return List.of();
+        }
+        long self = log.leader();
+        return log.configuration().current().stream()
+                .map(p -> new FollowerProgress(
+                        p.id(),
+                        p.voter(),
+                        p.id() == self || log.silentMillis(p.id()) <= aliveMillis,
+                        p.id() == self ? log.commit() : log.commitOf(p.id())))
+                .toList();
+    }
+
+    private List<Member> members() {
+        try (View view = store.view()) {
+            return view.members();
+        }
+    }
+
+    private QuorumRules rules() {
+        return new QuorumRules(log, members(), aliveMillis);
+    }
+
+    private void add(MemberChange.Add add) {
+        if (!add.learner()) {
+            rules().checkAdd();
+        }
+        propose(new AddMember(add.id(), add.peerUrls(), add.learner(), learnersMax));
+        LOG.info("{} {} at {} may join", add.learner() ? "learner" : "member", hex(add.id()), add.peerUrls());
+    }
+
+    private void remove(long id) {
+        Configuration now = log.configuration();
+        if (!now.includes(id)) {
+            if (log.silentMillis(id) != Long.MAX_VALUE) {
+                // The leader is replicating to it: it was admitted and joins once it has caught up.
+                throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "the member is about to join");
+            }
+            propose(new RemoveMember(id));
+            return;
+        }
+        Participant leaving = participant(now, id);
+        if (leaving.voter()) {
+            rules().checkRemove(id);
+        }
+        if (id == log.leader()) {
+            handOver(now);
+        }
+        List<Participant> next = new ArrayList<>(now.current());
+        next.remove(leaving);
+        reconfigure(now, next);
+        tell(leaving);
+    }
+
+    private static Participant participant(Configuration configuration, long id) {
+        return configuration.current().stream()
+                .filter(p -> p.id() == id)
+                .findFirst()
+                .orElseThrow(() -> new MemberRefusal(Reason.NOT_FOUND));
+    }
+
+    /** A leader that removed itself could not ensure that the others learn of the change. */
+    private void handOver(Configuration now) {
+        Participant successor = now.current().stream()
+                .filter(p -> p.voter() && p.id() != log.leader() && log.silentMillis(p.id()) <= aliveMillis)
+                .findFirst()
+                .orElseThrow(() -> new MemberRefusal(Reason.UNHEALTHY));
+        LOG.info("handing leadership to {} before leaving", hex(successor.id()));
+        await(log.transfer(successor.id(), STEP_TIMEOUT).exceptionally(LeaderMembers::notMoved));
+        throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "leads no longer");
+    }
+
+    private static <T> T notMoved(Throwable failure) {
+        throw new PeerRefusal(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
+    }
+
+    private void promote(long id) {
+        Participant learner = caughtUp(id);
+        rules().checkPromote();
+        Configuration now = log.configuration();
+        List<Participant> next = new ArrayList<>(now.current());
+        next.replaceAll(p -> p.id() == id ? new Participant(id, learner.address(), true) : p);
+        reconfigure(now, next);
+    }
+
+    /** Needs no quorum check: every peer that responds now still does afterwards, plus one more. */
+    private void replace(long id, long by) {
+        Configuration now = log.configuration();
+        boolean done =
+                !now.includes(id) && now.includes(by) && participant(now, by).voter();
+        if (done) {
+            return;
+        }
+        Participant leaving = participant(now, id);
+        Participant learner = caughtUp(by);
+        if (id == log.leader()) {
+            handOver(now);
+        }
+        List<Participant> next = new ArrayList<>(now.current());
+        next.remove(leaving);
+        next.replaceAll(p -> p.id() == by ? new Participant(by, learner.address(), leaving.voter()) : p);
+        reconfigure(now, next);
+        tell(leaving);
+    }
+
+    /**
+     * Once the configuration changes, others connect to the new address, where the peer may not be listening yet. So
+     * the moving peer must not be the leader or be needed for a quorum.
+     */
+    private void update(MemberChange.Update update) {
+        Configuration now = log.configuration();
+        String address = PeerUrls.address(update.peerUrls());
+        Participant moving = now.current().stream()
+                .filter(p ->
+                        p.id() == update.id() && address != null && !p.address().equals(address))
+                .findFirst()
+                .orElse(null);
+        if (moving != null && moving.voter()) {
+            rules().checkMove(moving.id());
+            if (moving.id() == log.leader() && !isAlone(now)) {
+                handOver(now);
+            }
+        }
+        propose(new UpdateMember(update.id(), update.peerUrls()));
+        if (moving != null) {
+            List<Participant> next = new ArrayList<>(now.current());
+            next.replaceAll(p -> p == moving ? new Participant(p.id(), address, p.voter()) : p);
+            reconfigure(now, next);
+        }
+    }
+
+    private static boolean isAlone(Configuration configuration) {
+        return configuration.current().stream().filter(Participant::voter).count() == 1;
+    }
+
+    private Participant caughtUp(long id) {
+        Member row = members().stream()
+                .filter(m -> m.id() == id)
+                .findFirst()
+                .orElseThrow(() -> new MemberRefusal(Reason.NOT_FOUND));
+        Configuration now = log.configuration();
+        if (!now.includes(id)) {
+            throw new MemberRefusal(row.voter() ? Reason.NOT_A_LEARNER : Reason.NOT_IN_SYNC);
+        }
+        Participant learner = participant(now, id);
+        if (learner.voter()) {
+            throw new MemberRefusal(Reason.NOT_A_LEARNER);
+        }
+        boolean inSync = log.silentMillis(id) <= aliveMillis && log.commitOf(id) >= IN_SYNC * log.commit();
+        if (!inSync || row.name().isEmpty()) {
+            throw new MemberRefusal(Reason.NOT_IN_SYNC);
+        }
+        return learner;
+    }
+
+    private void reconfigure(Configuration now, List<Participant> next) {
+        LOG.info("changing the configuration from {} to {}", now.current(), next);
+        await(log.reconfigure(now, next));
+    }
+
+    private void propose(ClusterCommand command) {
+        Outcome outcome = await(proposals.propose(command, Requester.CLUSTER));
+        if (outcome instanceof Outcome.Rejected rejected) {
+            throw switch (rejected.reason()) {
+                case MEMBER_ID_EXISTS -> new MemberRefusal(Reason.ID_EXISTS);
+                case PEER_URL_EXISTS -> new MemberRefusal(Reason.URL_EXISTS);
+                case TOO_MANY_LEARNERS -> new MemberRefusal(Reason.TOO_MANY_LEARNERS);
+                case MEMBER_NOT_FOUND -> new MemberRefusal(Reason.NOT_FOUND);
+                // The member joined while the request was in flight; retry.
+                case MEMBER_JOINED -> new PeerRefusal(Refusal.Reason.TOO_BUSY, "the member has just joined");
+                default -> new IllegalStateException("rejected: " + rejected.reason());
+            };
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw known(e.getCause());
+        } catch (TimeoutException e) {
+            throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
+        }
+    }
+
+    private static RuntimeException known(Throwable failure) {
+        if (failure instanceof PeerRefusal refusal) {
+            return refusal;
+        }
+        if (failure instanceof UnavailableException unavailable && !changedNothing(unavailable)) {
+            return unavailable;
+        }
+        if (failure instanceof RefusedException || failure instanceof UnavailableException) {
+            return new PeerRefusal(Refusal.Reason.TOO_BUSY, String.valueOf(failure.getMessage()));
+        }
+        LOG.info("not known whether it was done: {}", failure.toString());
+        return new UnavailableException(UnavailableException.Reason.TIMED_OUT);
+    }
+
+    /** Whether the local proposer never sent the command. */
+    private static boolean changedNothing(UnavailableException failure) {
+        return switch (failure.reason()) {
+            case TOO_MANY_REQUESTS, NO_SPACE, NOT_READY, NOT_SENT -> true;
+            default -> false;
+        };
+    }
+
+    /** Best effort: otherwise the peer learns of its removal when it requests votes. */
+    private void tell(Participant removed) {
+        PeerRequest.Builder request = PeerRequest.newBuilder().setRemoved(RemovedRequest.getDefaultInstance());
+        calls.callAt(removed.address(), removed.id(), request, TELL_TIMEOUT).whenComplete((told, failure) -> {
+            if (failure != null) {
+                LOG.info("could not tell {} that it was removed: {}", hex(removed.id()), failure.toString());
+            }
+        });
+    }
+
+    private static String hex(long id) {
+        return Long.toHexString(id);
+    }
+}

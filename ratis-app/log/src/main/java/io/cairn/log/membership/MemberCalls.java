@@ -1,0 +1,131 @@
+package io.cairn.log.membership;
+
+import io.cairn.log.MemberControl;
+import io.cairn.log.MemberControl.FollowerProgress;
+import io.cairn.log.MemberControl.MemberChange;
+import io.cairn.log.MemberControl.MemberRefusal;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.proto.MemberChangeResponse;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.raft.AppliedIndex;
+import io.cairn.log.raft.LogState;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.View;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Forwards membership changes from any peer to the leader and waits until they are visible locally. */
+public final class MemberCalls implements MemberControl {
+    /** Same as etcd's request timeout: 5 s plus two election timeouts. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+
+    /** Ends retries early, so that a change that was never submitted is not reported as having an unknown outcome. */
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(6);
+
+    private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+    private final long ownId;
+    private final LogState log;
+    private final MemberService own;
+    private final PeerCalls calls;
+    private final AppliedIndex applied;
+    private final Store store;
+
+    /** @param own handles changes while this peer is the leader */
+    public MemberCalls(
+            long ownId, LogState log, MemberService own, PeerCalls calls, AppliedIndex applied, Store store) {
+        this.ownId = ownId;
+        this.log = log;
+        this.own = own;
+        this.calls = calls;
+        this.applied = applied;
+        this.store = store;
+    }
+
+    @Override
+    public CompletableFuture<View> change(MemberChange change) {
+        long deadline = System.nanoTime() + ASK_TIMEOUT.toNanos();
+        CompletableFuture<View> done = new CompletableFuture<>();
+        ask(change, deadline)
+                .thenCompose(index -> seen(change, index))
+                .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((index, failure) -> {
+                    if (failure == null) {
+                        done.complete(store.view());
+                    } else {
+                        done.completeExceptionally(known(failure));
+                    }
+                });
+        return done;
+    }
+
+    @Override
+    public List<FollowerProgress> standings() {
+        return own.standings();
+    }
+
+    private CompletionStage<Void> seen(MemberChange change, long index) {
+        // A removed peer may never receive the entry that removes it.
+        boolean leaves = change instanceof MemberChange.Remove || change instanceof MemberChange.Replace;
+        boolean leaving = leaves && change.id() == ownId;
+        return leaving ? CompletableFuture.completedFuture(null) : applied.reach(index);
+    }
+
+    private CompletableFuture<Long> ask(MemberChange change, long deadline) {
+        return askLeader(change).thenApply(MemberCalls::index).exceptionallyCompose(failure -> {
+            boolean noEffect = cause(failure) instanceof PeerRefusal;
+            if (!noEffect || System.nanoTime() - deadline > 0) {
+                return CompletableFuture.failedFuture(cause(failure));
+            }
+            Executor later = CompletableFuture.delayedExecutor(RETRY_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+            return CompletableFuture.supplyAsync(() -> change, later).thenCompose(c -> ask(c, deadline));
+        });
+    }
+
+    private CompletableFuture<PeerResponse> askLeader(MemberChange change) {
+        long leader = log.leader();
+        PeerRequest.Builder request = PeerRequest.newBuilder().setMemberChange(MemberService.write(change));
+        if (leader == ownId) {
+            try {
+                return own.answer(request.build()).thenApply(PeerResponse.Builder::build);
+            } catch (PeerRefusal refusal) {
+                return CompletableFuture.failedFuture(refusal);
+            }
+        }
+        return calls.call(leader, request, REQUEST_TIMEOUT);
+    }
+
+    private static long index(PeerResponse response) {
+        MemberChangeResponse answer = response.getMemberChange();
+        if (!answer.getRefusal().isEmpty()) {
+            throw new MemberRefusal(MemberRefusal.Reason.valueOf(answer.getRefusal()));
+        }
+        return answer.getIndex();
+    }
+
+    private Throwable known(Throwable failure) {
+        Throwable cause = cause(failure);
+        if (cause instanceof MemberRefusal || cause instanceof UnavailableException) {
+            return cause;
+        }
+        boolean leaderless = cause instanceof PeerRefusal && log.leader() == 0;
+        boolean timedOut = cause instanceof TimeoutException || cause instanceof PeerRefusal;
+        return leaderless
+                ? new UnavailableException(UnavailableException.Reason.NO_LEADER)
+                : new UnavailableException(
+                        timedOut ? UnavailableException.Reason.TIMED_OUT : UnavailableException.Reason.OUTCOME_LOST);
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+}

@@ -1,0 +1,82 @@
+package io.cairn.log.membership;
+
+import io.cairn.log.MemberControl.MemberRefusal;
+import io.cairn.log.MemberControl.MemberRefusal.Reason;
+import io.cairn.log.raft.MemberChanges;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Member;
+import java.util.List;
+
+/**
+ * etcd's strict reconfiguration checks, which keep an operator from halting the cluster: enough voters must have
+ * started, and enough must be responsive. An invited member counts as an unstarted voter, although it is not yet part
+ * of any quorum.
+ *
+ * @param members the member table, including invited members
+ * @param aliveMillis peers silent for longer than this count as down
+ */
+record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
+    void checkAdd() {
+        checkStarted(started(0), voters(0) + 1);
+        int voters = participants().size();
+        if (voters > 1 && alive() < majority(voters + 1)) {
+            throw new MemberRefusal(Reason.UNHEALTHY);
+        }
+    }
+
+    void checkPromote() {
+        checkStarted(started(0), voters(0) + 1);
+    }
+
+    void checkRemove(long id) {
+        if (started(id) < majority(voters(id))) {
+            throw new MemberRefusal(Reason.NOT_ENOUGH_STARTED);
+        }
+        boolean down = id != log.leader() && log.silentMillis(id) > aliveMillis;
+        if (!down && alive() - 1 < majority(participants().size() - 1)) {
+            throw new MemberRefusal(Reason.UNHEALTHY);
+        }
+    }
+
+    /** The others must have a quorum without the peer until it runs at its new address. */
+    void checkMove(long id) {
+        int voters = participants().size();
+        boolean answers = id == log.leader() || log.silentMillis(id) <= aliveMillis;
+        if (voters > 1 && alive() - (answers ? 1 : 0) < majority(voters)) {
+            throw new MemberRefusal(Reason.UNHEALTHY);
+        }
+    }
+
+    /** A single started member may always add a second. */
+    private static void checkStarted(int started, int voters) {
+        boolean second = started == 1 && voters == 2;
+        if (!second && started < majority(voters)) {
+            throw new MemberRefusal(Reason.NOT_ENOUGH_STARTED);
+        }
+    }
+
+    private static int majority(int voters) {
+        return voters / 2 + 1;
+    }
+
+    private int voters(long without) {
+        return (int)
+                members.stream().filter(m -> m.voter() && m.id() != without).count();
+    }
+
+    private int started(long without) {
+        return (int) members.stream()
+                .filter(m -> m.voter() && m.id() != without && !m.name().isEmpty())
+                .count();
+    }
+
+    private List<Participant> participants() {
+        return log.configuration().current().stream().filter(Participant::voter).toList();
+    }
+
+    private int alive() {
+        return (int) participants().stream()
+                .filter(p -> p.id() == log.leader() || log.silentMillis(p.id()) <= aliveMillis)
+                .count();
+    }
+}

@@ -1,0 +1,51 @@
+package io.cairn.log.metrics;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.log.apply.ApplyTimes;
+import java.util.concurrent.TimeUnit;
+
+/** Metrics reported by a peer's components, some under etcd's names. Thread-safe; cheap. */
+public final class LogMetrics implements ApplyTimes {
+    private static final String GAPS = "cairn_apply_gap_seconds";
+
+    private final MetricRegistry registry;
+    private final Counter leaderChanges;
+    private final Buckets storeCommits;
+    private final Buckets snapshotHoldUps;
+    private final Buckets gapsInSnapshots;
+    private final Buckets otherGaps;
+
+    public LogMetrics(MetricRegistry registry) {
+        this.registry = registry;
+        leaderChanges = registry.counter("etcd_server_leader_changes_seen_total");
+        storeCommits = registry.register("etcd_disk_backend_commit_duration_seconds", Buckets.forDisk());
+        snapshotHoldUps = registry.register("cairn_snapshot_apply_held_up_seconds", Buckets.forGaps());
+        gapsInSnapshots = registry.register(MetricName.of(GAPS, "snapshot", "true"), Buckets.forGaps());
+        otherGaps = registry.register(MetricName.of(GAPS, "snapshot", "false"), Buckets.forGaps());
+    }
+
+    /** Records a leader change. */
+    public void leaderChanged() {
+        leaderChanges.inc();
+    }
+
+    /** Records the longest gap between two applies while a snapshot was taken. */
+    public void snapshotTaken(long heldUpMicros) {
+        snapshotHoldUps.add(TimeUnit.MICROSECONDS.toNanos(heldUpMicros));
+    }
+
+    @Override
+    public void applied(long nanos) {
+        storeCommits.add(nanos);
+    }
+
+    @Override
+    public void gap(long nanos, boolean snapshot) {
+        (snapshot ? gapsInSnapshots : otherGaps).add(nanos);
+    }
+
+    public MetricRegistry registry() {
+        return registry;
+    }
+}

@@ -1,0 +1,60 @@
+package io.cairn.log.metrics;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs what slow requests waited for. Thread-safe; no overhead unless a request is slow. */
+public final class SlowRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
+
+    /** Rate limit, so that logging does not add to a general slowdown. */
+    private static final long LINE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final long thresholdNanos;
+    private final Consumer<String> lines;
+    private final AtomicLong nextLine = new AtomicLong(System.nanoTime());
+    private final AtomicLong leftOut = new AtomicLong();
+
+    /** @param threshold the latency at which a request counts as slow */
+    public SlowRequests(Duration threshold) {
+        this(threshold, LOG::info);
+    }
+
+    /** @param lines receives the log lines */
+    public SlowRequests(Duration threshold, Consumer<String> lines) {
+        this.thresholdNanos = threshold.toNanos();
+        this.lines = lines;
+    }
+
+    /**
+     * @param nanos the latency of a request, or the maximum of several
+     * @param why evaluated only if a line is logged
+     */
+    public void took(long nanos, Supplier<String> why) {
+        if (nanos < thresholdNanos) {
+            return;
+        }
+        long now = System.nanoTime();
+        long next = nextLine.get();
+        if (now - next < 0 || !nextLine.compareAndSet(next, now + LINE_INTERVAL_NANOS)) {
+            leftOut.incrementAndGet();
+            return;
+        }
+        long others = leftOut.getAndSet(0);
+        lines.accept("slow: " + why.get() + (others == 0 ? "" : "; " + others + " such lines were left out before it"));
+    }
+
+    /** Formats a count for a log line: 1 write, 2 writes. */
+    public static String count(int number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** Formats a duration for a log line. */
+    public static String millis(long nanos) {
+        return nanos / 1_000_000 + " ms";
+    }
+}

@@ -1,0 +1,96 @@
+package io.cairn.log.node;
+
+import io.cairn.common.CloseStack;
+import io.cairn.log.FailStop;
+import io.cairn.log.LogOptions;
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.apply.ApplyMeter;
+import io.cairn.log.apply.ApplyProgress;
+import io.cairn.log.apply.OwnIdentity;
+import io.cairn.log.bootstrap.DataDirectory;
+import io.cairn.log.bootstrap.Identity;
+import io.cairn.log.bootstrap.OpenedState;
+import io.cairn.log.metrics.LogMetrics;
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.peer.PeerNetwork;
+import io.cairn.log.peer.PeerService;
+import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.ratis.RatisLog;
+import io.cairn.log.transport.PeerTransport;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.store.Store;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What every part of a {@link RaftNode} builds on.
+ *
+ * @param identity this process among all that ever ran as this member
+ */
+record Core(
+        LogOptions options,
+        DataDirectory directory,
+        OwnIdentity identity,
+        OpenedState state,
+        ApplyProgress progress,
+        RatisLog log,
+        PeerNetwork network,
+        LogMetrics metrics,
+        FailStop failStop) {
+
+    static Core open(LogOptions options, RaftNode.Host host, CloseStack resources)
+            throws IOException, StartRefusedException {
+        DataDirectory directory = host.directory();
+        OpenedState state = StateLoader.open(options, directory, host.tls());
+        resources.push(state.store());
+        PeerTransport transport = resources.push(host.loops().transport(host.tls()));
+
+        Identity identity = directory.identity();
+        RatisLog log = new RatisLog();
+        LongSupplier clusterId = () -> directory.identity().clusterId();
+        PeerCalls calls =
+                new PeerCalls(transport::call, identity.id(), clusterId, id -> address(log.configuration(), id));
+        LogMetrics metrics = new LogMetrics(host.metrics());
+        return new Core(
+                options,
+                directory,
+                new OwnIdentity(identity.id(), identity.incarnation(), new SecureRandom().nextLong()),
+                state,
+                new ApplyProgress(state.store(), state.from(), new ApplyMeter(metrics)),
+                log,
+                new PeerNetwork(identity.id(), log::configuration, calls, new PeerService(identity.id(), clusterId)),
+                metrics,
+                host.failStop());
+    }
+
+    private static @Nullable String address(Configuration configuration, long id) {
+        for (List<Participant> members : List.of(configuration.current(), configuration.previous())) {
+            for (Participant member : members) {
+                if (member.id() == id) {
+                    return member.address();
+                }
+            }
+        }
+        return null;
+    }
+
+    long id() {
+        return identity.id();
+    }
+
+    Store store() {
+        return state.store();
+    }
+
+    PeerCalls calls() {
+        return network.calls();
+    }
+
+    void serve(CallCase kind, PeerService.Call call) {
+        network.service().serve(kind, call);
+    }
+}

@@ -1,0 +1,58 @@
+package io.cairn.log.node;
+
+import io.cairn.log.ReplicatedLog;
+import io.cairn.log.WriteTrace;
+import io.cairn.log.metrics.LogMetrics;
+import io.cairn.log.propose.Proposer;
+import io.cairn.log.raft.LogState;
+import io.cairn.statemachine.store.Applied;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the log's events to all registered listeners. Thread-safe. */
+final class Listeners implements ReplicatedLog.Listener {
+    private final List<ReplicatedLog.Listener> all = new CopyOnWriteArrayList<>();
+    private final LogState log;
+    private final LogMetrics metrics;
+    private final Proposer proposer;
+    private final AtomicLong lastLeader = new AtomicLong();
+
+    Listeners(LogState log, LogMetrics metrics, Proposer proposer) {
+        this.log = log;
+        this.metrics = metrics;
+        this.proposer = proposer;
+    }
+
+    void add(ReplicatedLog.Listener listener) {
+        all.add(listener);
+    }
+
+    @Override
+    public void applied(long index, List<Applied> batches) {
+        all.forEach(listener -> listener.applied(index, batches));
+    }
+
+    @Override
+    public void leadershipChanged() {
+        long leader = log.leader();
+        if (leader != 0 && lastLeader.getAndSet(leader) != leader) {
+            metrics.leaderChanged();
+        }
+        proposer.wake();
+        all.forEach(ReplicatedLog.Listener::leadershipChanged);
+    }
+
+    @Override
+    public @Nullable WriteTrace trace(LongSupplier applyBegan) {
+        for (ReplicatedLog.Listener listener : all) {
+            WriteTrace trace = listener.trace(applyBegan);
+            if (trace != null) {
+                return trace;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,181 @@
+package io.cairn.log.node;
+
+import io.cairn.log.DiskHeadroom;
+import io.cairn.log.DiskSpace.Level;
+import io.cairn.log.LogStatus;
+import io.cairn.log.Replica;
+import io.cairn.log.Role;
+import io.cairn.log.SnapshotControl;
+import io.cairn.log.peer.PeerNetwork;
+import io.cairn.log.raft.AppliedIndex;
+import io.cairn.log.raft.LogState;
+import io.cairn.log.ratis.RatisLog;
+import io.cairn.log.read.ReadIndex;
+import io.cairn.log.snapshot.Snapshotter;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Gathers this peer's state from the parts of its node. */
+final class LocalReplica implements Replica {
+    /** Maximum number of committed but unapplied entries for a peer to count as ready. */
+    private static final long READY_LAG_MAX = 1000;
+
+    private final Core core;
+    private final RatisLog log;
+    private final Storage storage;
+    private final ReadIndex readIndex;
+    private final Lag lag;
+    private final Supplier<String> waitingFor;
+
+    /** @param waitingFor what bootstrap waits for; empty once it is done */
+    LocalReplica(Core core, Storage storage, ReadIndex readIndex, Lag lag, Supplier<String> waitingFor) {
+        this.core = core;
+        this.log = core.log();
+        this.storage = storage;
+        this.readIndex = readIndex;
+        this.lag = lag;
+        this.waitingFor = waitingFor;
+    }
+
+    @Override
+    public long memberId() {
+        return core.id();
+    }
+
+    @Override
+    public long clusterId() {
+        return core.calls().clusterId();
+    }
+
+    @Override
+    public Role role() {
+        return log.role();
+    }
+
+    @Override
+    public LogState raft() {
+        return log;
+    }
+
+    @Override
+    public long followedLeader() {
+        return hasNoSpace() ? 0 : log.leader();
+    }
+
+    @Override
+    public AppliedIndex appliedIndex() {
+        return core.progress().appliedIndex();
+    }
+
+    @Override
+    public CompletableFuture<Long> confirmLeadership() {
+        return readIndex.index();
+    }
+
+    @Override
+    public long termBefore(long term) {
+        return core.progress().termBefore(term);
+    }
+
+    @Override
+    public long silentMillis(long member) {
+        return log.silentMillis(member);
+    }
+
+    @Override
+    public PeerNetwork network() {
+        return core.network();
+    }
+
+    @Override
+    public DiskHeadroom disk() {
+        return storage.pressure();
+    }
+
+    @Override
+    public SnapshotStore snapshotFiles() {
+        return core.state().snapshots();
+    }
+
+    @Override
+    public LogStatus status() {
+        Snapshotter snapshotter = storage.snapshots().snapshotter();
+        return new LogStatus(
+                new SnapshotControl.LogExtent(firstIndex(), log.lastIndex(), snapshotter.logBytes()),
+                log.clusterCommit(),
+                core.progress().delivered().index(),
+                snapshotter.list().stream().findFirst().orElse(null),
+                toleratedFailures(),
+                notReady(),
+                storage.disk().space(),
+                storage.snapshots().transfers());
+    }
+
+    private long firstIndex() {
+        try {
+            return log.formed() ? log.files().firstIndex() : 0;
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    private String notReady() {
+        String noSpace = storage.snapshots().fetcher().noSpace();
+        if (!noSpace.isEmpty()) {
+            return noSpace;
+        }
+        if (!waitingFor.get().isEmpty()) {
+            return "waits for " + waitingFor.get();
+        }
+        if (!log.formed() || log.leader() == 0) {
+            return "knows no leader";
+        }
+        if (hasNoSpace()) {
+            return "has a full disk, and takes no more entries until there is room";
+        }
+        if (log.leads() && !log.leadsReady()) {
+            return "has just been elected";
+        }
+        return lagReason(lag.entries());
+    }
+
+    /** Whether this peer rejects entries, so that its state no longer advances. */
+    private boolean hasNoSpace() {
+        return storage.disk().space().level() == Level.FULL && lag.entries() == Lag.UNKNOWN;
+    }
+
+    /** Empty if the lag is too small for clients to notice. */
+    static String lagReason(long lag) {
+        if (lag == Lag.UNKNOWN) {
+            return "fetches a snapshot";
+        }
+        return lag > READY_LAG_MAX ? "has " + lag + " entries to apply" : "";
+    }
+
+    /** In a joint configuration, the lower value of the two halves. */
+    private int toleratedFailures() {
+        if (!log.leads()) {
+            return -1;
+        }
+        var configuration = log.configuration();
+        int now = tolerated(configuration.current());
+        return configuration.isStable() ? now : Math.min(now, tolerated(configuration.previous()));
+    }
+
+    private int tolerated(List<Participant> participants) {
+        long silentMillis = 2 * core.options().electionTimeoutMax().toMillis();
+        int voters = 0;
+        int alive = 0;
+        for (Participant p : participants) {
+            if (p.voter()) {
+                voters++;
+                alive += p.id() == memberId() || log.silentMillis(p.id()) <= silentMillis ? 1 : 0;
+            }
+        }
+        return Math.max(0, alive - (voters / 2 + 1));
+    }
+}

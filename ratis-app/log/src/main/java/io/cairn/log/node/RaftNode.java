@@ -1,0 +1,355 @@
+package io.cairn.log.node;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.common.CloseStack;
+import io.cairn.common.HostPort;
+import io.cairn.log.FailStop;
+import io.cairn.log.LeaderTransfer;
+import io.cairn.log.LogOptions;
+import io.cairn.log.MemberControl;
+import io.cairn.log.MemoryPlan;
+import io.cairn.log.Replica;
+import io.cairn.log.ReplicatedLog;
+import io.cairn.log.Requester;
+import io.cairn.log.SnapshotControl;
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.apply.Applier;
+import io.cairn.log.bootstrap.Bootstrap;
+import io.cairn.log.bootstrap.DataDirectory;
+import io.cairn.log.bootstrap.Identity;
+import io.cairn.log.bootstrap.JoinProgress;
+import io.cairn.log.bootstrap.JoinService;
+import io.cairn.log.bootstrap.Joining;
+import io.cairn.log.bootstrap.RestoredFounding;
+import io.cairn.log.bootstrap.StartBarrier;
+import io.cairn.log.disk.DiskWatch;
+import io.cairn.log.membership.LeaderHandover;
+import io.cairn.log.membership.LeaderMoves;
+import io.cairn.log.membership.MemberCalls;
+import io.cairn.log.membership.MemberService;
+import io.cairn.log.membership.Removal;
+import io.cairn.log.metrics.SlowRequests;
+import io.cairn.log.peer.MemberFeatures;
+import io.cairn.log.propose.Forwarder;
+import io.cairn.log.propose.GroupCommit;
+import io.cairn.log.propose.ProposeService;
+import io.cairn.log.propose.Proposer;
+import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.ratis.RatisServer;
+import io.cairn.log.read.LinearizableReads;
+import io.cairn.log.read.QuorumProbe;
+import io.cairn.log.read.ReadIndex;
+import io.cairn.log.read.ReadIndexService;
+import io.cairn.log.snapshot.SnapshotFetcher;
+import io.cairn.log.snapshot.Snapshotting;
+import io.cairn.log.transport.EventLoops;
+import io.cairn.statemachine.TokenKey;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Command.PublishEntryLimit;
+import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.View;
+import io.cairn.tls.endpoint.TlsEndpoint;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One peer's {@link ReplicatedLog}. Its owner calls {@link #open}, {@link #start}, {@link #join}, {@link #catchUp} and
+ * {@link #publish} in this order, and at the end {@link #leave}, {@link #stop} and {@link #close}.
+ */
+public final class RaftNode implements ReplicatedLog, AutoCloseable {
+    /**
+     * What the process provides, and closes after the node.
+     *
+     * @param tls for the peer port; null for plaintext
+     * @param hasApplication whether the store will have a state machine of an embedding program
+     */
+    public record Host(
+            DataDirectory directory,
+            EventLoops loops,
+            @Nullable TlsEndpoint tls,
+            MetricRegistry metrics,
+            boolean hasApplication,
+            FailStop failStop) {}
+
+    private final CloseStack resources;
+    private final Core core;
+    private final Storage storage;
+    private final MemberFeatures features;
+    private final Proposer proposer;
+    private final LinearizableReads reads;
+    private final Listeners listeners;
+    private final Applier applier;
+    private final RatisServer ratis;
+    private final MemberCalls members;
+    private final Bootstrap bootstrap;
+    private final LocalReplica replica;
+    private volatile boolean joined;
+
+    /** Loads the data directory, and repairs it from other peers if it has to. Opens no port. Blocks. */
+    public static RaftNode open(LogOptions options, Host host) throws IOException, StartRefusedException {
+        CloseStack resources = new CloseStack();
+        try {
+            return new RaftNode(Core.open(options, host, resources), host, resources);
+        } catch (IOException | StartRefusedException | RuntimeException | Error e) {
+            resources.close();
+            throw e;
+        }
+    }
+
+    private RaftNode(Core core, Host host, CloseStack resources) throws IOException {
+        this.core = core;
+        this.resources = resources;
+        storage = Storage.open(core, resources);
+        features = new MemberFeatures(core.id(), core.log()::configuration, core.calls(), host.hasApplication());
+        core.serve(CallCase.FEATURES, features);
+
+        SlowRequests slow = new SlowRequests(core.options().slowRequest());
+        Lag lag = new Lag(
+                core.log()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff);
+        proposer = resources.push(proposer(lag, slow));
+        ReadIndex readIndex = new ReadIndex(core.id(), core.log(), core.progress(), core.calls());
+        reads = resources.push(reads(readIndex, slow));
+
+        listeners = new Listeners(core.log(), core.metrics(), proposer);
+        proposer.tracedBy(() -> listeners.trace(core.progress().meter()::begunAt));
+        applier = applier();
+        ratis = resources.push(ratis(host.tls()));
+        // Ratis closing unannounced counts as a fault.
+        resources.push(applier::stopping);
+
+        members = memberCalls();
+        bootstrap = bootstrap();
+        replica = new LocalReplica(core, storage, readIndex, lag, bootstrap::waitingFor);
+    }
+
+    private Proposer proposer(Lag lag, SlowRequests slow) {
+        MemoryPlan memory = core.options().memory();
+        GroupCommit groupCommit = new GroupCommit(core.log(), memory, storage.snapshots()::holdNanos);
+        core.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
+        Proposer created = new Proposer(
+                core.identity(),
+                new Forwarder(core.id(), groupCommit, core.calls()),
+                new WriteAdmission(() -> joined, storage.snapshots().snapshotter()::logFull, lag::entries),
+                slow,
+                memory);
+        groupCommit.pumpedBy(created::wake);
+        return created;
+    }
+
+    private LinearizableReads reads(ReadIndex readIndex, SlowRequests slow) {
+        new ReadIndexService(core.log(), readIndex).register(core.network().service());
+        return new LinearizableReads(
+                core.id(),
+                core.log(),
+                core.store(),
+                core.progress().appliedIndex(),
+                readIndex,
+                core.calls(),
+                storage.pressure()::takesNoEntries,
+                slow);
+    }
+
+    private Applier applier() {
+        var notified = new Applier.Listeners(proposer, storage.snapshots().fetcher(), listeners, core.log()::commit);
+        return new Applier(core.store(), core.identity(), core.progress(), notified, core.failStop());
+    }
+
+    private RatisServer ratis(@Nullable TlsEndpoint tls) throws IOException {
+        LogOptions options = core.options();
+        HostPort address = options.address().listen();
+        Identity identity = core.directory().identity();
+        // The initial configuration comes from the store, never from the settings.
+        try (View view = core.store().view()) {
+            return RatisServer.open(
+                    new RatisServer.Options(
+                            core.directory().raft(),
+                            core.id(),
+                            address.host(),
+                            address.port(),
+                            options.electionTimeout(),
+                            tls,
+                            options.memory()),
+                    new RatisServer.Connections(
+                            core.log(), applier, core.network().service(), storage.pressure()::takesNoEntries),
+                    identity.clusterId(),
+                    identity.begin(view.configuration()));
+        }
+    }
+
+    private MemberCalls memberCalls() {
+        Duration silenceMax = core.options().electionTimeoutMax();
+        MemberService service = resources.push(new MemberService(
+                core.log(), core.store(), proposer, core.calls(), core.options().maxLearners(), silenceMax));
+        core.serve(CallCase.MEMBER_CHANGE, service);
+        core.serve(CallCase.JOIN, new JoinService(core.log(), core.store(), proposer, silenceMax));
+        core.serve(CallCase.REMOVED, new Removal(cause -> applier.removed()));
+        return new MemberCalls(
+                core.id(), core.log(), service, core.calls(), core.progress().appliedIndex(), core.store());
+    }
+
+    private Bootstrap bootstrap() throws IOException {
+        DataDirectory directory = core.directory();
+        SnapshotFetcher fetcher = storage.snapshots().fetcher();
+        JoinProgress catchUp = new JoinProgress(
+                core.progress().appliedIndex(),
+                fetcher::fetchedBytes,
+                () -> !fetcher.noSpace().isEmpty());
+        RestoredFounding restored = resources.push(new RestoredFounding(
+                directory, core.state().snapshots(), core.options().memory().store(), core.progress()::startFrom));
+        Joining joining = new Joining(directory, ratis, core.calls(), catchUp, core.store());
+        Bootstrap created = new Bootstrap(core.options(), directory, ratis, core.calls(), joining, restored);
+        core.serve(CallCase.HELLO, created.hello(core.store()));
+        return created;
+    }
+
+    /** Opens the peer port. Commands are queued until this peer has joined its cluster, or they time out. */
+    public void start() throws IOException {
+        ratis.start(replica.clusterId());
+        proposer.start();
+    }
+
+    /** Blocks until this peer has founded or joined its cluster. */
+    public void join() throws IOException, StartRefusedException, InterruptedException {
+        bootstrap.run();
+        storage.start();
+        joined = true;
+        proposer.wake();
+    }
+
+    /**
+     * Blocks until this peer has applied everything that was acknowledged before it started.
+     *
+     * @return false if no majority is reachable, so that its state may be stale
+     */
+    public boolean catchUp() throws InterruptedException {
+        QuorumProbe probe = new QuorumProbe(core.id(), core.log(), core.calls());
+        if (!new StartBarrier(reads::index, probe::reachesMajority, replica.appliedIndex()::get).await()) {
+            return false;
+        }
+        // Before this peer's clients can send a command that it has no memory for.
+        entryLimit().tryPublish();
+        return true;
+    }
+
+    /** Blocks until the replicated state has this peer's name, URLs and limits. */
+    public void publish(List<String> clientUrls) throws InterruptedException {
+        new MemberPublisher(core.options(), clientUrls, core.id(), proposer, core.store()).publish();
+        entryLimit().publish();
+    }
+
+    private EntryLimitPublisher entryLimit() {
+        PublishEntryLimit own =
+                new PublishEntryLimit(core.id(), core.options().memory().entryBytes());
+        return new EntryLimitPublisher(own, core.store()::entryLimits, features, proposer);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+        return proposer.propose(command, requester);
+    }
+
+    @Override
+    public CompletableFuture<View> linearizable() {
+        return reads.linearizable();
+    }
+
+    @Override
+    public CompletableFuture<View> fresh(Duration atMost) {
+        return reads.fresh(atMost);
+    }
+
+    @Override
+    public View local() {
+        return reads.local();
+    }
+
+    @Override
+    public @Nullable TokenKey tokenKey() {
+        return reads.tokenKey();
+    }
+
+    @Override
+    public SnapshotControl snapshots() {
+        return storage.snapshots().snapshotter();
+    }
+
+    @Override
+    public MemberControl members() {
+        return members;
+    }
+
+    @Override
+    public LeaderTransfer leadership() {
+        return new LeaderMoves(core.id(), core.log());
+    }
+
+    @Override
+    public Replica replica() {
+        return replica;
+    }
+
+    @Override
+    public Store store() {
+        return core.store();
+    }
+
+    @Override
+    public void register(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /** Finds out which commands the members can apply. */
+    public MemberFeatures features() {
+        return features;
+    }
+
+    /** For tests: rejects the messages of these members. The predicate runs on network threads. */
+    public void refuse(LongPredicate senders) {
+        ratis.refuse(senders);
+        core.network().service().refuse(senders);
+    }
+
+    /** For tests: lets the disk seem full. */
+    public DiskWatch disk() {
+        return storage.disk();
+    }
+
+    /**
+     * Begins the shutdown. Requests in progress can still complete. Blocks, with a timeout.
+     *
+     * @param graceful true to transfer leadership; false to drop off the network as in a crash
+     */
+    public void leave(boolean graceful) {
+        applier.stopping();
+        if (graceful) {
+            new LeaderHandover(
+                            core.id(),
+                            core.log(),
+                            storage.pressure()::hasSpace,
+                            core.options().electionTimeout())
+                    .run();
+        } else {
+            refuse(sender -> true);
+        }
+        if (!joined) {
+            // Queued commands were never sent and never will be, so fail them now.
+            proposer.close();
+        }
+    }
+
+    /** Fails the pending commands and takes a last snapshot, so that the next start has nothing to replay. Blocks. */
+    public void stop() {
+        Snapshotting snapshots = storage.snapshots();
+        CloseStack.inOrder(storage.disk(), proposer, snapshots.fetcher()::close, snapshots.snapshotter());
+    }
+
+    @Override
+    public void close() {
+        resources.close();
+    }
+}

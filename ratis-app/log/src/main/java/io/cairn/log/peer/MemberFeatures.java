@@ -1,0 +1,83 @@
+package io.cairn.log.peer;
+
+import io.cairn.log.proto.FeaturesRequest;
+import io.cairn.log.proto.FeaturesResponse;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Finds out which commands the members can apply, so that the log gets none that would stop one of them. Thread-safe. */
+public final class MemberFeatures implements PeerService.Call {
+    /** Enough for a new connection. A peer's first commands may wait this long for an unresponsive member. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private final long ownId;
+    private final Supplier<Configuration> members;
+    private final PeerCalls calls;
+    private final FeaturesResponse own;
+
+    public MemberFeatures(long ownId, Supplier<Configuration> members, PeerCalls calls, boolean hasStateMachine) {
+        this.ownId = ownId;
+        this.members = members;
+        this.calls = calls;
+        this.own = FeaturesResponse.newBuilder()
+                .setSessions(true)
+                .setEntryLimits(true)
+                .setLacksStateMachine(!hasStateMachine)
+                .build();
+    }
+
+    /** @param received by member id; has this peer's own features, and lacks those of members that did not respond */
+    public record Responses(List<Participant> members, Map<Long, FeaturesResponse> received) {
+        /** A member that did not respond counts as not having the feature. */
+        public boolean allHave(Predicate<FeaturesResponse> feature) {
+            return members.stream()
+                    .map(member -> received.get(member.id()))
+                    .allMatch(one -> one != null && feature.test(one));
+        }
+
+        /** Whether a majority of the voters responded. */
+        public boolean hasMajority() {
+            List<Participant> voters =
+                    members.stream().filter(Participant::voter).toList();
+            return 2
+                            * voters.stream()
+                                    .filter(voter -> received.containsKey(voter.id()))
+                                    .count()
+                    > voters.size();
+        }
+    }
+
+    /** Asks all members. Never fails. */
+    public CompletableFuture<Responses> ask() {
+        Configuration now = members.get();
+        List<Participant> all = Stream.concat(now.current().stream(), now.previous().stream())
+                .distinct()
+                .toList();
+        Map<Long, FeaturesResponse> received = new ConcurrentHashMap<>(Map.of(ownId, own));
+        CompletableFuture<?>[] asked = all.stream()
+                .filter(member -> member.id() != ownId)
+                .map(member -> ask(member.id()).thenAccept(features -> received.put(member.id(), features)))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(asked).handle((done, failure) -> new Responses(all, Map.copyOf(received)));
+    }
+
+    private CompletableFuture<FeaturesResponse> ask(long member) {
+        PeerRequest.Builder request = PeerRequest.newBuilder().setFeatures(FeaturesRequest.getDefaultInstance());
+        return calls.quickCall(member, request, TIMEOUT).thenApply(PeerResponse::getFeatures);
+    }
+
+    @Override
+    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+        return CompletableFuture.completedFuture(PeerResponse.newBuilder().setFeatures(own));
+    }
+}

@@ -1,0 +1,103 @@
+package io.cairn.log.peer;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.cairn.common.LogThrottle;
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.proto.Refusal;
+import io.cairn.log.transport.PeerHandler;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles requests from other peers. Requests for another identity or cluster are rejected before dispatch, because one
+ * identity must never respond on behalf of another.
+ */
+public final class PeerService implements PeerHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
+    private static final LogThrottle THROTTLE = new LogThrottle();
+
+    /**
+     * Handles one request type. Must not block. Rejects a request by failing with {@link PeerRefusal}, which means that
+     * it had no effect or is safe to retry.
+     */
+    @FunctionalInterface
+    public interface Call {
+        CompletableFuture<PeerResponse.Builder> answer(PeerRequest request);
+    }
+
+    private final long ownId;
+    private final LongSupplier clusterId;
+    private final Map<CallCase, Call> calls = new ConcurrentHashMap<>();
+    private volatile LongPredicate refused = sender -> false;
+
+    /** @param clusterId 0 while this peer has none */
+    public PeerService(long ownId, LongSupplier clusterId) {
+        this.ownId = ownId;
+        this.clusterId = clusterId;
+    }
+
+    /** Rejects calls from these peers, by Raft id. For tests. */
+    public void refuse(LongPredicate senders) {
+        refused = senders;
+    }
+
+    public void serve(CallCase kind, Call call) {
+        calls.put(kind, call);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> handle(byte[] bytes) {
+        CompletableFuture<PeerResponse.Builder> answer;
+        try {
+            PeerRequest request = PeerRequest.parseFrom(bytes);
+            if (refused.test(request.getSender())) {
+                return CompletableFuture.failedFuture(new IOException("cut off by a test"));
+            }
+            answer = dispatch(request);
+        } catch (InvalidProtocolBufferException e) {
+            answer = CompletableFuture.failedFuture(new PeerRefusal(Refusal.Reason.INVALID, "not a peer call"));
+        } catch (RuntimeException e) {
+            answer = CompletableFuture.failedFuture(e);
+        }
+        return answer.exceptionally(PeerService::refusal)
+                .thenApply(b -> b.setResponder(ownId).build().toByteArray());
+    }
+
+    private CompletableFuture<PeerResponse.Builder> dispatch(PeerRequest request) {
+        boolean introduction = request.getCallCase() == CallCase.HELLO;
+        boolean wrongTarget = request.getTarget() != ownId && !(introduction && request.getTarget() == 0);
+        boolean wrongCluster = !introduction && request.getClusterId() != clusterId.getAsLong();
+        if (wrongTarget || wrongCluster) {
+            throw new PeerRefusal(Refusal.Reason.WRONG_TARGET, "meant for another identity or cluster");
+        }
+        Call call = calls.get(request.getCallCase());
+        if (call == null) {
+            throw new PeerRefusal(Refusal.Reason.NOT_READY, "not serving " + request.getCallCase() + " yet");
+        }
+        return call.answer(request);
+    }
+
+    private static PeerResponse.Builder refusal(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Refusal.Builder refusal = Refusal.newBuilder().setMessage(String.valueOf(cause.getMessage()));
+        if (cause instanceof PeerRefusal known) {
+            refusal.setReason(known.reason());
+        } else {
+            THROTTLE.log(LOG::warn, "peer call failed: " + cause);
+            LOG.debug("peer call failed", cause);
+            refusal.setReason(Refusal.Reason.UNSPECIFIED);
+        }
+        return PeerResponse.newBuilder().setRefusal(refusal);
+    }
+}

@@ -1,0 +1,91 @@
+package io.cairn.log.propose;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.ProposeRequest;
+import io.cairn.log.proto.Refusal;
+import io.cairn.log.raft.ProposalLog;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/** Sends copies of a batch to the leader, local or remote. Called on the proposer thread. */
+public final class Forwarder {
+    private final long ownId;
+    private final ProposalLog log;
+    private final PeerCalls calls;
+
+    public Forwarder(long ownId, ProposalLog log, PeerCalls calls) {
+        this.ownId = ownId;
+        this.log = log;
+        this.calls = calls;
+    }
+
+    boolean knowsLeader() {
+        return log.leader() != 0;
+    }
+
+    /**
+     * Sends a copy if the leader has none.
+     *
+     * @param wake triggers a retry, shortly after a copy was rejected or lost
+     * @return nanoseconds until the next check
+     */
+    long send(InFlight batch, Runnable wake) {
+        log.pump();
+        long term = log.term();
+        long leader = log.leader();
+        if (leader == 0 || !batch.needsCopyFor(term)) {
+            return ProposalLimits.POLL_INTERVAL.toNanos();
+        }
+        int copy = batch.sending(term);
+        if (leader == ownId) {
+            log.append(term, batch.batch(), batch.bytes()).whenComplete((done, refused) -> {
+                if (refused == null) {
+                    batch.appended(copy);
+                } else {
+                    batch.failed(copy);
+                }
+            });
+            return batch.needsCopyFor(term)
+                    ? ProposalLimits.RETRY_AFTER.toNanos()
+                    : ProposalLimits.POLL_INTERVAL.toNanos();
+        }
+        PeerRequest.Builder request = PeerRequest.newBuilder()
+                .setPropose(ProposeRequest.newBuilder()
+                        .setTerm(term)
+                        .setBatch(UnsafeByteOperations.unsafeWrap(batch.bytes())));
+        forward(leader, request, batch.bytes().length).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                batch.appended(copy);
+            } else {
+                batch.failed(copy);
+                CompletableFuture.delayedExecutor(pause(failure).toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                        .execute(wake);
+            }
+        });
+        return ProposalLimits.POLL_INTERVAL.toNanos();
+    }
+
+    private CompletableFuture<?> forward(long leader, PeerRequest.Builder request, int bytes) {
+        Duration timeout = ProposalLimits.forwardWithin(bytes);
+        return bytes <= ProposalLimits.QUICK_BATCH_BYTES_MAX
+                ? calls.quickCall(leader, request, timeout)
+                : calls.call(leader, request, timeout);
+    }
+
+    /** Backs off longer if a leader on an older build cannot decode the batch: only a new leader can help. */
+    private static Duration pause(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        boolean unreadable = cause instanceof PeerRefusal refusal && refusal.reason() == Refusal.Reason.INVALID;
+        return unreadable ? ProposalLimits.POLL_INTERVAL : ProposalLimits.RETRY_AFTER;
+    }
+
+    /** Other peers' batches may wait for this thread to append them. */
+    void pump() {
+        log.pump();
+    }
+}

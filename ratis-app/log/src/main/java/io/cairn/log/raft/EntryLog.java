@@ -1,0 +1,24 @@
+package io.cairn.log.raft;
+
+import io.cairn.statemachine.command.Batch;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Entry-level access to the leader's log. Thread-safe; never blocks. */
+public interface EntryLog {
+    /** Raft's current term; 0 while there is no log. */
+    long term();
+
+    /** Raft id of the current leader, or 0 if unknown. */
+    long leader();
+
+    /**
+     * Appends one entry to the local log. This peer must be the leader.
+     *
+     * @param term the term in which the proposers believe this peer is the leader
+     * @param batches the contents of the entry
+     * @param entry the encoded batches
+     * @return completes, normally or not, when the entry is no longer in flight; does not imply it was executed
+     */
+    CompletableFuture<?> append(long term, List<Batch> batches, byte[] entry) throws RefusedException;
+}

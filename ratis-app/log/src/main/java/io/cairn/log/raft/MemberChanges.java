@@ -1,0 +1,26 @@
+package io.cairn.log.raft;
+
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Membership operations on the leader. Thread-safe; never blocks. */
+public interface MemberChanges extends LogState {
+    /**
+     * Changes the configuration if it still equals {@code from}; completes when the change is committed. Fails with
+     * {@link RefusedException} if nothing changed. After any other failure, the change may still take effect.
+     */
+    CompletableFuture<?> reconfigure(Configuration from, List<Participant> to);
+
+    /** Transfers leadership to a voter; completes when that voter is the leader. */
+    CompletableFuture<?> transfer(@Nullable Long target, Duration timeout);
+
+    /** Commit index that a peer has reported to this leader; 0 when it never did. */
+    long commitOf(long peer);
+
+    /** Milliseconds since a peer last answered this leader; a large number when it never did. */
+    long silentMillis(long peer);
+}

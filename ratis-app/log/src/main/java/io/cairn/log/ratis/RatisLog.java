@@ -1,0 +1,325 @@
+package io.cairn.log.ratis;
+
+import io.cairn.log.Role;
+import io.cairn.log.SnapshotControl.LogExtent;
+import io.cairn.log.raft.EntryLog;
+import io.cairn.log.raft.MemberChanges;
+import io.cairn.log.raft.RefusedException;
+import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.rpc.RaftRpc;
+import io.cairn.log.ratis.storage.ConfigurationDurability;
+import io.cairn.log.ratis.storage.LogFiles;
+import io.cairn.log.ratis.storage.PurgedLog;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.command.Batch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This peer's replica of the Raft log. It is empty and knows no leader until a {@link RatisServer} has formed it.
+ * Thread-safe; methods do not block unless documented.
+ */
+public final class RatisLog implements MemberChanges, EntryLog, PurgedLog {
+    /** Ratis' entry size limit, minus headroom for its framing. */
+    public static final int ENTRY_BYTES_MAX = LogFiles.ENTRY_BYTES_MAX - (1 << 20);
+
+    /** The largest size of a log segment, which is fully preallocated. */
+    public static final long SEGMENT_BYTES = RaftSettings.SEGMENT_BYTES;
+
+    /** Cached because every read round and peer call needs the configuration. */
+    private record Converted(RaftConfiguration from, Configuration to) {}
+
+    /** The parts of a running log. */
+    record Running(Division division, RaftRpc rpc, FollowerMonitor followers, ConfigurationDurability configurations) {}
+
+    private final ClientId clientId = ClientId.randomId();
+    private final AtomicLong callId = new AtomicLong();
+    private final HighWaterMark clusterCommit = new HighWaterMark(this::clusterCommitNow);
+    private volatile @Nullable Running running;
+    private volatile @Nullable Converted converted;
+
+    void formed(Running parts) {
+        running = parts;
+    }
+
+    private Running running() {
+        Running current = running;
+        if (current == null) {
+            throw new IllegalStateException("no log yet");
+        }
+        return current;
+    }
+
+    /** Null until the log is formed. */
+    @Nullable
+    Division division() {
+        Running current = running;
+        return current == null ? null : current.division();
+    }
+
+    private RaftServer server() {
+        return running().division().getRaftServer();
+    }
+
+    public static Path directory(Path directory, long clusterId) {
+        return directory
+                .resolve(RaftIds.groupId(clusterId).getUuid().toString())
+                .resolve("current");
+    }
+
+    /** The files of a cluster's log, whether or not it is open. */
+    public static LogFiles files(Path directory, long clusterId) {
+        return new LogFiles(directory(directory, clusterId));
+    }
+
+    /** Whether the log exists yet. */
+    public boolean formed() {
+        return running != null;
+    }
+
+    @Override
+    public long term() {
+        Division current = division();
+        return current == null ? 0 : current.getInfo().getCurrentTerm();
+    }
+
+    @Override
+    public long leader() {
+        Division current = division();
+        RaftPeerId leader = current == null ? null : current.getInfo().getLeaderId();
+        return leader == null ? 0 : RaftIds.id(leader);
+    }
+
+    public boolean leads() {
+        Division current = division();
+        return current != null && current.getInfo().isLeader();
+    }
+
+    @Override
+    public boolean leadsReady() {
+        Division current = division();
+        return current != null && current.getInfo().isLeaderReady();
+    }
+
+    public Role role() {
+        Division current = division();
+        if (current == null) {
+            return Role.CANDIDATE;
+        }
+        return switch (current.getInfo().getCurrentRole()) {
+            case LEADER -> Role.LEADER;
+            case FOLLOWER -> Role.FOLLOWER;
+            case LISTENER -> Role.LISTENER;
+            default -> Role.CANDIDATE;
+        };
+    }
+
+    @Override
+    public long commit() {
+        Division current = division();
+        return current == null ? 0 : current.getRaftLog().getLastCommittedIndex() + 1;
+    }
+
+    /**
+     * The highest commit index seen from any peer. During catch-up it exceeds {@link #commit}, which is limited to the
+     * local log.
+     */
+    public long clusterCommit() {
+        return clusterCommit.value();
+    }
+
+    private long clusterCommitNow() {
+        Division current = division();
+        long highest = commit();
+        if (current != null) {
+            for (CommitInfoProto info : current.getCommitInfos()) {
+                highest = Math.max(highest, info.getCommitIndex() + 1);
+            }
+        }
+        return highest;
+    }
+
+    @Override
+    public long lastIndex() {
+        Division current = division();
+        TermIndex last = current == null ? null : current.getRaftLog().getLastEntryTermIndex();
+        return last == null ? commit() : last.getIndex() + 1;
+    }
+
+    @Override
+    public Configuration configuration() {
+        Division current = division();
+        if (current == null) {
+            return Configuration.EMPTY;
+        }
+        RaftConfiguration present = current.getRaftConf();
+        Converted last = converted;
+        if (last == null || last.from() != present) {
+            last = new Converted(present, RaftGroups.configuration(present));
+            converted = last;
+        }
+        return last.to();
+    }
+
+    @Override
+    public CompletableFuture<?> append(long term, List<Batch> batches, byte[] entry) throws RefusedException {
+        Division current = division();
+        if (current == null || !current.getInfo().isLeader()) {
+            throw new RefusedException(RefusedException.Reason.NOT_LEADER);
+        }
+        if (!current.getInfo().isLeaderReady()) {
+            throw new RefusedException(RefusedException.Reason.NOT_READY);
+        }
+        if (entry.length > ENTRY_BYTES_MAX) {
+            throw new RefusedException(RefusedException.Reason.TOO_LARGE);
+        }
+        RaftClientRequest request = RaftClientRequest.newBuilder()
+                .setClientId(clientId)
+                .setServerId(current.getId())
+                .setGroupId(groupId())
+                .setCallId(callId.incrementAndGet())
+                .setMessage(new Proposal(term, batches, entry))
+                .setType(RaftClientRequest.writeRequestType())
+                .build();
+        try {
+            // An immediate reply means the entry was not appended. Later outcomes come from apply, not this reply.
+            CompletableFuture<RaftClientReply> reply =
+                    ((RaftClientAsynchronousProtocol) current).submitClientRequestAsync(request);
+            if (reply.isDone()) {
+                throwRefusal(reply.join().getException());
+            }
+            long index = lastIndex();
+            batches.forEach(batch -> expediteCommit(batch.origin(), index));
+            return reply;
+        } catch (IOException | CompletionException e) {
+            throwRefusal(e instanceof CompletionException ? e.getCause() : e);
+            throw new RefusedException(RefusedException.Reason.TOO_BUSY);
+        }
+    }
+
+    private static void throwRefusal(@Nullable Throwable cause) throws RefusedException {
+        if (cause == null) {
+            return;
+        }
+        if (cause instanceof StateMachineException && cause.getCause() instanceof RefusedException refused) {
+            throw refused;
+        }
+        if (cause instanceof NotLeaderException) {
+            throw new RefusedException(RefusedException.Reason.NOT_LEADER);
+        }
+        throw new RefusedException(
+                cause instanceof LeaderNotReadyException
+                        ? RefusedException.Reason.NOT_READY
+                        : RefusedException.Reason.TOO_BUSY);
+    }
+
+    @Override
+    public void expediteCommit(long follower, long index) {
+        Running current = running;
+        if (current != null) {
+            current.rpc().expedite(follower, index - 1);
+        }
+    }
+
+    @Override
+    public CompletableFuture<?> purge(Duration timeout) {
+        SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
+                clientId, server().getId(), groupId(), callId.incrementAndGet(), timeout.toMillis(), 1);
+        try {
+            running().configurations().ensureWritten(files().directory());
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return succeeded(server().snapshotManagementAsync(request));
+    }
+
+    /** Ratis reports a rejection as a normal reply; converts it to a failure. */
+    private static CompletableFuture<?> succeeded(CompletableFuture<RaftClientReply> reply) {
+        return reply.thenApply(r -> {
+            if (!r.isSuccess()) {
+                throw new CompletionException(r.getException());
+            }
+            return r;
+        });
+    }
+
+    /** With a null target, steps down without choosing a successor. */
+    @Override
+    public CompletableFuture<?> transfer(@Nullable Long target, Duration timeout) {
+        RaftPeerId newLeader = target == null ? null : RaftIds.peerId(target);
+        try {
+            return succeeded(server().transferLeadershipAsync(new TransferLeadershipRequest(
+                    clientId, server().getId(), groupId(), callId.incrementAndGet(), newLeader, timeout.toMillis())));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<?> reconfigure(Configuration from, List<Participant> to) {
+        SetConfigurationRequest.Arguments arguments =
+                RaftGroups.change(running().division().getRaftConf(), from, to);
+        try {
+            return succeeded(server().setConfigurationAsync(new SetConfigurationRequest(
+                            clientId, server().getId(), groupId(), callId.incrementAndGet(), arguments)))
+                    .exceptionally(ChangeFailures::refused);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public long silentMillis(long peer) {
+        Running current = running;
+        return current == null ? Long.MAX_VALUE : current.followers().silentMillis(RaftIds.peerId(peer));
+    }
+
+    @Override
+    public long commitOf(long peer) {
+        Running current = running;
+        return current == null ? 0 : current.followers().commitOf(RaftIds.peerId(peer));
+    }
+
+    private RaftGroupId groupId() {
+        return running().division().getMemberId().getGroupId();
+    }
+
+    @Override
+    public LogExtent extent() throws IOException {
+        return files().extent(lastIndex());
+    }
+
+    @Override
+    public LogFiles files() {
+        return new LogFiles(running()
+                .division()
+                .getRaftStorage()
+                .getStorageDir()
+                .getCurrentDir()
+                .toPath());
+    }
+}

@@ -1,0 +1,157 @@
+package io.cairn.log.ratis.repair;
+
+import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.storage.TermDurability;
+import io.cairn.statemachine.CrashPoint;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only way into Ratis for requests of other peers. Ratis 3.3.0 routes them by group alone and assumes that an address
+ * always belongs to the same peer, so requests for another identity are rejected here. Replies are held until their term
+ * is durable. Thread-safe; methods may wait for the disk and throw {@link IOException} to reject a request.
+ */
+public final class RaftCallGuard {
+    /** The error for calls that arrive too early; a retry may succeed. */
+    public static final String NOT_YET = "this peer takes no part in a cluster yet";
+
+    private final Supplier<@Nullable Division> division;
+    private final TermDurability durability;
+    private final InstallReplies install;
+    private final CandidateOrder order;
+    private final BooleanSupplier paused;
+    private final ListenerPromotion promotion;
+    private final LogWrites writes = new LogWrites();
+
+    private volatile @Nullable LongPredicate cutOff;
+
+    /** @param paused whether this peer has no room for entries */
+    public RaftCallGuard(
+            Supplier<@Nullable Division> division,
+            TermDurability durability,
+            InstallReplies install,
+            CandidateOrder order,
+            BooleanSupplier paused) {
+        this.division = division;
+        this.durability = durability;
+        this.install = install;
+        this.order = order;
+        this.paused = paused;
+        this.promotion = new ListenerPromotion(division);
+    }
+
+    /** Rejects requests from these peers, by Raft id. For tests of programs that embed a cluster. */
+    public void refuse(LongPredicate senders) {
+        cutOff = senders;
+    }
+
+    private Division admit(RaftRpcRequestProto header) throws IOException {
+        Division current = division.get();
+        if (current == null || !durability.isOpen()) {
+            throw new IOException(NOT_YET);
+        }
+        if (!current.getId().toByteString().equals(header.getReplyId())) {
+            throw new IOException("meant for another identity than " + current.getId());
+        }
+        LongPredicate senders = cutOff;
+        if (senders != null && senders.test(RaftIds.id(RaftPeerId.valueOf(header.getRequestorId())))) {
+            throw new IOException("cut off by a test");
+        }
+        return current;
+    }
+
+    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        RequestVoteReplyProto reply =
+                admit(request.getServerRequest()).getRaftServer().requestVote(request);
+        if (!reply.getServerReply().getSuccess()) {
+            durability.ensure(reply.getTerm());
+            return reply;
+        }
+        if (request.getPreVote()) {
+            order.rival(request);
+        }
+        durability.ensureVote(reply.getTerm());
+        CrashPoint.VOTE_READY.reached();
+        return reply;
+    }
+
+    public StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {
+        return admit(request.getServerRequest()).getRaftServer().startLeaderElection(request);
+    }
+
+    /** Rejects a leader of an older term, whose configuration Ratis would adopt. */
+    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        Division current = admit(request.getServerRequest());
+        long term = current.getInfo().getCurrentTerm();
+        if (request.getLeaderTerm() < term) {
+            throw new IOException("install by a leader of term " + request.getLeaderTerm() + " in term " + term);
+        }
+        writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
+        try {
+            install.askedBy(request);
+            InstallSnapshotReplyProto reply = current.getRaftServer().installSnapshot(request);
+            durability.ensure(reply.getTerm());
+            return reply;
+        } finally {
+            writes.end();
+        }
+    }
+
+    /** Whether the request changes neither term, role, leader nor configuration, so that it does not wait for the disk. */
+    public boolean isRoutine(AppendEntriesRequestProto request) {
+        Division current = division.get();
+        if (current == null || request.getEntriesCount() > 1) {
+            return false;
+        }
+        DivisionInfo info = current.getInfo();
+        return info.isFollower()
+                && durability.isDurable(request.getLeaderTerm())
+                && info.getLeaderId() != null
+                && info.getCurrentTerm() == request.getLeaderTerm()
+                && (request.getEntriesCount() == 0 || request.getEntries(0).hasStateMachineLogEntry());
+    }
+
+    public CompletableFuture<AppendEntriesReplyProto> appendEntries(AppendEntriesRequestProto request)
+            throws IOException {
+        RaftServer server = admit(request.getServerRequest()).getRaftServer();
+        return (request.getEntriesCount() == 0 ? server.appendEntriesAsync(request) : append(server, request))
+                .thenApply(reply -> {
+                    durability.ensure(reply.getTerm());
+                    return reply;
+                });
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(RaftServer server, AppendEntriesRequestProto request)
+            throws IOException {
+        if (paused.getAsBoolean()) {
+            throw new IOException("no room for entries");
+        }
+        if (!promotion.isReadyFor(request)) {
+            throw new IOException("not ready to become a voter");
+        }
+        writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
+        try {
+            return server.appendEntriesAsync(request).whenComplete((reply, failure) -> writes.end());
+        } catch (IOException | RuntimeException e) {
+            writes.end();
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.cairn.log.ratis.repair;
+
+import io.cairn.log.raft.LogConsumer;
+import io.cairn.log.ratis.storage.TermDurability;
+import io.cairn.log.transport.RemoteFailure;
+import io.cairn.statemachine.CrashPoint;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+
+/**
+ * Sends vote requests only after the candidate's own vote is durable, and retries voters that are not yet reachable.
+ * Ratis 3.3.0 does neither. Thread-safe.
+ */
+public final class VoteRequests {
+    /** Covers most of an election at the default timeout; the next election sends its own requests. */
+    private static final Duration ASK_TIMEOUT = Duration.ofMillis(800);
+
+    private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(50);
+
+    /** Sends the request once and blocks for the reply. */
+    public interface Attempt {
+        RequestVoteReplyProto send() throws IOException;
+    }
+
+    private final TermDurability durability;
+    private final CandidateOrder order;
+    private final LogConsumer consumer;
+
+    public VoteRequests(TermDurability durability, CandidateOrder order, LogConsumer consumer) {
+        this.durability = durability;
+        this.order = order;
+        this.consumer = consumer;
+    }
+
+    /** Blocks until the reply may be counted. */
+    public RequestVoteReplyProto send(RequestVoteRequestProto request, Attempt attempt) throws IOException {
+        try {
+            long end = System.nanoTime() + ASK_TIMEOUT.toNanos();
+            awaitOpen(end);
+            if (!request.getPreVote()) {
+                durability.ensure(request.getCandidateTerm());
+                CrashPoint.CAMPAIGN_READY.reached();
+            }
+            RequestVoteReplyProto reply = ask(request, attempt, end);
+            if (reply.getShouldShutdown()) {
+                // A leader sends this to a peer outside its committed configuration. Ratis would close silently.
+                consumer.removed();
+            }
+            if (request.getPreVote() && reply.getServerReply().getSuccess()) {
+                order.giveWay(request);
+            }
+            return reply;
+        } catch (InterruptedException decidedByOthers) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the election is over");
+        }
+    }
+
+    /** Ratis may stand for election while the rest of this peer is still starting. */
+    private void awaitOpen(long end) throws IOException, InterruptedException {
+        while (!durability.isOpen()) {
+            if (System.nanoTime() - end >= 0) {
+                throw new IOException(RaftCallGuard.NOT_YET);
+            }
+            Thread.sleep(ASK_AGAIN_AFTER.toMillis());
+        }
+    }
+
+    /**
+     * Retries, because peers that start together may not be listening or accepting votes yet. Otherwise the election
+     * would have to be repeated a second or more later.
+     */
+    private RequestVoteReplyProto ask(RequestVoteRequestProto request, Attempt attempt, long end)
+            throws IOException, InterruptedException {
+        while (true) {
+            try {
+                return attempt.send();
+            } catch (IOException e) {
+                boolean refused = e instanceof RemoteFailure && !RaftCallGuard.NOT_YET.equals(e.getMessage());
+                if (refused || order.isOver(request) || System.nanoTime() - end >= 0) {
+                    throw e;
+                }
+                Thread.sleep(ASK_AGAIN_AFTER.toMillis());
+            }
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.cairn.log.ratis.rpc;
+
+import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.repair.EntryPause;
+import io.cairn.log.ratis.repair.VoteRequests;
+import io.cairn.log.transport.PeerPort;
+import io.cairn.log.transport.PeerTransport;
+import io.cairn.log.transport.RpcMethod;
+import io.cairn.tls.endpoint.TlsEndpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ratis' view of the network: the peer port, election requests, and a {@link Replicator} per follower. Thread-safe. */
+public final class RaftRpc implements RaftServerRpc, ServerFactory {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftRpc.class);
+
+    private final InetSocketAddress address;
+    private final @Nullable TlsEndpoint tls;
+    private final RaftService service;
+    private final VoteRequests votes;
+    private final EntryPause pause;
+    private final PeerTraffic traffic;
+    private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
+    private final Map<Long, Replicator> replicators = new ConcurrentHashMap<>();
+    private final RaftClient elections;
+    private volatile @Nullable PeerPort port;
+
+    /** @param tls null for plaintext */
+    public RaftRpc(
+            InetSocketAddress address,
+            @Nullable TlsEndpoint tls,
+            RaftService service,
+            VoteRequests votes,
+            EntryPause pause,
+            PeerTraffic traffic) {
+        this.address = address;
+        this.tls = tls;
+        this.service = service;
+        this.votes = votes;
+        this.pause = pause;
+        this.traffic = traffic;
+        this.elections = client("elections");
+    }
+
+    private RaftClient client(String thread) {
+        return new RaftClient(new PeerTransport(thread, tls), addresses, traffic);
+    }
+
+    /** Makes this leader tell a follower as soon as an index, in Ratis' numbering, is committed. */
+    public void expedite(long follower, long index) {
+        Replicator replicator = replicators.get(follower);
+        if (replicator != null) {
+            replicator.expedite(index);
+        }
+    }
+
+    @Override
+    public RaftServerRpc newRaftServerRpc(RaftServer server) {
+        return this;
+    }
+
+    @Override
+    public LogAppender newLogAppender(Division division, LeaderState leader, FollowerInfo follower) {
+        Replicator replicator = new Replicator(division, leader, follower, client("replicator"), pause);
+        replicators.put(RaftIds.id(follower.getId()), replicator);
+        return replicator;
+    }
+
+    @Override
+    public void notifyNotLeader(RaftGroupId group) {
+        replicators.clear();
+    }
+
+    @Override
+    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        return votes.send(
+                request,
+                () -> elections.call(
+                        request.getServerRequest(), RpcMethod.REQUEST_VOTE, request, RequestVoteReplyProto.parser()));
+    }
+
+    @Override
+    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+            throws IOException {
+        return elections.call(
+                request.getServerRequest(), RpcMethod.START_ELECTION, request, StartLeaderElectionReplyProto.parser());
+    }
+
+    @Override
+    public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) {
+        throw new UnsupportedOperationException("only a Replicator sends entries");
+    }
+
+    @Override
+    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) {
+        throw new UnsupportedOperationException("only a Replicator asks for installs");
+    }
+
+    /** Nothing to do: the transport reconnects by itself. */
+    @Override
+    public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {}
+
+    /** Called for every configuration as it arrives, on the leader and on followers. */
+    @Override
+    public void addRaftPeers(Collection<RaftPeer> peers) {
+        for (RaftPeer peer : peers) {
+            String before = addresses.put(peer.getId(), peer.getAddress());
+            if (before != null && !before.equals(peer.getAddress())) {
+                LOG.info("{} moves from {} to {}", peer.getId(), before, peer.getAddress());
+            }
+        }
+    }
+
+    @Override
+    public InetSocketAddress getInetSocketAddress() {
+        return address;
+    }
+
+    @Override
+    public RpcType getRpcType() {
+        return new RaftRpcType();
+    }
+
+    @Override
+    public void start() throws IOException {
+        port = new PeerPort(address, tls, service::newResponder);
+    }
+
+    @Override
+    public void close() {
+        PeerPort open = port;
+        if (open != null) {
+            open.close();
+        }
+        elections.transport().close();
+        service.close();
+    }
+}

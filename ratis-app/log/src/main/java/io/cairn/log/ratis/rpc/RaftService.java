@@ -1,0 +1,115 @@
+package io.cairn.log.ratis.rpc;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.log.ratis.repair.DeadLeader;
+import io.cairn.log.ratis.repair.RaftCallGuard;
+import io.cairn.log.transport.PeerHandler;
+import io.cairn.log.transport.PeerPort;
+import io.cairn.log.transport.RpcMethod;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.function.CheckedSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dispatches the requests that arrive at the peer port. Quick calls and routine appends run on the port's thread, because
+ * a thread switch costs more than they do. Whatever may wait for the disk runs on a worker. Thread-safe.
+ */
+public final class RaftService {
+    /** Far more than healthy peers keep busy; reached only while the disk hangs. Further requests fail. */
+    private static final int WORKERS_MAX = 256;
+
+    private static final long WORKER_IDLE_SECONDS = 60;
+
+    private final RaftCallGuard guard;
+    private final PeerHandler calls;
+    private final DeadLeader deadLeader;
+    private final PeerTraffic traffic;
+    private final ExecutorService workers = new ThreadPoolExecutor(
+            0,
+            WORKERS_MAX,
+            WORKER_IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            DaemonThreads.named("peer-worker"));
+
+    public RaftService(RaftCallGuard guard, PeerHandler calls, DeadLeader deadLeader, PeerTraffic traffic) {
+        this.guard = guard;
+        this.calls = calls;
+        this.deadLeader = deadLeader;
+        this.traffic = traffic;
+    }
+
+    PeerPort.Responder newResponder() {
+        return new Inbound();
+    }
+
+    private final class Inbound implements PeerPort.Responder {
+        /** The peer that has sent appends on this connection, if any. */
+        private @Nullable RaftPeerId leader;
+
+        @Override
+        public CompletableFuture<byte[]> respond(RpcMethod method, byte[] request) throws IOException {
+            return switch (method) {
+                case QUICK_CALL -> calls.handle(request);
+                case CALL -> onWorker(() -> calls.handle(request)).thenCompose(response -> response);
+                case APPEND_ENTRIES, HEARTBEAT -> encoded(append(parse(AppendEntriesRequestProto.parser(), request)));
+                case REQUEST_VOTE ->
+                    encoded(onWorker(() -> guard.requestVote(parse(RequestVoteRequestProto.parser(), request))));
+                case INSTALL_SNAPSHOT ->
+                    encoded(onWorker(
+                            () -> guard.installSnapshot(parse(InstallSnapshotRequestProto.parser(), request))));
+                case START_ELECTION ->
+                    encoded(onWorker(
+                            () -> guard.startElection(parse(StartLeaderElectionRequestProto.parser(), request))));
+            };
+        }
+
+        private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
+                throws IOException {
+            if (leader == null) {
+                leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+            }
+            return guard.isRoutine(request)
+                    ? guard.appendEntries(request)
+                    : onWorker(() -> guard.appendEntries(request)).thenCompose(reply -> reply);
+        }
+
+        @Override
+        public void disconnected() {
+            if (leader != null) {
+                deadLeader.disconnected(leader);
+            }
+        }
+    }
+
+    private <Q> Q parse(Parser<Q> parser, byte[] request) throws IOException {
+        return parser.parseFrom(traffic.received(request));
+    }
+
+    private CompletableFuture<byte[]> encoded(CompletableFuture<? extends MessageLite> reply) {
+        return reply.thenApply(message -> traffic.sent(message.toByteArray()));
+    }
+
+    private <T> CompletableFuture<T> onWorker(CheckedSupplier<T, IOException> task) {
+        return CompletableFuture.supplyAsync(() -> JavaUtils.callAsUnchecked(task, CompletionException::new), workers);
+    }
+
+    void close() {
+        workers.shutdown();
+    }
+}

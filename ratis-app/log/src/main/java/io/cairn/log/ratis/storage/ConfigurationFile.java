@@ -1,0 +1,131 @@
+package io.cairn.log.ratis.storage;
+
+import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ratis' configuration file, which has no checksum, and our checksum file next to it. On a mismatch, Ratis starts from
+ * the configuration in the store, which is checksummed; the log holds all later changes.
+ */
+final class ConfigurationFile {
+    static final String NAME = "raft-meta.conf";
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFile.class);
+
+    private final Path directory;
+    private final Path file;
+    private final Path sum;
+
+    /** @param directory Ratis' "current" directory of the group */
+    ConfigurationFile(Path directory) {
+        this.directory = directory;
+        this.file = directory.resolve(NAME);
+        this.sum = directory.resolve(NAME + ".sum");
+    }
+
+    /** Reads the entry in the file without validating it. */
+    LogEntryProto read() throws IOException {
+        return LogEntryProto.parseFrom(Files.readAllBytes(file));
+    }
+
+    /** Called after Ratis writes its file. A power loss may revert either file to its previous version. */
+    void written() throws IOException {
+        if (Files.exists(file)) {
+            replace(sum, checksum().getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    private String checksum() throws IOException {
+        CRC32C crc = new CRC32C();
+        crc.update(Files.readAllBytes(file));
+        return String.format("%08x", crc.getValue());
+    }
+
+    /**
+     * Repairs the file if needed. Ratis must not be running.
+     *
+     * @param applied the store's configuration; empty if the store has none for this peer to start from
+     * @param index index of the last entry in the store
+     */
+    void settle(Configuration applied, long index) throws IOException {
+        boolean exists = Files.exists(file);
+        // Without the file, Ratis starts with the peers passed to it and loses half of a joint configuration.
+        if (exists ? isRight(applied, index) : applied.isStable()) {
+            return;
+        }
+        LOG.warn("{} is not what was written: put right by what the store says of entry {}", file, index);
+        if (applied.current().isEmpty()) {
+            Files.delete(file);
+        } else {
+            replace(file, entry(applied, index).toByteArray());
+        }
+        written();
+        TermDurability.syncDirectory(directory);
+    }
+
+    private boolean isRight(Configuration applied, long index) throws IOException {
+        if (Files.exists(sum)) {
+            return Files.readString(sum, StandardCharsets.ISO_8859_1).equals(checksum());
+        }
+        try {
+            LogEntryProto entry = read();
+            boolean right = entry.getIndex() >= index || says(entry.getConfigurationEntry(), applied);
+            if (right) {
+                written();
+            }
+            return right;
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            LOG.debug("{} cannot be read", file, e);
+            return false;
+        }
+    }
+
+    private static boolean says(RaftConfigurationProto configuration, Configuration applied) {
+        Configuration said = RaftIds.configuration(configuration);
+        return Set.copyOf(said.current()).equals(Set.copyOf(applied.current()))
+                && Set.copyOf(said.previous()).equals(Set.copyOf(applied.previous()));
+    }
+
+    private static LogEntryProto entry(Configuration applied, long index) {
+        return LogEntryProto.newBuilder()
+                .setIndex(index - 1)
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addAllPeers(peers(applied.current(), true))
+                        .addAllListeners(peers(applied.current(), false))
+                        .addAllOldPeers(peers(applied.previous(), true))
+                        .addAllOldListeners(peers(applied.previous(), false)))
+                .build();
+    }
+
+    private static List<RaftPeerProto> peers(List<Participant> participants, boolean voter) {
+        return participants.stream()
+                .filter(p -> p.voter() == voter)
+                .map(p -> RaftIds.peer(p).getRaftPeerProto())
+                .toList();
+    }
+
+    private static void replace(Path path, byte[] bytes) throws IOException {
+        Path next = path.resolveSibling(path.getFileName() + ".new");
+        Files.write(next, bytes);
+        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+    }
+}

@@ -1,0 +1,72 @@
+package io.cairn.log.ratis.storage;
+
+import io.cairn.log.ratis.storage.HardStateFile.DamagedPromiseException;
+import io.cairn.log.ratis.storage.HardStateFile.HardState;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores the term and vote before Ratis starts. The copy is written after Ratis' file and before any message reveals
+ * its contents, so the copy wins if they differ: a newer value in Ratis' file was never sent, and an older one means
+ * data loss. Only log entries can have a later term than the copy, from a leader that got no response yet; no vote was
+ * cast in such a term.
+ */
+final class HardStateRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(HardStateRepair.class);
+
+    private final HardStateFile files;
+    private final LogFiles log;
+
+    HardStateRepair(HardStateFile files, LogFiles log) {
+        this.files = files;
+        this.log = log;
+    }
+
+    /**
+     * @param storeTerm term of the last entry in the store
+     * @throws DamagedPromiseException if neither file is readable, so the term and vote are unknown
+     */
+    void repair(long storeTerm) throws IOException {
+        HardState written = null;
+        DamagedPromiseException damage = null;
+        try {
+            written = files.written();
+        } catch (DamagedPromiseException e) {
+            damage = e;
+        }
+        Optional<HardState> copied = Optional.empty();
+        try {
+            copied = files.copied();
+        } catch (DamagedPromiseException e) {
+            LOG.warn("{}; written anew", e.getMessage());
+        }
+        if (copied.isPresent()) {
+            restore(copied.get(), written, storeTerm);
+        } else if (damage != null) {
+            throw damage;
+        } else if (written != null) {
+            files.copy(written);
+            TermDurability.syncDirectory(files.directory());
+        }
+    }
+
+    private void restore(HardState copied, @Nullable HardState written, long storeTerm) throws IOException {
+        if (copied.equals(written)) {
+            return;
+        }
+        long seen = Math.max(storeTerm, log.read(Long.MAX_VALUE, null).last().term());
+        HardState promised = seen > copied.term() ? new HardState(seen, "") : copied;
+        if (!promised.equals(written)) {
+            LOG.warn(
+                    "{} says {}, but what this peer promised is {}: a bit is wrong there, or nobody was told of it;"
+                            + " put right",
+                    files.directory().resolve(HardStateFile.RATIS),
+                    written == null ? "nothing that can be read" : written,
+                    promised);
+            files.write(promised);
+        }
+    }
+}

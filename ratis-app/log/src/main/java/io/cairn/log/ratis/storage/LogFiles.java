@@ -1,0 +1,217 @@
+package io.cairn.log.ratis.storage;
+
+import io.cairn.log.SnapshotControl.LogExtent;
+import io.cairn.log.raft.EntryConsumer;
+import io.cairn.log.ratis.storage.LogContents.LogDamage;
+import io.cairn.statemachine.Configuration;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log's segment files, their contents and sizes. Thread-safe; the methods used while Ratis is running read only
+ * names and sizes.
+ */
+public final class LogFiles {
+    /** Maximum entry size for reads and writes; the same on all peers. */
+    public static final int ENTRY_BYTES_MAX = 12 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
+    private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
+    private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
+
+    private final Path directory;
+
+    /** @param directory Ratis' "current" directory of the group */
+    public LogFiles(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Ratis' "current" directory of the group. */
+    public Path directory() {
+        return directory;
+    }
+
+    /**
+     * @param extent indices and bytes on disk, preallocation included; an open file ends at the log's end
+     * @param open still being written
+     */
+    public record Segment(LogExtent extent, boolean open) {}
+
+    /** Oldest first. Skips files deleted by a concurrent purge. */
+    public List<Segment> segments(long lastIndex) throws IOException {
+        List<Segment> found = new ArrayList<>();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : (Iterable<Path>) files::iterator) {
+                addSegment(file, lastIndex, found);
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        found.sort(Comparator.comparingLong(s -> s.extent().firstIndex()));
+        return found;
+    }
+
+    private static void addSegment(Path file, long lastIndex, List<Segment> found) throws IOException {
+        String name = file.getFileName().toString();
+        Matcher closed = CLOSED.matcher(name);
+        Matcher open = OPEN.matcher(name);
+        try {
+            if (closed.matches()) {
+                long first = Long.parseLong(closed.group(1)) + 1;
+                long last = Long.parseLong(closed.group(2)) + 1;
+                found.add(new Segment(new LogExtent(first, last, Files.size(file)), false));
+            } else if (open.matches()) {
+                long first = Long.parseLong(open.group(1)) + 1;
+                found.add(new Segment(new LogExtent(first, Math.max(lastIndex, first - 1), Files.size(file)), true));
+            }
+        } catch (NoSuchFileException purged) {
+            // The file was purged after it was listed.
+            return;
+        }
+    }
+
+    /** Bytes of all log files. */
+    public long bytes() throws IOException {
+        return segments(0).stream().mapToLong(s -> s.extent().bytes()).sum();
+    }
+
+    /** The whole log as one extent; first index 0 when there is none. */
+    public LogExtent extent(long lastIndex) throws IOException {
+        List<Segment> segments = segments(lastIndex);
+        long bytes = segments.stream().mapToLong(s -> s.extent().bytes()).sum();
+        long first = segments.isEmpty() ? 0 : segments.get(0).extent().firstIndex();
+        return new LogExtent(first, lastIndex, bytes);
+    }
+
+    /** First index on disk; 0 when there is no log. */
+    public long firstIndex() throws IOException {
+        return extent(0).firstIndex();
+    }
+
+    Path file(Segment segment) {
+        long first = segment.extent().firstIndex() - 1;
+        return directory.resolve(
+                segment.open()
+                        ? "log_inprogress_" + first
+                        : "log_" + first + "-" + (segment.extent().lastIndex() - 1));
+    }
+
+    /**
+     * Reads the whole log of a stopped peer without modifying it.
+     *
+     * @param covered last index covered by the peer's state; files before a gap below it are purge leftovers
+     * @param consumer receives the readable entries; may be null
+     */
+    public LogContents read(long covered, @Nullable EntryConsumer consumer) throws IOException {
+        List<Segment> all = exists() ? segments(0) : List.of();
+        return new LogReader(this, consumer).read(all.subList(purged(all, covered), all.size()));
+    }
+
+    /**
+     * Completes a purge interrupted by a crash. Ratis deletes the newest files first, which leaves a gap that prevents
+     * it from starting. Durable on return. Ratis must not be running.
+     *
+     * @param covered last index covered by this peer's state
+     */
+    public void endPurge(long covered) throws IOException {
+        List<Segment> all = segments(0);
+        List<Segment> left = all.subList(0, purged(all, covered));
+        if (left.isEmpty()) {
+            return;
+        }
+        for (Segment segment : left) {
+            LOG.info("{} is left of a purge and removed", file(segment));
+            Files.delete(file(segment));
+        }
+        TermDurability.syncDirectory(directory);
+    }
+
+    /** The number of leading files that precede a gap and are obsolete because the state covers that gap. */
+    private static int purged(List<Segment> all, long covered) {
+        for (int i = all.size() - 1; i > 0; i--) {
+            Segment before = all.get(i - 1);
+            long begin = all.get(i).extent().firstIndex();
+            if (!before.open() && begin > before.extent().lastIndex() + 1 && begin - 1 <= covered) {
+                return i;
+            }
+        }
+        return 0;
+    }
+
+    /** Truncates a torn, unacknowledged entry left by a power loss. Durable on return. */
+    public void cut(LogDamage tail) throws IOException {
+        if (!tail.torn()) {
+            throw new IllegalArgumentException("that may have been acknowledged: " + tail);
+        }
+        try (FileChannel channel = FileChannel.open(tail.file(), StandardOpenOption.WRITE)) {
+            channel.truncate(tail.offset());
+            channel.force(true);
+        }
+    }
+
+    /**
+     * Deletes a log that ends before a snapshot, e.g. after a crash right after an install. Ratis would see a gap and
+     * permanently reject further entries. Durable on return. Ratis must not be running.
+     *
+     * @param claimed index of the snapshot, which covers the whole log
+     */
+    public void discard(long claimed) throws IOException {
+        List<Segment> segments = segments(0);
+        if (segments.isEmpty()) {
+            return;
+        }
+        LOG.warn("the log in {} ends before the snapshot at {} and is removed", directory, claimed);
+        for (Segment segment : segments) {
+            Files.delete(file(segment));
+        }
+        TermDurability.syncDirectory(directory);
+    }
+
+    /** Whether Ratis' metadata file exists. Without it, the directory has no record of its votes. */
+    public boolean exists() {
+        return Files.exists(directory.resolve(HardStateFile.RATIS));
+    }
+
+    /** The last persisted term, or -1 if none. */
+    public long term() throws IOException {
+        return new HardStateFile(directory).written().term();
+    }
+
+    /**
+     * Restores the term and vote if Ratis' file, which has no checksum, is corrupt. Call before Ratis starts.
+     *
+     * @param term term of the last entry in the store
+     * @throws IOException if the term and vote cannot be recovered
+     */
+    public void mendPromise(long term) throws IOException {
+        if (exists()) {
+            new HardStateRepair(new HardStateFile(directory), this).repair(term);
+        }
+    }
+
+    /**
+     * Like {@link #mendPromise}, for the configuration.
+     *
+     * @param applied the store's configuration; empty if the store has none for this peer to start from
+     * @param index index of the last entry in the store
+     */
+    public void mendConfiguration(Configuration applied, long index) throws IOException {
+        if (exists()) {
+            new ConfigurationFile(directory).settle(applied, index);
+        }
+    }
+}

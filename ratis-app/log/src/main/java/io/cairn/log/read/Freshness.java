@@ -1,0 +1,44 @@
+package io.cairn.log.read;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest time at which the published view is known to have been up to date. This is when the read index that the
+ * view has reached was requested, not when the response arrived. Uses the monotonic clock. Thread-safe.
+ */
+final class Freshness {
+    private static final long NEVER = -1;
+
+    /** Origin for timestamps, so that they can be compared numerically. */
+    private final long start = System.nanoTime();
+
+    private final AtomicLong known = new AtomicLong(NEVER);
+
+    /** A timestamp for {@link #proved}; take it before sending the request to the leader. */
+    long now() {
+        return System.nanoTime() - start;
+    }
+
+    /** Records that the view has reached the read index requested at the given time. */
+    void proved(long asked) {
+        known.accumulateAndGet(asked, Math::max);
+    }
+
+    /** The latest proof of freshness. To bound a view's age, call this before taking the view. */
+    long proof() {
+        return known.get();
+    }
+
+    /** Null if there has been no proof yet. */
+    @Nullable
+    Duration age(long proof) {
+        return proof == NEVER ? null : Duration.ofNanos(now() - proof);
+    }
+
+    boolean isWithin(long proof, Duration atMost) {
+        Duration age = age(proof);
+        return age != null && age.compareTo(atMost) <= 0;
+    }
+}

@@ -1,0 +1,44 @@
+package io.cairn.log.read;
+
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.TermRequest;
+import io.cairn.log.raft.LogState;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Checks whether a majority is reachable from this peer, regardless of who the leader is. Thread-safe. */
+public final class QuorumProbe {
+    private final long self;
+    private final LogState log;
+    private final PeerCalls calls;
+
+    public QuorumProbe(long self, LogState log, PeerCalls calls) {
+        this.self = self;
+        this.log = log;
+        this.calls = calls;
+    }
+
+    /**
+     * Whether a majority responded, counting this peer if it votes. Completes within {@link ReadLimits#TERM_TIMEOUT}.
+     */
+    public CompletableFuture<Boolean> reachesMajority() {
+        TermTally tally = new TermTally(log.configuration(), self);
+        List<CompletableFuture<Void>> answers = tally.others(self).stream()
+                .map(peer -> answers(peer).thenAccept(answered -> {
+                    synchronized (tally) {
+                        tally.answer(peer, answered);
+                    }
+                }))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(all -> tally.won());
+    }
+
+    private CompletableFuture<Boolean> answers(long peer) {
+        PeerRequest.Builder request = PeerRequest.newBuilder().setTerm(TermRequest.getDefaultInstance());
+        return calls.quickCall(peer, request, ReadLimits.TERM_TIMEOUT)
+                .thenApply(answer -> true)
+                .exceptionally(silent -> false);
+    }
+}

@@ -1,0 +1,54 @@
+package io.cairn.log.read;
+
+import io.cairn.log.UnavailableException;
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerService;
+import io.cairn.log.proto.BarrierResponse;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.proto.Refusal;
+import io.cairn.log.proto.TermResponse;
+import io.cairn.log.raft.LogState;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Serves other peers' read barriers: reports this peer's term and, on the leader, a read index. */
+public final class ReadIndexService {
+    private final LogState log;
+    private final ReadIndex leaderBarrier;
+
+    public ReadIndexService(LogState log, ReadIndex leaderBarrier) {
+        this.log = log;
+        this.leaderBarrier = leaderBarrier;
+    }
+
+    public void register(PeerService service) {
+        service.serve(CallCase.TERM, this::term);
+        service.serve(CallCase.BARRIER, this::barrier);
+    }
+
+    private CompletableFuture<PeerResponse.Builder> term(PeerRequest request) {
+        return CompletableFuture.completedFuture(PeerResponse.newBuilder()
+                .setTerm(TermResponse.newBuilder()
+                        .setRound(request.getTerm().getRound())
+                        .setTerm(log.term())));
+    }
+
+    private CompletableFuture<PeerResponse.Builder> barrier(PeerRequest request) {
+        return leaderBarrier
+                .index(request.getSender(), request.getBarrier().getTerm())
+                .thenApply(index -> {
+                    // The requesting peer has to apply up to this index, so send it the commit now.
+                    log.expediteCommit(request.getSender(), index);
+                    return PeerResponse.newBuilder()
+                            .setBarrier(BarrierResponse.newBuilder().setIndex(index));
+                })
+                .exceptionally(failure -> {
+                    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                    throw cause instanceof UnavailableException
+                            ? new PeerRefusal(Refusal.Reason.NOT_LEADER, cause.getMessage())
+                            : new CompletionException(cause);
+                });
+    }
+}

@@ -1,0 +1,71 @@
+package io.cairn.log.read;
+
+import io.cairn.log.UnavailableException;
+import io.cairn.log.metrics.SlowRequests;
+import io.cairn.statemachine.store.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads that share one read index request. Each read is taken by exactly one caller, which must complete it. */
+final class ReadRound {
+    private List<WaitingRead> left;
+    private final long askedNanos = System.nanoTime();
+    private volatile long indexNanos;
+    private volatile boolean indexKnown;
+
+    ReadRound(List<WaitingRead> joined) {
+        this.left = joined;
+    }
+
+    /** The leader has responded; the reads now wait for the local apply. */
+    void knowsIndex() {
+        indexNanos = System.nanoTime();
+        indexKnown = true;
+    }
+
+    UnavailableException.Reason whyLate() {
+        return indexKnown ? UnavailableException.Reason.NOT_READY : UnavailableException.Reason.TIMED_OUT;
+    }
+
+    /**
+     * Describes where the completed reads spent their time.
+     *
+     * @param sinceNanos arrival time of the oldest read
+     */
+    String explain(long sinceNanos, int reads, long nowNanos) {
+        return SlowRequests.count(reads, "linearizable read") + " took up to "
+                + SlowRequests.millis(nowNanos - sinceNanos) + ": "
+                + SlowRequests.millis(askedNanos - sinceNanos) + " until the leader was asked, then "
+                + SlowRequests.millis(indexNanos - askedNanos) + " for its answer and "
+                + SlowRequests.millis(nowNanos - indexNanos) + " to apply what it has";
+    }
+
+    synchronized List<WaitingRead> takeAll() {
+        List<WaitingRead> all = left;
+        left = List.of();
+        return all;
+    }
+
+    synchronized List<WaitingRead> takeExpired(long nowNanos) {
+        if (left.stream().noneMatch(read -> read.isExpired(nowNanos))) {
+            return List.of();
+        }
+        List<WaitingRead> expired = new ArrayList<>();
+        List<WaitingRead> others = new ArrayList<>();
+        left.forEach(read -> (read.isExpired(nowNanos) ? expired : others).add(read));
+        left = others;
+        return expired;
+    }
+
+    synchronized boolean isEmpty() {
+        return left.isEmpty();
+    }
+
+    /** A reader that has no view yet. */
+    record WaitingRead(CompletableFuture<View> view, long sinceNanos, long deadlineNanos) {
+        boolean isExpired(long nowNanos) {
+            return nowNanos - deadlineNanos >= 0;
+        }
+    }
+}

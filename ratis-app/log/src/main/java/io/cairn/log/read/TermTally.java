@@ -1,0 +1,62 @@
+package io.cairn.log.read;
+
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Counts the voters that still report the leader's term. A newer leader would need a majority in a higher term, and any
+ * two majorities overlap. A joint configuration needs a majority in both halves. The leader counts only if it is a
+ * voter. Not thread-safe; callers synchronize.
+ */
+final class TermTally {
+    private final Configuration configuration;
+    private final Set<Long> confirmed = new HashSet<>();
+    private final Set<Long> answered = new HashSet<>();
+
+    TermTally(Configuration configuration, long self) {
+        this.configuration = configuration;
+        answer(self, true);
+    }
+
+    /** All voters but this one, each once. */
+    List<Long> others(long self) {
+        Set<Long> ids = new HashSet<>();
+        for (List<Participant> half : List.of(configuration.current(), configuration.previous())) {
+            for (Participant participant : half) {
+                if (participant.voter() && participant.id() != self) {
+                    ids.add(participant.id());
+                }
+            }
+        }
+        return List.copyOf(ids);
+    }
+
+    void answer(long peer, boolean sameTerm) {
+        answered.add(peer);
+        if (sameTerm) {
+            confirmed.add(peer);
+        }
+    }
+
+    boolean won() {
+        return majority(configuration.current()) && (configuration.isStable() || majority(configuration.previous()));
+    }
+
+    /** Everyone has answered or failed to. */
+    boolean complete(long self) {
+        return answered.containsAll(others(self));
+    }
+
+    private boolean majority(List<Participant> participants) {
+        int lead = 0;
+        for (Participant participant : participants) {
+            if (participant.voter()) {
+                lead += confirmed.contains(participant.id()) ? 1 : -1;
+            }
+        }
+        return lead > 0;
+    }
+}

@@ -1,0 +1,75 @@
+package io.cairn.log.snapshot;
+
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerService;
+import io.cairn.log.proto.HoldRequest;
+import io.cairn.log.proto.HoldResponse;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.proto.Refusal;
+import io.cairn.log.raft.LogState;
+import io.cairn.log.snapshot.OutgoingTransfer.TransferredSnapshot;
+import io.cairn.statemachine.Position;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Retains the leader's log after a snapshot that a peer receives from a follower, since the peer continues from that
+ * log. Grants a hold only for a snapshot that the leader would have sent itself.
+ */
+public final class HoldService implements PeerService.Call {
+    private final LogState log;
+    private final Start start;
+    private final OutgoingTransfers outgoing;
+
+    /** Where the log on disk begins. */
+    @FunctionalInterface
+    public interface Start {
+        /** Returns 0 if there is no log. */
+        long firstIndex() throws IOException;
+    }
+
+    public HoldService(LogState log, Start start, OutgoingTransfers outgoing) {
+        this.log = log;
+        this.start = start;
+        this.outgoing = outgoing;
+    }
+
+    @Override
+    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+        HoldRequest hold = request.getHold();
+        TransferredSnapshot transferred = new TransferredSnapshot(
+                new Position(hold.getTerm(), hold.getIndex()), hold.getTotal(), hold.getSource());
+        if (outgoing.holds(request.getSender(), transferred)) {
+            outgoing.told(request.getSender(), transferred, hold.getReceived(), hold.getReused());
+        } else {
+            refuseForeign(transferred.lastIncluded());
+            outgoing.hold(request.getSender(), hold.getName(), transferred, hold.getMinIndex());
+        }
+        return CompletableFuture.completedFuture(PeerResponse.newBuilder().setHold(HoldResponse.getDefaultInstance()));
+    }
+
+    /** Rejects a snapshot that is not in this leader's history or that its log does not continue from. */
+    private void refuseForeign(Position lastIncluded) {
+        if (!log.leadsReady()) {
+            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "does not lead");
+        }
+        if (lastIncluded.term() > log.term() || lastIncluded.index() > log.commit()) {
+            throw new PeerRefusal(
+                    Refusal.Reason.WRONG_TERM, lastIncluded + " is not committed as far as is known here");
+        }
+        long first = firstIndex();
+        // Ratis needs the previous entry's term to replicate, so the snapshot's last entry must be in the log.
+        if (first == 0 || first > lastIncluded.index()) {
+            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "the log begins at " + first + ", beyond " + lastIncluded);
+        }
+    }
+
+    private long firstIndex() {
+        try {
+            return start.firstIndex();
+        } catch (IOException e) {
+            throw new PeerRefusal(Refusal.Reason.NOT_READY, "cannot tell where the log begins: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.cairn.log.snapshot;
+
+import io.cairn.log.Transfer;
+import io.cairn.statemachine.Position;
+
+/**
+ * A snapshot being fetched.
+ *
+ * @param peer the sender's id
+ * @param reused bytes that were already available locally
+ */
+record IncomingTransfer(long peer, String peerName, Position lastIncluded, long total, long reused, Progress progress) {
+    IncomingTransfer(long peer, String peerName, Position lastIncluded, long total, long reused, long received) {
+        this(peer, peerName, lastIncluded, total, reused, new Progress(System.nanoTime(), received));
+    }
+
+    /** Bytes still to be fetched. */
+    long missing() {
+        return total - progress.bytes();
+    }
+
+    /** Any thread. */
+    Transfer now() {
+        return new Transfer(
+                false,
+                peer,
+                peerName,
+                lastIncluded.index(),
+                progress.bytes(),
+                total,
+                reused,
+                progress.bytesPerSecond(System.nanoTime()));
+    }
+}

@@ -1,0 +1,51 @@
+package io.cairn.log.snapshot;
+
+import io.cairn.log.SnapshotControl.LogExtent;
+import io.cairn.log.SnapshotControl.LogPart;
+import io.cairn.log.ratis.storage.LogFiles.Segment;
+import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Explains why each log segment is still on disk.
+ *
+ * @param covered index of the newest snapshot
+ * @param reported index up to which the log may be purged
+ * @param holds holds of peers that need more of the log
+ * @param holdLimitBytes the log size at which holds are ignored
+ */
+record LogReasons(long covered, long reported, List<LogHolds.Hold> holds, long holdLimitBytes) {
+    private static final long MIB = 1 << 20;
+
+    LogPart explain(Segment segment) {
+        LogExtent extent = segment.extent();
+        if (segment.open()) {
+            return new LogPart(extent, "open", "the file being written; space is taken in advance");
+        }
+        if (extent.lastIndex() > covered) {
+            return new LogPart(
+                    extent, "snapshot", "holds entries newer than the newest snapshot, which is at " + covered);
+        }
+        if (extent.lastIndex() <= reported) {
+            return new LogPart(extent, "purging", "covered by the snapshot at " + reported + "; about to be deleted");
+        }
+        return holder(extent)
+                .map(hold -> new LogPart(
+                        extent,
+                        "transfer",
+                        hold.why() + "; kept until it is there, or the log has " + holdLimitBytes / MIB + " MiB"))
+                .orElse(new LogPart(
+                        extent,
+                        "retained",
+                        "kept for followers that lag; goes when the log needs room or at the next snapshot"));
+    }
+
+    /** The hold with the lowest index that needs this segment. */
+    private Optional<LogHolds.Hold> holder(LogExtent extent) {
+        return holds.stream()
+                .filter(hold -> hold.index() < extent.lastIndex())
+                .min(Comparator.comparingLong(LogHolds.Hold::index));
+    }
+}

@@ -1,0 +1,141 @@
+package io.cairn.log.snapshot;
+
+import io.cairn.log.Transfer;
+import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.snapshot.Snapshot;
+import java.time.Duration;
+
+/**
+ * Tracks a peer that fetches a snapshot from this peer, or from a follower of this leader, until it has caught up or
+ * gone silent. Thread-safe.
+ */
+final class OutgoingTransfer {
+    private final long peer;
+    private final String peerName;
+    private final TransferredSnapshot transferred;
+    private final boolean outrun;
+    private volatile Progress progress;
+    private volatile boolean asked;
+    private volatile long completeAt;
+    private volatile long reused;
+    private volatile long heardAt;
+    private volatile long commit;
+
+    /** @param outrun whether the log was purged too early for the previous transfer */
+    OutgoingTransfer(long peer, String peerName, TransferredSnapshot transferred, boolean outrun, long nanos) {
+        this.peer = peer;
+        this.peerName = peerName;
+        this.transferred = transferred;
+        this.outrun = outrun;
+        this.progress = new Progress(nanos, 0);
+        this.heardAt = nanos;
+    }
+
+    long peer() {
+        return peer;
+    }
+
+    TransferredSnapshot transferred() {
+        return transferred;
+    }
+
+    /**
+     * @param hadBefore bytes that the receiver had before this chunk
+     * @param received bytes that it has including this chunk
+     */
+    void told(long nanos, long hadBefore, long received, long reusedOfThem) {
+        reused = reusedOfThem;
+        if (!asked) {
+            // Bytes that the receiver had before its first request must not count toward the rate.
+            asked = true;
+            progress = new Progress(heardAt, hadBefore);
+        }
+        heardAt = nanos;
+        progress.at(nanos, Math.min(transferred.bytes(), received));
+        completeAt = nanos;
+    }
+
+    /** Records the peer's commit index as seen by the leader; an increase shows that the peer is alive. */
+    void committed(long nanos, long index) {
+        if (index > commit) {
+            commit = index;
+            heardAt = nanos;
+        }
+    }
+
+    boolean isSilent(long nanos, Duration longest) {
+        return nanos - heardAt > longest.toNanos();
+    }
+
+    /** Whether the log was purged too early for this transfer or an earlier one. */
+    boolean isOutrun() {
+        return outrun;
+    }
+
+    /** Whether to throttle writes for this peer. Time-limited if the peer cannot even keep up with the log. */
+    boolean isWaitedFor(long nanos) {
+        boolean following = isComplete() && nanos - completeAt > TransferLimits.FOLLOWS_TIMEOUT.toNanos();
+        return outrun && !following && !isSilent(nanos, TransferLimits.HOLD_IDLE_MAX);
+    }
+
+    /** An offer alone does not count: a peer that requests no chunks may have found a better source. */
+    boolean isInProgress() {
+        return asked && !isComplete();
+    }
+
+    boolean isComplete() {
+        return progress.bytes() >= transferred.bytes();
+    }
+
+    /** The last entry that the peer no longer needs. */
+    long index() {
+        return Math.max(transferred.lastIncluded().index(), commit);
+    }
+
+    Transfer now(long nanos) {
+        return new Transfer(
+                true,
+                peer,
+                peerName,
+                transferred.lastIncluded().index(),
+                progress.bytes(),
+                transferred.bytes(),
+                reused,
+                progress.bytesPerSecond(nanos));
+    }
+
+    /** Estimated time until the transfer completes. */
+    long needMillis(long nanos) {
+        return isComplete() ? 0 : Math.max(0, now(nanos).etaMillis());
+    }
+
+    /** @param slows whether this peer throttles writes for receivers that were outrun */
+    LogHolds.Hold hold(long nanos, boolean slows) {
+        String source = transferred.isOwn() ? "" : " from " + transferred.from();
+        String what = isComplete()
+                ? " catches up from the snapshot at "
+                        + transferred.lastIncluded().index()
+                : " receives the snapshot at " + transferred.lastIncluded().index() + source + " ("
+                        + now(nanos).progress() + ")";
+        String slowed = outrun && slows ? "; writes have outrun it before and are slowed down" : "";
+        return new LogHolds.Hold(index(), "transfer to " + peerName + ": it" + what + slowed);
+    }
+
+    /**
+     * A snapshot that a peer is receiving.
+     *
+     * @param lastIncluded its position; the peer needs the log after it
+     * @param bytes total size of its files
+     * @param from the sender's name; empty for this peer
+     */
+    record TransferredSnapshot(Position lastIncluded, long bytes, String from) {
+        static TransferredSnapshot ofOwn(Snapshot snapshot) {
+            return new TransferredSnapshot(snapshot.lastIncluded(), snapshot.bytes(), "");
+        }
+
+        boolean isOwn() {
+            return from.isEmpty();
+        }
+    }
+}

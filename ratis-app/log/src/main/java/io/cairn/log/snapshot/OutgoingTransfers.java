@@ -1,0 +1,168 @@
+package io.cairn.log.snapshot;
+
+import io.cairn.log.Transfer;
+import io.cairn.log.proto.ChunkRequest;
+import io.cairn.log.snapshot.OutgoingTransfer.TransferredSnapshot;
+import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.SnapshotStore;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks the peers that fetch a snapshot from this peer, or from a follower of this leader. Each holds the log after
+ * its snapshot until it has caught up or gone silent. Thread-safe.
+ */
+public final class OutgoingTransfers implements LogHolds {
+    private static final Logger LOG = LoggerFactory.getLogger(OutgoingTransfers.class);
+
+    private final SnapshotStore snapshots;
+    private final LongUnaryOperator commits;
+    private final BooleanSupplier leads;
+    private final LongSupplier nanos;
+    private final Map<Long, OutgoingTransfer> byPeer = new ConcurrentHashMap<>();
+    private final AtomicLong sentBytes = new AtomicLong();
+    private volatile long reportAt;
+
+    /**
+     * @param snapshots the snapshots available to send
+     * @param commits a peer's last known commit index, or 0 if unknown
+     * @param leads whether this peer is the leader; only the leader throttles writes for outrun peers
+     */
+    public OutgoingTransfers(SnapshotStore snapshots, LongUnaryOperator commits, BooleanSupplier leads) {
+        this(snapshots, commits, leads, System::nanoTime);
+    }
+
+    OutgoingTransfers(SnapshotStore snapshots, LongUnaryOperator commits, BooleanSupplier leads, LongSupplier nanos) {
+        this.snapshots = snapshots;
+        this.commits = commits;
+        this.leads = leads;
+        this.nanos = nanos;
+        this.reportAt = nanos.getAsLong();
+    }
+
+    /** @param minIndex the minimum index that the peer must reach */
+    void begun(long peer, String name, Snapshot snapshot, long minIndex) {
+        boolean outrun =
+                put(peer, name, TransferredSnapshot.ofOwn(snapshot), minIndex).isOutrun();
+        LOG.info(
+                "sending the snapshot {} to {}: {} bytes{}",
+                snapshot.lastIncluded(),
+                name,
+                snapshot.bytes(),
+                outrun ? "; the log was not kept long enough for the one before" : "");
+    }
+
+    /** Whether the peer is known to be receiving exactly this snapshot. */
+    boolean holds(long peer, TransferredSnapshot transferred) {
+        OutgoingTransfer transfer = byPeer.get(peer);
+        return transfer != null && transfer.transferred().equals(transferred);
+    }
+
+    /** Starts retaining the log for a peer that receives a snapshot from another peer. */
+    void hold(long peer, String name, TransferredSnapshot transferred, long minIndex) {
+        boolean outrun = put(peer, name, transferred, minIndex).isOutrun();
+        LOG.info(
+                "keeping the log behind the snapshot {}, which {} receives from {}: {} bytes{}",
+                transferred.lastIncluded(),
+                name,
+                transferred.from(),
+                transferred.bytes(),
+                outrun ? "; the log was not kept long enough for the one before" : "");
+    }
+
+    /** Records the progress of a peer that receives a snapshot from another peer. */
+    void told(long peer, TransferredSnapshot transferred, long received, long reused) {
+        OutgoingTransfer transfer = byPeer.get(peer);
+        if (transfer != null && transfer.transferred().equals(transferred)) {
+            transfer.told(nanos.getAsLong(), received, received, reused);
+        }
+    }
+
+    private OutgoingTransfer put(long peer, String name, TransferredSnapshot transferred, long minIndex) {
+        long now = nanos.getAsLong();
+        OutgoingTransfer next =
+                new OutgoingTransfer(peer, name, transferred, isOutrun(byPeer.get(peer), minIndex, now), now);
+        byPeer.put(peer, next);
+        return next;
+    }
+
+    /** Whether the peer needs a newer snapshot because the log after its previous one was purged. */
+    private static boolean isOutrun(@Nullable OutgoingTransfer before, long minIndex, long now) {
+        return before != null
+                && !before.isSilent(now, TransferLimits.HOLD_IDLE_MAX)
+                && (before.isOutrun()
+                        || minIndex > before.transferred().lastIncluded().index());
+    }
+
+    void asked(long peer, Snapshot snapshot, ChunkRequest request, int length) {
+        long now = nanos.getAsLong();
+        sentBytes.addAndGet(length);
+        OutgoingTransfer transfer = byPeer.get(peer);
+        TransferredSnapshot transferred = TransferredSnapshot.ofOwn(snapshot);
+        if (transfer == null || !transfer.transferred().equals(transferred)) {
+            transfer = new OutgoingTransfer(peer, Long.toHexString(peer), transferred, false, now);
+            byPeer.put(peer, transfer);
+        }
+        transfer.told(now, request.getReceived(), request.getReceived() + length, request.getReused());
+        if (now - reportAt >= TransferLimits.PROGRESS_INTERVAL.toNanos()) {
+            reportAt = now;
+            transfers()
+                    .forEach(t ->
+                            LOG.info("sending the snapshot at {} to {}: {}", t.index(), t.peerName(), t.progress()));
+        }
+    }
+
+    /** Bytes sent since the process started. */
+    public long sentBytes() {
+        return sentBytes.get();
+    }
+
+    /** The transfers that this peer is currently sending. */
+    public List<Transfer> transfers() {
+        long now = nanos.getAsLong();
+        return byPeer.values().stream()
+                .filter(s -> s.transferred().isOwn() && s.isInProgress())
+                .filter(s -> !s.isSilent(now, TransferLimits.HOLD_IDLE_MAX))
+                .map(s -> s.now(now))
+                .toList();
+    }
+
+    @Override
+    public long outrunNeedMillis() {
+        if (!leads.getAsBoolean()) {
+            return -1;
+        }
+        long now = nanos.getAsLong();
+        return byPeer.values().stream()
+                .filter(s -> s.isWaitedFor(now))
+                .mapToLong(s -> s.needMillis(now))
+                .max()
+                .orElse(-1);
+    }
+
+    @Override
+    public List<Hold> now() {
+        long now = nanos.getAsLong();
+        Snapshot newest = snapshots.newest();
+        long target = newest == null ? 0 : newest.lastIncluded().index();
+        for (OutgoingTransfer transfer : byPeer.values()) {
+            long commit = commits.applyAsLong(transfer.peer());
+            transfer.committed(now, commit);
+            boolean caughtUp = transfer.isComplete() && commit >= target;
+            if (caughtUp || transfer.isSilent(now, TransferLimits.HOLD_IDLE_MAX)) {
+                byPeer.remove(transfer.peer(), transfer);
+            }
+        }
+        boolean slows = leads.getAsBoolean();
+        return byPeer.values().stream().map(s -> s.hold(now, slows)).toList();
+    }
+}

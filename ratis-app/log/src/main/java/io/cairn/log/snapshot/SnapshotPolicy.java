@@ -1,0 +1,79 @@
+package io.cairn.log.snapshot;
+
+import io.cairn.log.ratis.RatisLog;
+import java.time.Duration;
+
+/**
+ * When to take a snapshot and how much of the log to retain.
+ *
+ * @param logMaxBytes maximum log size on disk, including preallocation
+ * @param logEntriesMax entries that the log should not exceed, since each takes heap; overrides {@code everyEntries}
+ * @param everyBytes batch bytes applied since the last snapshot
+ * @param everyEntries entries applied since the last snapshot
+ * @param every time since the last snapshot, if anything changed
+ * @param keep number of finished snapshots to keep, at least 2
+ */
+public record SnapshotPolicy(
+        long logMaxBytes, long logEntriesMax, long everyBytes, long everyEntries, Duration every, int keep) {
+    /** Segments that may be written between two disk checks. */
+    private static final int SEGMENTS_AHEAD = 2;
+
+    /** Fraction of the log limit up to which a due snapshot waits for its turn. */
+    private static final double WAIT_UNTIL = 0.5;
+
+    /** Fraction of the log limit up to which snapshotted entries are retained for lagging followers. */
+    private static final double RETAIN_UNTIL = 0.75;
+
+    boolean isDue(long bytes, long entries, Duration age) {
+        return entries > 0
+                && (bytes >= everyBytes
+                        || entries >= Math.min(everyEntries, retainEntries())
+                        || age.compareTo(every) >= 0);
+    }
+
+    /**
+     * Whether a due snapshot can wait for its turn. If not, it is taken immediately: writers may fill the other half
+     * of the log while it is written, and must not be blocked.
+     */
+    boolean canWait(long logBytes) {
+        return logBytes < logMaxBytes * WAIT_UNTIL;
+    }
+
+    /** Whether the log is too full to keep anything that a snapshot covers. */
+    boolean isUrgent(long logBytes) {
+        return logBytes >= logMaxBytes * RETAIN_UNTIL;
+    }
+
+    /** Whether another segment could exceed the limit, so writes must stop until a snapshot frees space. */
+    boolean isFull(long logBytes) {
+        return logBytes >= logMaxBytes - SEGMENTS_AHEAD * RatisLog.SEGMENT_BYTES;
+    }
+
+    /**
+     * Whether the log is too full to be retained for a peer that is receiving a snapshot. Triggers early enough to
+     * purge before writes would have to stop.
+     */
+    boolean overridesHolds(long logBytes) {
+        return logBytes >= holdLimitBytes();
+    }
+
+    /** The log size at which holds are ignored. */
+    long holdLimitBytes() {
+        return Math.max(0, logMaxBytes - (SEGMENTS_AHEAD + 1) * RatisLog.SEGMENT_BYTES);
+    }
+
+    /** How much the log may grow before holds are ignored, allowing for the next segment. */
+    long headroomBytes(long logBytes) {
+        return holdLimitBytes() - RatisLog.SEGMENT_BYTES - logBytes;
+    }
+
+    /** Log bytes to keep behind the reported snapshot, for followers that lag. */
+    long retainBytes() {
+        return everyBytes;
+    }
+
+    /** The same in entries. The other half of the log is for entries that no snapshot covers yet. */
+    long retainEntries() {
+        return logEntriesMax / 2;
+    }
+}

@@ -1,0 +1,220 @@
+package io.cairn.log.snapshot;
+
+import io.cairn.log.Transfer;
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.proto.ChunkRequest;
+import io.cairn.log.proto.ChunkResponse;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.proto.Refusal;
+import io.cairn.log.proto.SnapshotRequest;
+import io.cairn.log.proto.SnapshotResponse;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.snapshot.IncomingSnapshot;
+import io.cairn.statemachine.snapshot.Manifest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Receives a snapshot into a dedicated directory, chunk by chunk, and verifies it. Reuses local data and resumes
+ * interrupted transfers. One transfer at a time; the status accessors are thread-safe.
+ */
+final class SnapshotReceiver {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
+
+    private final Path directory;
+    private final String name;
+    private final Lender lender;
+    private final LongSupplier raftTerm;
+    private final AtomicLong fetchedBytes = new AtomicLong();
+    private final AtomicLong reusedBytes = new AtomicLong();
+    private volatile @Nullable IncomingTransfer receiving;
+
+    /** Supplies local files that need not be fetched. */
+    @FunctionalInterface
+    interface Lender {
+        void lendTo(IncomingSnapshot incoming) throws IOException;
+    }
+
+    /** Sends a call to the peer that has the snapshot. */
+    @FunctionalInterface
+    interface Sender {
+        CompletableFuture<PeerResponse> call(PeerRequest.Builder request);
+    }
+
+    /** Decides whether a transfer may start and continue. */
+    interface Guard {
+        /** Called before anything is changed locally. */
+        void offered(IncomingTransfer offer) throws IOException;
+
+        /** Called before the first byte (once reusable data is known), about once a second, and on completion. */
+        void goesOn(IncomingTransfer receiving) throws IOException;
+    }
+
+    /**
+     * @param directory a dedicated directory on the store's file system
+     * @param name this peer's name
+     * @param raftTerm the local term; nothing from a later term is received, unless this is 0
+     */
+    SnapshotReceiver(Path directory, String name, Lender lender, LongSupplier raftTerm) {
+        this.directory = directory;
+        this.name = name;
+        this.lender = lender;
+        this.raftTerm = raftTerm;
+    }
+
+    /**
+     * Fetches the peer's newest snapshot into the directory and verifies it. Blocks.
+     *
+     * @param peer the sender's id
+     * @return the snapshot's position, or null if the peer has none that is recent enough
+     */
+    @Nullable
+    Position fetch(long peer, Sender sender, long minIndex, Guard guard) throws IOException {
+        SnapshotResponse offer;
+        try {
+            offer = ask(sender, PeerRequest.newBuilder().setSnapshot(wanted(minIndex)))
+                    .getSnapshot();
+        } catch (PeerRefusal refusal) {
+            if (refusal.reason() == Refusal.Reason.NOT_FOUND) {
+                return null;
+            }
+            throw refusal;
+        }
+        Manifest manifest = Manifest.decode(offer.getManifest().toByteArray());
+        Position lastIncluded = manifest.info().position();
+        if (!lastIncluded.equals(new Position(offer.getTerm(), offer.getIndex())) || lastIncluded.index() < minIndex) {
+            throw new IOException("the offered snapshot claims " + lastIncluded + ", not what was asked for");
+        }
+        guard.offered(new IncomingTransfer(peer, offer.getName(), lastIncluded, manifest.bytes(), 0, 0));
+        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, manifest)) {
+            IncomingTransfer begun = begin(peer, offer.getName(), lastIncluded, incoming);
+            guard.goesOn(begun);
+            receiving = begun;
+            receive(begun, sender, incoming, guard);
+            incoming.finish();
+            guard.goesOn(begun);
+        } finally {
+            receiving = null;
+        }
+        LOG.info("fetched and verified the snapshot {}", lastIncluded);
+        return lastIncluded;
+    }
+
+    private SnapshotRequest wanted(long minIndex) throws IOException {
+        SnapshotRequest.Builder wanted =
+                SnapshotRequest.newBuilder().setMinIndex(minIndex).setName(name).setRaftTerm(raftTerm.getAsLong());
+        Position part = IncomingSnapshot.begun(directory);
+        if (part != null) {
+            wanted.setResumeTerm(part.term()).setResumeIndex(part.index());
+        }
+        return wanted.build();
+    }
+
+    private IncomingTransfer begin(long peer, String peerName, Position lastIncluded, IncomingSnapshot incoming) {
+        long before = incoming.bytesReceived();
+        try {
+            lender.lendTo(incoming);
+        } catch (IOException e) {
+            LOG.warn("not all that is here already could be used; the rest is fetched: {}", e.toString());
+        }
+        long lent = Math.max(0, incoming.bytesReceived() - before);
+        reusedBytes.addAndGet(lent);
+        LOG.info(
+                "fetching the snapshot {} from {}: {} of {} bytes; {} are here in own snapshots, {} from an earlier transfer",
+                lastIncluded,
+                peerName,
+                incoming.bytesTotal() - incoming.bytesReceived(),
+                incoming.bytesTotal(),
+                lent,
+                before);
+        return new IncomingTransfer(
+                peer, peerName, lastIncluded, incoming.bytesTotal(), lent, incoming.bytesReceived());
+    }
+
+    private void receive(IncomingTransfer from, Sender sender, IncomingSnapshot incoming, Guard guard)
+            throws IOException {
+        long nextReport = System.nanoTime() + TransferLimits.PROGRESS_INTERVAL.toNanos();
+        long nextPoll = System.nanoTime() + TransferLimits.POLL_INTERVAL.toNanos();
+        IncomingSnapshot.Missing missing;
+        while ((missing = incoming.nextMissing(TransferLimits.CHUNK_BYTES)) != null) {
+            byte[] data = chunk(from, sender, missing);
+            incoming.write(missing.file(), missing.offset(), data);
+            fetchedBytes.addAndGet(data.length);
+            from.progress().at(System.nanoTime(), incoming.bytesReceived());
+            if (System.nanoTime() - nextPoll > 0) {
+                guard.goesOn(from);
+                nextPoll = System.nanoTime() + TransferLimits.POLL_INTERVAL.toNanos();
+            }
+            if (System.nanoTime() - nextReport > 0) {
+                LOG.info(
+                        "fetching the snapshot {}: {}",
+                        from.lastIncluded(),
+                        from.now().progress());
+                nextReport += TransferLimits.PROGRESS_INTERVAL.toNanos();
+            }
+        }
+    }
+
+    private static byte[] chunk(IncomingTransfer from, Sender sender, IncomingSnapshot.Missing missing)
+            throws IOException {
+        ChunkRequest chunk = ChunkRequest.newBuilder()
+                .setTerm(from.lastIncluded().term())
+                .setIndex(from.lastIncluded().index())
+                .setFile(missing.file())
+                .setOffset(missing.offset())
+                .setLength(missing.length())
+                .setReceived(from.progress().bytes())
+                .setReused(from.reused())
+                .build();
+        ChunkResponse answer =
+                ask(sender, PeerRequest.newBuilder().setChunk(chunk)).getChunk();
+        byte[] data = answer.getData().toByteArray();
+        if (data.length == 0 || data.length > missing.length() || ChunkSum.of(data) != answer.getCrc32C()) {
+            throw new IOException(missing.file() + " at " + missing.offset() + ": damaged on its way");
+        }
+        return data;
+    }
+
+    private static PeerResponse ask(Sender sender, PeerRequest.Builder request) throws IOException {
+        try {
+            return sender.call(request).get(2 * TransferLimits.CHUNK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof PeerRefusal refusal) {
+                throw refusal;
+            }
+            throw new IOException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new IOException("no answer", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("stopping", e);
+        }
+    }
+
+    /** The transfer in progress, or null. */
+    @Nullable
+    Transfer transfer() {
+        IncomingTransfer now = receiving;
+        return now == null ? null : now.now();
+    }
+
+    /** Bytes fetched, including failed transfers. */
+    long fetchedBytes() {
+        return fetchedBytes.get();
+    }
+
+    /** Bytes reused from local files. */
+    long reusedBytes() {
+        return reusedBytes.get();
+    }
+}

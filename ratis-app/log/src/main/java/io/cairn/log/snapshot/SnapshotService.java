@@ -1,0 +1,244 @@
+package io.cairn.log.snapshot;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerService;
+import io.cairn.log.proto.ChunkRequest;
+import io.cairn.log.proto.ChunkResponse;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.proto.Refusal;
+import io.cairn.log.proto.SnapshotRequest;
+import io.cairn.log.proto.SnapshotResponse;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.snapshot.CorruptSnapshotException;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.snapshot.SnapshotStore.Pin;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Sends this peer's newest snapshot to peers that need it. Its one thread reads files and owns the pins. */
+public final class SnapshotService implements AutoCloseable {
+    private static final class InUse {
+        private final Pin pin;
+        private final Set<String> verified = new HashSet<>();
+        private long lastUseNanos;
+
+        private InUse(Pin pin) {
+            this.pin = pin;
+        }
+    }
+
+    private final SnapshotStore snapshots;
+    private final OutgoingTransfers outgoing;
+    private final String name;
+    private final RateLimit pace;
+    private final LongSupplier term;
+    private final Map<Position, InUse> inUse = new HashMap<>();
+    private final ScheduledExecutorService thread;
+    private final Listener listener;
+
+    /** Notified of snapshots that cannot be sent. */
+    public interface Listener {
+        /** The snapshot is no longer offered once the listener has set it aside. */
+        void damaged(Snapshot snapshot, CorruptSnapshotException found);
+
+        /** A peer asked for a snapshot at this index or later, and there is none. */
+        void wanted(long index);
+    }
+
+    /**
+     * @param name this peer's name
+     * @param bytesPerSecond rate limit across all receivers; 0 for unlimited
+     * @param term this peer's Raft term
+     */
+    public SnapshotService(
+            SnapshotStore snapshots,
+            OutgoingTransfers outgoing,
+            String name,
+            long bytesPerSecond,
+            LongSupplier term,
+            Listener listener) {
+        this.listener = listener;
+        this.snapshots = snapshots;
+        this.outgoing = outgoing;
+        this.name = name;
+        this.term = term;
+        this.pace = new RateLimit(bytesPerSecond, System.nanoTime());
+        this.thread = DaemonThreads.scheduler("snapshot-sender");
+        long period = TransferLimits.PIN_IDLE_MAX.toSeconds() / 4;
+        thread.scheduleWithFixedDelay(this::letGoOfIdle, period, period, TimeUnit.SECONDS);
+    }
+
+    public void register(PeerService service) {
+        service.serve(CallCase.SNAPSHOT, request -> onThread(() -> manifest(request)));
+        service.serve(
+                CallCase.CHUNK, request -> onThread(() -> paced(chunk(request))).thenCompose(Function.identity()));
+    }
+
+    private interface Work<T> {
+        T run() throws IOException;
+    }
+
+    private <T> CompletableFuture<T> onThread(Work<T> work) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return work.run();
+                    } catch (IOException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                thread);
+    }
+
+    /** Completes when the rate limit allows the chunk to be sent. */
+    private CompletableFuture<PeerResponse.Builder> paced(ChunkResponse chunk) {
+        long delay = pace.delayNanos(chunk.getData().size(), System.nanoTime());
+        PeerResponse.Builder response = PeerResponse.newBuilder().setChunk(chunk);
+        return delay == 0
+                ? CompletableFuture.completedFuture(response)
+                : CompletableFuture.supplyAsync(
+                        () -> response, CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, thread));
+    }
+
+    private PeerResponse.Builder manifest(PeerRequest request) {
+        SnapshotRequest wanted = request.getSnapshot();
+        Snapshot offered = offered(wanted);
+        if (offered == null || offered.lastIncluded().index() < wanted.getMinIndex()) {
+            listener.wanted(wanted.getMinIndex());
+            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "no snapshot that new yet");
+        }
+        // Read the term after choosing the snapshot, so that nothing in it is from a later term.
+        if (wanted.getRaftTerm() != 0 && wanted.getRaftTerm() < term.getAsLong()) {
+            throw new PeerRefusal(Refusal.Reason.WRONG_TERM, "in a later term than the one that asks");
+        }
+        use(offered);
+        outgoing.begun(request.getSender(), wanted.getName(), offered, wanted.getMinIndex());
+        return PeerResponse.newBuilder()
+                .setSnapshot(SnapshotResponse.newBuilder()
+                        .setTerm(offered.lastIncluded().term())
+                        .setIndex(offered.lastIncluded().index())
+                        .setName(name)
+                        .setManifest(ByteString.copyFrom(offered.manifest().encode())));
+    }
+
+    /** The snapshot that the peer has partly received, if the log still continues from it; otherwise the newest. */
+    private @Nullable Snapshot offered(SnapshotRequest request) {
+        Position part = new Position(request.getResumeTerm(), request.getResumeIndex());
+        for (Snapshot snapshot : snapshots.list()) {
+            if (snapshot.lastIncluded().equals(part) && part.index() >= request.getMinIndex()) {
+                return snapshot;
+            }
+        }
+        return snapshots.newest();
+    }
+
+    private InUse use(Snapshot snapshot) {
+        InUse use = inUse.get(snapshot.lastIncluded());
+        if (use == null) {
+            Pin pin = snapshots.pin(snapshot);
+            if (pin == null) {
+                throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "that snapshot is just being retired");
+            }
+            use = new InUse(pin);
+            inUse.put(snapshot.lastIncluded(), use);
+        }
+        use.lastUseNanos = System.nanoTime();
+        return use;
+    }
+
+    private ChunkResponse chunk(PeerRequest call) throws IOException {
+        ChunkRequest request = call.getChunk();
+        InUse use = inUse.get(new Position(request.getTerm(), request.getIndex()));
+        if (use == null) {
+            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "that snapshot is no longer kept");
+        }
+        use.lastUseNanos = System.nanoTime();
+        verify(use, request.getFile());
+        int length = Math.min(request.getLength(), pace.chunkBytes());
+        byte[] data = snapshots.read(use.pin.snapshot(), request.getFile(), request.getOffset(), length);
+        outgoing.asked(call.getSender(), use.pin.snapshot(), request, data.length);
+        return ChunkResponse.newBuilder()
+                .setData(UnsafeByteOperations.unsafeWrap(data))
+                .setCrc32C(ChunkSum.of(data))
+                .build();
+    }
+
+    /** Never send a corrupt file: the receiver would keep refetching it. */
+    private void verify(InUse use, String file) throws IOException {
+        if (!use.verified.contains(file)) {
+            Snapshot snapshot = use.pin.snapshot();
+            try {
+                SnapshotStore.verify(snapshot, file);
+            } catch (CorruptSnapshotException e) {
+                inUse.remove(snapshot.lastIncluded());
+                use.pin.close();
+                listener.damaged(snapshot, e);
+                throw e;
+            }
+            use.verified.add(file);
+        }
+    }
+
+    private void letGoOfIdle() {
+        long now = System.nanoTime();
+        for (Iterator<InUse> all = inUse.values().iterator(); all.hasNext(); ) {
+            InUse use = all.next();
+            if (now - use.lastUseNanos > TransferLimits.PIN_IDLE_MAX.toNanos()) {
+                use.pin.close();
+                all.remove();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+
+    /** Limits the bytes sent per second across all receivers. Not thread-safe. */
+    static final class RateLimit {
+        private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
+
+        private final long bytesPerSecond;
+        private long freeAt;
+
+        /** @param bytesPerSecond 0 for unlimited */
+        RateLimit(long bytesPerSecond, long nanos) {
+            this.bytesPerSecond = bytesPerSecond;
+            this.freeAt = nanos;
+        }
+
+        /** Largest chunk, so that no receiver waits for long. */
+        int chunkBytes() {
+            long most = bytesPerSecond == 0 ? Long.MAX_VALUE : bytesPerSecond / TransferLimits.CHUNKS_PER_SECOND_MIN;
+            return (int) Math.max(1, Math.min(TransferLimits.CHUNK_BYTES, most));
+        }
+
+        /** Reserves the bytes and returns how long to wait before sending them. */
+        long delayNanos(int bytes, long nanos) {
+            if (bytesPerSecond == 0) {
+                return 0;
+            }
+            // Unused capacity does not accumulate.
+            freeAt = Math.max(0, freeAt - nanos) + nanos + (long) (bytes * NANOS_PER_SECOND / bytesPerSecond);
+            return freeAt - nanos;
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.cairn.log.snapshot;
+
+import io.cairn.log.raft.LogState;
+import io.cairn.statemachine.Configuration.Participant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses snapshot sources, preferring followers to keep load off the leader. Not thread-safe. */
+final class SnapshotSources {
+    private final long ownId;
+    private final LogState log;
+
+    /** The sender of the partial or not yet installed snapshot, or null. */
+    private @Nullable Long partFrom;
+
+    SnapshotSources(long ownId, LogState log) {
+        this.ownId = ownId;
+        this.log = log;
+    }
+
+    /** Records the peer as the current sender. */
+    void begun(long peer) {
+        partFrom = peer;
+    }
+
+    /** Called once the received snapshot is installed. */
+    void complete() {
+        partFrom = null;
+    }
+
+    /** The sources in order. The sender of a partial transfer comes first, since other peers' files rarely match. */
+    List<Long> inOrder(long leader) {
+        List<Long> order = new ArrayList<>();
+        for (Participant p : log.configuration().current()) {
+            if (p.voter() && p.id() != ownId && p.id() != leader) {
+                order.add(p.id());
+            }
+        }
+        if (!order.isEmpty()) {
+            // Spread concurrent receivers across sources.
+            Collections.rotate(order, (int) Long.remainderUnsigned(ownId, order.size()));
+        }
+        order.add(leader);
+        Long first = partFrom;
+        if (first != null && order.remove(first)) {
+            order.add(0, first);
+        }
+        return order;
+    }
+}

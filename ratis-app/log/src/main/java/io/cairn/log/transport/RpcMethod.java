@@ -1,0 +1,18 @@
+package io.cairn.log.transport;
+
+/**
+ * The kinds of request. Each has its own connection, so that a heartbeat never waits behind a large message. The ordinal
+ * is sent over the wire: add new constants at the end.
+ */
+public enum RpcMethod {
+    /** One of Cairn's own calls, which may block or be large. */
+    CALL,
+    /** One of Cairn's own calls that is small and served from memory. */
+    QUICK_CALL,
+    APPEND_ENTRIES,
+    /** An AppendEntries request without entries. */
+    HEARTBEAT,
+    REQUEST_VOTE,
+    INSTALL_SNAPSHOT,
+    START_ELECTION
+}

@@ -1,0 +1,200 @@
+package io.cairn.log.disk;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.log.DiskSpace;
+import io.cairn.log.DiskSpace.Level;
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.peer.PeerService;
+import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.raft.ScriptedLog;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Peers exchange disk status as they would over the network, on a fake clock. */
+class DiskPressureTest {
+    private static final long CLUSTER = 99;
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    private long nanos;
+    private List<Member> members = List.of();
+
+    private final class Member {
+        private final long id;
+        private final ScriptedLog log = new ScriptedLog();
+        private final DiskPressure pressure;
+        private final PeerService service;
+        private Level level = Level.OK;
+
+        Member(long id) {
+            this.id = id;
+            PeerCalls calls = new PeerCalls(
+                    (address, request, timeout, quick) ->
+                            member(Long.parseLong(address)).service.handle(request),
+                    id,
+                    () -> CLUSTER,
+                    Long::toString);
+            pressure = new DiskPressure(id, this::space, log, calls, SILENCE_MAX, () -> nanos);
+            service = new PeerService(id, () -> CLUSTER);
+            service.serve(CallCase.DISK, pressure);
+        }
+
+        private DiskSpace space() {
+            return new DiskSpace(0, 0, 0, level);
+        }
+    }
+
+    private Member member(long id) {
+        return members.get((int) id - 1);
+    }
+
+    @BeforeEach
+    void three() {
+        cluster(3, 0);
+    }
+
+    private void cluster(int voters, int learners) {
+        List<Participant> all = IntStream.rangeClosed(1, voters + learners)
+                .mapToObj(i -> new Participant(i, "p" + i, i <= voters))
+                .toList();
+        members = new ArrayList<>();
+        all.forEach(p -> members.add(new Member(p.id())));
+        members.forEach(m -> {
+            m.log.configuration = new Configuration(all, List.of());
+            all.forEach(p -> m.log.silentMillis.put(p.id(), 0L));
+        });
+        led(1);
+        pass(Duration.ofSeconds(10));
+    }
+
+    private void led(long leader) {
+        members.forEach(m -> m.log.leader = leader);
+    }
+
+    private void pass(Duration time) {
+        for (long end = nanos + time.toNanos(); nanos < end; nanos += POLL_INTERVAL.toNanos()) {
+            members.forEach(m -> m.pressure.poll());
+        }
+    }
+
+    private List<Long> refusing() {
+        return members.stream().filter(m -> m.pressure.refuses()).map(m -> m.id).toList();
+    }
+
+    private void disk(long id, Level level) {
+        member(id).level = level;
+    }
+
+    @Test
+    void shouldHandLeadershipToWhoHasRoomAndTheMostOfTheLog() {
+        cluster(5, 1);
+        disk(5, Level.REFUSING);
+        for (long peer = 2; peer <= 6; peer++) {
+            member(1).log.commits.put(peer, peer);
+        }
+        member(1).log.silentMillis.put(4L, SILENCE_MAX.toMillis() + 1);
+        pass(Duration.ofSeconds(2));
+        disk(1, Level.REFUSING);
+        pass(Duration.ofSeconds(1));
+        assertEquals(List.of(3L), member(1).log.transferred, "2 has less, 4 is away, 5 is as full, 6 is a learner");
+        assertEquals(List.of(), refusing());
+        pass(Duration.ofSeconds(8));
+        assertEquals(1, member(1).log.transferred.size(), "clients wait while it is tried");
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(3L, 3L), member(1).log.transferred);
+    }
+
+    /** A new leader does not yet know which other peers are low on space. */
+    @Test
+    void shouldLeadForAWhileBeforeItHandsOver() {
+        disk(1, Level.REFUSING);
+        disk(2, Level.REFUSING);
+        led(3);
+        pass(Duration.ofSeconds(5));
+        assertEquals(List.of(1L, 2L), refusing());
+        disk(2, Level.OK);
+        pass(Duration.ofSeconds(5));
+        led(1);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(), member(1).log.transferred);
+        pass(Duration.ofSeconds(2));
+        assertEquals(1, member(1).log.transferred.size());
+    }
+
+    @Test
+    void shouldRefuseWritesOnlyWhileNoMajorityHasRoom() {
+        disk(3, Level.REFUSING);
+        pass(Duration.ofSeconds(5));
+        assertEquals(List.of(), refusing());
+        disk(2, Level.REFUSING);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(2L, 3L), refusing());
+        disk(1, Level.REFUSING);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(1L, 2L, 3L), refusing());
+        assertEquals(List.of(), member(1).log.transferred, "nobody has more room");
+        disk(1, Level.OK);
+        disk(2, Level.PURGING);
+        pass(Duration.ofSeconds(5));
+        assertEquals(List.of(), refusing());
+    }
+
+    @Test
+    void shouldTakeNoEntriesWithAFullDiskWhileTheOthersCanDoWithoutIt() {
+        disk(3, Level.REFUSING);
+        pass(Duration.ofSeconds(2));
+        assertFalse(member(3).pressure.takesNoEntries(), "there is room for some");
+        disk(3, Level.FULL);
+        pass(POLL_INTERVAL);
+        assertTrue(member(3).pressure.takesNoEntries());
+        assertTrue(member(1).pressure.takesNoEntries(3), "the leader knows at once");
+        assertFalse(member(1).pressure.takesNoEntries(2));
+
+        member(1).log.silentMillis.put(2L, SILENCE_MAX.toMillis() + 1);
+        pass(Duration.ofSeconds(2));
+        assertFalse(member(3).pressure.takesNoEntries(), "nothing can be committed without it");
+        assertFalse(member(1).pressure.takesNoEntries(3));
+        assertEquals(List.of(3L), refusing(), "what it still has room for is not for what grows");
+
+        member(1).log.silentMillis.put(2L, 0L);
+        pass(Duration.ofSeconds(2));
+        assertTrue(member(3).pressure.takesNoEntries());
+        assertEquals(List.of(), refusing());
+        disk(3, Level.OK);
+        pass(Duration.ofSeconds(4));
+        assertFalse(member(3).pressure.takesNoEntries());
+        assertFalse(member(1).pressure.takesNoEntries(3));
+    }
+
+    @Test
+    void shouldNeedBothOfTwoPeers() {
+        cluster(2, 0);
+        disk(2, Level.FULL);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(2L), refusing());
+        assertFalse(member(2).pressure.takesNoEntries());
+        cluster(1, 0);
+        disk(1, Level.FULL);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(1L), refusing());
+        assertFalse(member(1).pressure.takesNoEntries());
+    }
+
+    @Test
+    void shouldNeverNeedALearner() {
+        cluster(1, 1);
+        disk(2, Level.FULL);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(), refusing());
+        assertTrue(member(2).pressure.takesNoEntries());
+    }
+}

@@ -1,0 +1,104 @@
+package io.cairn.log.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.cairn.common.Bytes;
+import io.cairn.log.UnavailableException.Reason;
+import io.cairn.log.propose.ProposalLimits;
+import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
+import io.cairn.statemachine.command.Operation.Put;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** When a lagging peer rejects writes and when it reports that it is not ready. */
+class WriteAdmissionTest {
+    private static final Put PUT = Put.of(Bytes.utf8("k"), Bytes.utf8("v"));
+
+    private boolean hasJoined = true;
+    private boolean logFull;
+    private boolean installing;
+    private long committed = 10;
+    private long applied = 10;
+    private final Lag lag = new Lag(() -> committed, () -> applied, () -> installing);
+    private volatile long nanos = -5;
+    private final WriteAdmission gate = new WriteAdmission(() -> hasJoined, () -> logFull, lag::entries, () -> nanos);
+
+    private void assertLag(long expected) throws InterruptedException {
+        // Long enough for the last sample to go stale.
+        TimeUnit.MILLISECONDS.sleep(80);
+        assertEquals(expected, lag.entries());
+    }
+
+    /** Brief on every start; unbounded while other founders, or the data to catch up on, are unavailable. */
+    @Test
+    void shouldHoldWritesUntilThePeerTakesPart() {
+        hasJoined = false;
+        assertNull(gate.refusal(PUT), "that may be over in a moment");
+        assertEquals(Reason.NO_LEADER, gate.hold());
+        hasJoined = true;
+        assertNull(gate.hold());
+    }
+
+    @Test
+    void shouldHoldWritesWhileTheLogIsFullAndRefuseThemWhenThatLastsTooLong() {
+        logFull = true;
+        assertNull(gate.refusal(PUT), "a snapshot may be under way");
+        assertEquals(Reason.NO_SPACE, gate.hold());
+        nanos += WriteAdmission.WAIT_NANOS - 1;
+        assertNull(gate.refusal(PUT));
+        nanos++;
+        assertEquals(Reason.NO_SPACE, gate.refusal(PUT));
+        assertEquals(Reason.NO_SPACE, gate.hold(), "what was taken waits on");
+        logFull = false;
+        assertNull(gate.refusal(PUT), "there is room again");
+        assertNull(gate.hold());
+        logFull = true;
+        assertNull(gate.refusal(PUT), "and time again");
+    }
+
+    /** A lagging peer that is out of space must be able to stop the others. */
+    @Test
+    void shouldTakeAnAlarmHoweverFarItIsBehind() {
+        SetAlarm alarm = new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true);
+        installing = true;
+        assertNull(gate.refusal(alarm));
+        assertEquals(Reason.NOT_READY, gate.refusal(PUT));
+    }
+
+    @Test
+    void shouldRefuseWritesWhileItsAnswersWouldComeTooLate() throws InterruptedException {
+        committed = applied + ProposalLimits.LAG_MAX;
+        assertLag(ProposalLimits.LAG_MAX);
+        assertNull(gate.refusal(PUT));
+        committed++;
+        assertLag(ProposalLimits.LAG_MAX + 1);
+        assertEquals(Reason.TOO_MANY_REQUESTS, gate.refusal(PUT));
+        applied++;
+        assertNull(gate.refusal(PUT), "it caught up; that is seen at once");
+    }
+
+    /** The local log shows no lag during a fetch, and the peer has not yet learned what the others committed. */
+    @Test
+    void shouldRefuseWritesWhileASnapshotIsFetched() {
+        installing = true;
+        assertEquals(Lag.UNKNOWN, lag.entries());
+        assertEquals(Reason.NOT_READY, gate.refusal(PUT));
+        assertEquals("fetches a snapshot", LocalReplica.lagReason(lag.entries()));
+        installing = false;
+        assertNull(gate.refusal(PUT));
+    }
+
+    @Test
+    void shouldSayThatItIsNotReadyWhileItIsBehind() throws InterruptedException {
+        committed = applied + 1000;
+        assertLag(1000);
+        assertEquals("", LocalReplica.lagReason(lag.entries()));
+        committed++;
+        assertLag(1001);
+        assertEquals("has 1001 entries to apply", LocalReplica.lagReason(lag.entries()));
+        applied = committed + 5;
+        assertLag(0);
+    }
+}

@@ -1,0 +1,26 @@
+package io.cairn.log.propose;
+
+import io.cairn.log.UnavailableException;
+import io.cairn.log.propose.Proposer.Admission;
+import io.cairn.statemachine.command.Command;
+import java.util.function.Supplier;
+
+/** Admission gates controlled by tests. */
+final class Admissions {
+    private Admissions() {}
+
+    /** Rejects with the supplied reason, if any; never holds a command. */
+    static Admission unless(Supplier<UnavailableException.Reason> refusal) {
+        return new Admission() {
+            @Override
+            public UnavailableException.Reason refusal(Command command) {
+                return refusal.get();
+            }
+
+            @Override
+            public UnavailableException.Reason hold() {
+                return null;
+            }
+        };
+    }
+}

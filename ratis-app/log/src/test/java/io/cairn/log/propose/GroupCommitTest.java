@@ -1,0 +1,323 @@
+package io.cairn.log.propose;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.Bytes;
+import io.cairn.log.MemoryPlan;
+import io.cairn.log.raft.EntryLog;
+import io.cairn.log.raft.RefusedException;
+import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.BatchCodec;
+import io.cairn.statemachine.command.EntryCodec;
+import io.cairn.statemachine.command.Operation.Put;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class GroupCommitTest {
+    /** Records each entry and keeps it in flight until the test completes it. */
+    private static final class Log implements EntryLog {
+        private record Entry(long term, List<Batch> batches, byte[] bytes, CompletableFuture<Void> settled) {}
+
+        private long term = 5;
+        private RefusedException.Reason refusal;
+        private final List<Entry> entries = new ArrayList<>();
+
+        @Override
+        public long term() {
+            return term;
+        }
+
+        @Override
+        public long leader() {
+            return 1;
+        }
+
+        @Override
+        public CompletableFuture<?> append(long inTerm, List<Batch> batches, byte[] entry) throws RefusedException {
+            if (refusal != null) {
+                throw new RefusedException(refusal);
+            }
+            Entry next = new Entry(inTerm, batches, entry, new CompletableFuture<>());
+            entries.add(next);
+            return next.settled();
+        }
+
+        private void land(int entry) {
+            entries.get(entry).settled().complete(null);
+        }
+    }
+
+    /** A log whose term advances as it is read, and whose appends complete immediately. */
+    private static final class RestlessLog implements EntryLog {
+        /** Four reads return the same term, so some entries built for that term can be appended. */
+        private static final int ASKED_IN_A_TERM = 4;
+
+        private final AtomicLong asked = new AtomicLong();
+
+        @Override
+        public long term() {
+            return asked.incrementAndGet() / ASKED_IN_A_TERM;
+        }
+
+        @Override
+        public long leader() {
+            return 1;
+        }
+
+        @Override
+        public CompletableFuture<?> append(long inTerm, List<Batch> batches, byte[] entry) {
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+
+    private volatile long holdNanos;
+    private final Log log = new Log();
+    private final GroupCommit commit =
+            new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> holdNanos, new Linger(Duration.ZERO, 0));
+    private final AtomicInteger wakes = new AtomicInteger();
+
+    private static Batch batch(long origin, int valueBytes) {
+        return new Batch(origin, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.wrap(new byte[valueBytes]))));
+    }
+
+    private CompletableFuture<Void> append(long term, Batch batch) {
+        return commit.append(term, batch, BatchCodec.encode(batch));
+    }
+
+    @Test
+    void shouldAppendAtOnceWhenNothingIsInFlight() throws Exception {
+        assertTrue(append(5, batch(2, 1)).isDone());
+        assertEquals(
+                List.of(batch(2, 1)),
+                EntryCodec.decode(ByteBuffer.wrap(log.entries.get(0).bytes())));
+        assertEquals(5, log.entries.get(0).term());
+    }
+
+    @Test
+    void shouldPutAllThatWaitedIntoTheNextEntry() throws Exception {
+        commit.pumpedBy(wakes::incrementAndGet);
+        append(5, batch(1, 1));
+        CompletableFuture<Void> second = append(5, batch(2, 1));
+        CompletableFuture<Void> third = append(5, batch(3, 1));
+        assertEquals(1, log.entries.size(), "one entry in flight");
+        assertFalse(second.isDone());
+        log.land(0);
+        assertEquals(1, log.entries.size(), "the thread that ends a flight must not append");
+        assertEquals(1, wakes.get());
+        commit.pump();
+        assertEquals(List.of(batch(2, 1), batch(3, 1)), log.entries.get(1).batches());
+        assertTrue(second.isDone() && third.isDone());
+        assertEquals(
+                log.entries.get(1).batches(),
+                EntryCodec.decode(ByteBuffer.wrap(log.entries.get(1).bytes())));
+    }
+
+    /** Appends a batch of ten commands from each of the origins. */
+    private static void appendTens(GroupCommit to, long... origins) {
+        for (long origin : origins) {
+            Batch ten = new Batch(origin, 1, 1, 1, Collections.nCopies(10, Put.of(Bytes.utf8("k"), Bytes.EMPTY)));
+            to.append(5, ten, BatchCodec.encode(ten));
+        }
+    }
+
+    @Test
+    void shouldWaitForThePeerWhoseClientsWereJustAnswered() {
+        GroupCommit patient =
+                new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> 0, new Linger(Duration.ofMinutes(5), 1_000_000_000));
+        appendTens(patient, 1, 2, 3);
+        log.land(0);
+        patient.pump();
+        assertEquals(1, log.entries.size());
+        appendTens(patient, 1);
+        assertEquals(
+                List.of(2L, 3L, 1L),
+                log.entries.get(1).batches().stream().map(Batch::origin).toList());
+    }
+
+    @Test
+    void shouldNotWaitWhenNoFurtherBatchCanCome() {
+        GroupCommit patient =
+                new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> 0, new Linger(Duration.ofMinutes(5), 1_000_000_000));
+        appendTens(patient, 1);
+        log.land(0);
+        patient.append(5, batch(1, 1), BatchCodec.encode(batch(1, 1)));
+        assertEquals(2, log.entries.size());
+    }
+
+    @Test
+    void shouldAskToBePumpedWhenThatPeerDoesNotComeBack() throws InterruptedException {
+        Semaphore woken = new Semaphore(0);
+        GroupCommit brief =
+                new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> 0, new Linger(Duration.ofMillis(200), 1_000_000_000));
+        brief.pumpedBy(woken::release);
+        appendTens(brief, 1, 2);
+        log.land(0);
+        while (log.entries.size() == 1) {
+            assertTrue(woken.tryAcquire(1, TimeUnit.MINUTES));
+            brief.pump();
+        }
+    }
+
+    @Test
+    void shouldHoldTheNextEntryBackForAsLongAsItIsTold() throws InterruptedException {
+        CountDownLatch woken = new CountDownLatch(1);
+        commit.pumpedBy(woken::countDown);
+        holdNanos = TimeUnit.MILLISECONDS.toNanos(300);
+        append(5, batch(1, 1));
+        append(5, batch(2, 1));
+        long start = System.nanoTime();
+        log.land(0);
+        commit.pump();
+        assertEquals(1, log.entries.size(), "still in flight");
+        assertTrue(woken.await(1, TimeUnit.MINUTES), "whoever waits is told when it is over");
+        assertTrue(System.nanoTime() - start >= holdNanos);
+        commit.pump();
+        assertEquals(2, log.entries.size());
+    }
+
+    @Test
+    void shouldWakeNobodyWhenNothingWaits() {
+        commit.pumpedBy(wakes::incrementAndGet);
+        append(5, batch(1, 1));
+        log.land(0);
+        assertEquals(0, wakes.get());
+    }
+
+    @Test
+    void shouldKeepEntriesWithinTheirLimit() {
+        append(5, batch(9, 1));
+        IntStream.range(0, 5).forEach(i -> append(5, batch(i, 900_000)));
+        int entry = 0;
+        while (entry < log.entries.size()) {
+            assertTrue(log.entries.get(entry).bytes().length < ProposalLimits.ENTRY_BYTES_GOAL + (1 << 16));
+            log.land(entry++);
+            commit.pump();
+        }
+        assertEquals(1 + 3, log.entries.size());
+    }
+
+    @Test
+    void shouldRefuseWhatWasMadeForAnotherTerm() {
+        assertRefused(RefusedException.Reason.WRONG_TERM, append(4, batch(1, 1)));
+        assertRefused(RefusedException.Reason.WRONG_TERM, append(6, batch(1, 1)));
+        assertTrue(log.entries.isEmpty());
+        assertTrue(append(5, batch(1, 1)).isDone(), "nothing may be left in flight by a refusal");
+        assertEquals(1, log.entries.size());
+    }
+
+    @Test
+    void shouldNotWaitInANewTermForAnEntryOfAnOldOne() {
+        append(5, batch(1, 1));
+        CompletableFuture<Void> old = append(5, batch(2, 1));
+        log.term = 7;
+        assertTrue(append(7, batch(1, 1)).isDone());
+        assertRefused(RefusedException.Reason.WRONG_TERM, old);
+        append(7, batch(3, 1));
+        assertEquals(2, log.entries.size(), "of the new term one is in flight");
+        log.land(0);
+        commit.pump();
+        assertEquals(2, log.entries.size(), "the old entry's end is not the new one's");
+        log.land(1);
+        commit.pump();
+        assertEquals(3, log.entries.size());
+    }
+
+    @Test
+    void shouldPassOnTheLogsRefusalAndGoOn() {
+        log.refusal = RefusedException.Reason.NOT_READY;
+        assertRefused(RefusedException.Reason.NOT_READY, append(5, batch(1, 1)));
+        log.refusal = null;
+        assertTrue(append(5, batch(1, 1)).isDone());
+        assertEquals(1, log.entries.size());
+    }
+
+    @Test
+    void shouldRefuseMoreThanMayWait() {
+        append(5, batch(1, 1));
+        for (int i = 0; i < ProposalLimits.WAITING_BATCHES_MAX; i++) {
+            append(5, batch(2, 1));
+        }
+        assertRefused(RefusedException.Reason.TOO_BUSY, append(5, batch(3, 1)));
+        log.land(0);
+        commit.pump();
+        append(5, batch(3, 1));
+        log.land(1);
+        commit.pump();
+        assertArrayEquals(new int[] {1, ProposalLimits.WAITING_BATCHES_MAX, 1}, sizes());
+    }
+
+    /** A queue bounded only by count would exceed the heap if filled with maximum-size requests. */
+    @Test
+    void shouldBoundWhatWaitsInBytes() {
+        append(5, batch(1, 1));
+        byte[] large = new byte[8 << 20];
+        int taken = 0;
+        while (!commit.append(5, batch(2, 1), large).isDone()) {
+            taken++;
+        }
+        assertEquals(MemoryPlan.DEFAULT.batchBytes() / large.length, taken);
+        log.land(0);
+        commit.pump();
+        assertFalse(commit.append(5, batch(2, 1), large).isDone(), "there is room again");
+    }
+
+    /** A thread from the previous term may still be draining the queue when one from the next term starts. */
+    @Test
+    void shouldForgetNoBatchWhenTwoTermsTakeAtOnce() throws Exception {
+        int threads = 3;
+        RestlessLog restless = new RestlessLog();
+        GroupCommit racing = new GroupCommit(restless, MemoryPlan.DEFAULT, bytes -> 0);
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
+        try {
+            List<Future<List<CompletableFuture<Void>>>> appenders = IntStream.range(0, threads)
+                    .mapToObj(i -> pool.submit(() -> appendMany(racing, batch(i, 1))))
+                    .toList();
+            List<CompletableFuture<Void>> all = new ArrayList<>();
+            for (Future<List<CompletableFuture<Void>>> appender : appenders) {
+                all.addAll(appender.get(5, TimeUnit.MINUTES));
+            }
+            // Flush batches that arrived just as the last thread was leaving.
+            racing.pump();
+            assertEquals(0, all.stream().filter(f -> !f.isDone()).count(), "without an answer, of " + all.size());
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    private static List<CompletableFuture<Void>> appendMany(GroupCommit commit, Batch batch) {
+        byte[] bytes = BatchCodec.encode(batch);
+        return IntStream.range(0, 50_000)
+                .mapToObj(i -> commit.append(commit.term(), batch, bytes))
+                .toList();
+    }
+
+    private int[] sizes() {
+        return log.entries.stream().mapToInt(e -> e.batches().size()).toArray();
+    }
+
+    private static void assertRefused(RefusedException.Reason reason, CompletableFuture<Void> appended) {
+        Throwable failure =
+                assertThrows(CompletionException.class, appended::join).getCause();
+        assertEquals(reason, assertInstanceOf(RefusedException.class, failure).reason());
+    }
+}

@@ -1,0 +1,110 @@
+package io.cairn.log.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.repair.DeadLeader;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.testkit.Ports;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A follower on a real log, whose leader is a connection of this test. */
+class DeadLeaderTest {
+    private static final long CLUSTER = 9;
+    private static final long FOLLOWER = 1;
+    private static final long LEADER = 2;
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
+
+    @TempDir
+    Path directory;
+
+    private final int port = Ports.free();
+
+    @Test
+    void shouldStandForElectionAtOnceWhenTheLeadersPortIsClosed() throws Exception {
+        Configuration both = new Configuration(
+                List.of(
+                        new Participant(FOLLOWER, "127.0.0.1:" + port, true),
+                        new Participant(LEADER, "127.0.0.1:" + Ports.free(), true)),
+                List.of());
+        Delivered delivered = new Delivered();
+        RatisServer server = delivered.log(
+                new RatisServer.Options(directory, FOLLOWER, "127.0.0.1", port, ELECTION_TIMEOUT), CLUSTER, both);
+        try (server) {
+            server.start(CLUSTER);
+            server.takeCalls();
+            leadAndVanish();
+            long gone = System.nanoTime();
+            while (server.log().leader() != 0) {
+                long waited = System.nanoTime() - gone;
+                assertTrue(waited < ELECTION_TIMEOUT.toNanos(), "it still waits for its leader");
+                TimeUnit.MILLISECONDS.sleep(5);
+            }
+        }
+    }
+
+    /** One heartbeat, then the connection is gone, as when a process is killed. */
+    private void leadAndVanish() throws Exception {
+        assertTrue(new ForgedHeartbeat(CLUSTER, 1, LEADER, FOLLOWER, 0).heardAt(port));
+    }
+
+    private static final RaftPeerId PEER = RaftIds.peerId(LEADER);
+
+    /** Answers in turn; the last answer again and again. */
+    private List<RaftPeerId> judged(Iterator<Boolean> refusals, Iterator<Boolean> taken) throws InterruptedException {
+        List<RaftPeerId> died = new ArrayList<>();
+        DeadLeader.Followed followed = new DeadLeader.Followed() {
+            @Override
+            public String addressOf(RaftPeerId peer) {
+                return "unused:1";
+            }
+
+            @Override
+            public boolean died(RaftPeerId leader) {
+                died.add(leader);
+                return taken.next();
+            }
+        };
+        new DeadLeader(followed, Duration.ofSeconds(1), address -> refusals.next()).judge(PEER, "unused:1");
+        return died;
+    }
+
+    /** As a firewall does while it loads its rules. */
+    @Test
+    void shouldNotTakeALeaderForDeadThatWasOutOfReachForAMoment() throws InterruptedException {
+        assertEquals(
+                List.of(), judged(List.of(true, false).iterator(), List.of(true).iterator()));
+    }
+
+    @Test
+    void shouldSayItAgainOnceWhatTheLeaderSentIsWritten() throws InterruptedException {
+        Iterator<Boolean> refused = Stream.generate(() -> true).iterator();
+        assertEquals(List.of(PEER, PEER), judged(refused, List.of(false, true).iterator()));
+    }
+
+    /** A connection may also end because the network broke it, or the leader began a new one. */
+    @Test
+    void shouldTellAnOpenPortFromAClosedOne() throws Exception {
+        String address;
+        try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            address = "127.0.0.1:" + open.getLocalPort();
+            assertFalse(DeadLeader.refusesConnections(address));
+        }
+        assertTrue(DeadLeader.refusesConnections(address));
+        assertFalse(DeadLeader.refusesConnections("shop_etcd.invalid:2380"));
+    }
+}

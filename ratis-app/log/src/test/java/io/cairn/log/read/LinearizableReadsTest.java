@@ -1,0 +1,307 @@
+package io.cairn.log.read;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.cairn.log.Reads.TooStaleException;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.apply.AppliedEntries;
+import io.cairn.log.metrics.SlowRequests;
+import io.cairn.log.peer.ScriptedTransport;
+import io.cairn.log.peer.ScriptedTransport.Sent;
+import io.cairn.log.proto.BarrierResponse;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.proto.Refusal;
+import io.cairn.log.raft.ScriptedLog;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.StoreOptions;
+import io.cairn.statemachine.store.View;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follower reads; {@link ReadIndexTest} covers the leader's side. */
+class LinearizableReadsTest {
+    @TempDir
+    Path directory;
+
+    private final ScriptedLog log = new ScriptedLog();
+    private final ScriptedTransport transport = new ScriptedTransport();
+    private AppliedEntries applied;
+    private LinearizableReads reads;
+
+    private boolean cutOff;
+    private final BlockingQueue<String> explained = new LinkedBlockingQueue<>();
+
+    @BeforeEach
+    void follow() throws IOException {
+        applied = new AppliedEntries(directory);
+        applied.configuration(List.of(new Participant(1, "1", true), new Participant(2, "2", true)));
+        log.leader = 2;
+        reads = reads(Duration.ofSeconds(30));
+    }
+
+    private LinearizableReads reads(Duration timeout) {
+        return new LinearizableReads(
+                1,
+                log,
+                applied.store(),
+                applied.progress().appliedIndex(),
+                new ReadIndex(1, log, applied.progress(), transport.calls()),
+                transport.calls(),
+                () -> cutOff,
+                new SlowRequests(Duration.ZERO, explained::add),
+                timeout);
+    }
+
+    @Test
+    void shouldSendReadersElsewhereWhenNoEntryWouldReachThem() {
+        cutOff = true;
+        assertEquals(UnavailableException.Reason.NOT_READY, failure(reads.linearizable()));
+        reads.local().close();
+    }
+
+    @AfterEach
+    void close() {
+        reads.close();
+        applied.close();
+    }
+
+    private static void answer(Sent call, long index) {
+        call.answer(PeerResponse.newBuilder()
+                .setBarrier(BarrierResponse.newBuilder().setIndex(index)));
+    }
+
+    private static UnavailableException.Reason failure(CompletableFuture<?> view) {
+        ExecutionException e = assertThrows(ExecutionException.class, () -> view.get(60, TimeUnit.SECONDS));
+        return ((UnavailableException) e.getCause()).reason();
+    }
+
+    @Test
+    void shouldWaitUntilItsOwnViewReachedTheLeadersIndex() throws Exception {
+        CompletableFuture<View> view = reads.linearizable();
+        answer(transport.next(), applied.last() + 1);
+        assertFalse(view.isDone());
+        applied.put("x");
+        try (View found = view.get(60, TimeUnit.SECONDS)) {
+            assertEquals(2, found.revision(), "the view holds the entry");
+        }
+        String line = explained.poll(60, TimeUnit.SECONDS);
+        assertTrue(
+                line.matches(
+                        "slow: 1 linearizable read took up to \\d+ ms: \\d+ ms until the leader was asked, then \\d+ ms"
+                                + " for its answer and \\d+ ms to apply what it has"),
+                line);
+    }
+
+    /** The leader may count the term as this peer's confirmation, so it must be as recent as the request. */
+    @Test
+    void shouldSendItsCurrentTermWithEveryRound() throws Exception {
+        log.term = 7;
+        CompletableFuture<View> first = reads.linearizable();
+        Sent alone = transport.next();
+        assertEquals(7, alone.request().getBarrier().getTerm());
+        CompletableFuture<View> second = reads.linearizable();
+        reads.linearizable().thenAccept(View::close);
+        log.term = 8;
+        answer(alone, applied.last());
+        first.get(60, TimeUnit.SECONDS).close();
+        Sent together = transport.next();
+        assertEquals(8, together.request().getBarrier().getTerm());
+        answer(together, applied.last());
+        second.get(60, TimeUnit.SECONDS).close();
+    }
+
+    @Test
+    void shouldAskAgainWhenTheLeaderFailedOrRefused() throws Exception {
+        CompletableFuture<View> view = reads.linearizable();
+        transport.next().fail();
+        transport
+                .next()
+                .answer(PeerResponse.newBuilder()
+                        .setRefusal(Refusal.newBuilder().setReason(Refusal.Reason.NOT_LEADER)));
+        log.leader = 0;
+        TimeUnit.MILLISECONDS.sleep(60);
+        log.leader = 3;
+        Sent third = transport.next();
+        assertEquals(3, third.request().getTarget());
+        answer(third, applied.last());
+        view.get(60, TimeUnit.SECONDS).close();
+    }
+
+    @Test
+    void shouldGiveUpAtItsDeadlineWhileNobodyLeads() {
+        reads.close();
+        reads = reads(Duration.ofMillis(80));
+        log.leader = 0;
+        long start = System.nanoTime();
+        assertEquals(UnavailableException.Reason.TIMED_OUT, failure(reads.linearizable()));
+        assertTrue(System.nanoTime() - start >= 80_000_000);
+    }
+
+    @Test
+    void shouldGiveUpWhenItsApplyDoesNotGetThere() throws Exception {
+        reads.close();
+        // Long enough to be answered in time.
+        reads = reads(Duration.ofSeconds(3));
+        CompletableFuture<View> view = reads.linearizable();
+        answer(transport.next(), applied.last() + 1);
+        assertEquals(UnavailableException.Reason.NOT_READY, failure(view));
+    }
+
+    /** Two reads share a round; the older one must not wait until the newer one's deadline. */
+    @Test
+    void shouldGiveEachReadItsOwnDeadline() throws Exception {
+        reads.close();
+        reads = reads(Duration.ofMillis(5000));
+        reads.linearizable().cancel(false);
+        Sent question = transport.next();
+        CompletableFuture<View> older = reads.linearizable();
+        TimeUnit.MILLISECONDS.sleep(3000);
+        long asked = System.nanoTime();
+        CompletableFuture<View> younger = reads.linearizable();
+        answer(question, applied.last());
+        answer(transport.next(), applied.last() + 1);
+        UnavailableException.Reason reason = failure(older);
+        boolean done = younger.isDone();
+        applied.put("x");
+        boolean inTime = System.nanoTime() - asked < 5_000_000_000L;
+        assumeTrue(inTime, "NOT RUN: the machine stood still until the time of the younger one was over");
+        assertEquals(UnavailableException.Reason.NOT_READY, reason);
+        assertFalse(done, "it has more time");
+        younger.get(60, TimeUnit.SECONDS).close();
+    }
+
+    @Test
+    void shouldGiveUpAtItsDeadlineWhileTheLeaderIsSilent() throws Exception {
+        reads.close();
+        reads = reads(Duration.ofMillis(80));
+        CompletableFuture<View> asked = reads.linearizable();
+        Sent question = transport.next();
+        CompletableFuture<View> queued = reads.linearizable();
+        assertEquals(UnavailableException.Reason.TIMED_OUT, failure(asked));
+        assertEquals(UnavailableException.Reason.TIMED_OUT, failure(queued));
+        answer(question, applied.last());
+        assertTrue(asked.isCompletedExceptionally(), "the late answer changes nothing");
+    }
+
+    @Test
+    void shouldShareTheNextQuestionNotTheOneUnderWay() throws Exception {
+        CompletableFuture<View> first = reads.linearizable();
+        Sent question = transport.next();
+        CompletableFuture<View> second = reads.linearizable();
+        CompletableFuture<View> third = reads.linearizable();
+        answer(question, applied.last());
+        first.get(60, TimeUnit.SECONDS).close();
+        assertFalse(second.isDone(), "its question was asked before the read came");
+        answer(transport.next(), applied.last());
+        second.get(60, TimeUnit.SECONDS).close();
+        third.get(60, TimeUnit.SECONDS).close();
+        assertTrue(transport.sent.isEmpty());
+    }
+
+    /** A leaked view would pin a RocksDB snapshot forever and still be open when the store closes. */
+    @Test
+    void shouldCloseTheViewOfAReadThatWasCancelled() throws Exception {
+        CompletableFuture<View> view = reads.linearizable();
+        Sent question = transport.next();
+        assertTrue(view.cancel(false));
+        answer(question, applied.last());
+        reads.close();
+        applied.close();
+        // The database can be reopened only when no view holds it.
+        Store.open(directory.resolve("store"), StoreOptions.DEFAULTS).close();
+    }
+
+    @Test
+    void shouldFailWhatWaitsWhenItStops() throws Exception {
+        CompletableFuture<View> asked = reads.linearizable();
+        Sent question = transport.next();
+        CompletableFuture<View> waiting = reads.linearizable();
+        log.leader = 0;
+        question.fail();
+        reads.close();
+        assertEquals(UnavailableException.Reason.STOPPED, failure(waiting));
+        assertEquals(UnavailableException.Reason.STOPPED, failure(asked));
+        assertEquals(UnavailableException.Reason.STOPPED, failure(reads.linearizable()));
+    }
+
+    private static String staleness(CompletableFuture<?> view) {
+        ExecutionException e = assertThrows(ExecutionException.class, () -> view.get(60, TimeUnit.SECONDS));
+        return assertInstanceOf(TooStaleException.class, e.getCause()).getMessage();
+    }
+
+    @Test
+    void shouldAskTheLeaderOnlyWhenTheLastProofIsOlderThanAReaderAllows() throws Exception {
+        CompletableFuture<View> first = reads.fresh(Duration.ofHours(1));
+        answer(transport.next(), applied.last());
+        first.get(60, TimeUnit.SECONDS).close();
+        reads.fresh(Duration.ofHours(1)).get(60, TimeUnit.SECONDS).close();
+        assertTrue(transport.sent.isEmpty(), "the proof will do");
+        CompletableFuture<View> strict = reads.fresh(Duration.ZERO);
+        answer(transport.next(), applied.last() + 1);
+        assertFalse(strict.isDone());
+        applied.put("x");
+        try (View found = strict.get(60, TimeUnit.SECONDS)) {
+            assertEquals(2, found.revision());
+        }
+    }
+
+    /** The response does not cover entries committed while it was in flight. */
+    @Test
+    void shouldCountTheAgeOfAProofFromTheQuestion() throws Exception {
+        CompletableFuture<View> first = reads.linearizable();
+        Sent question = transport.next();
+        TimeUnit.MILLISECONDS.sleep(60);
+        answer(question, applied.last());
+        first.get(60, TimeUnit.SECONDS).close();
+        CompletableFuture<View> bounded = reads.fresh(Duration.ofMillis(50));
+        answer(transport.next(), applied.last());
+        bounded.get(60, TimeUnit.SECONDS).close();
+    }
+
+    @Test
+    void shouldRefuseWhatItCannotProve() {
+        reads.close();
+        reads = reads(Duration.ofMillis(80));
+        assertEquals(
+                "cairn: this peer has not been up to date since it started, the read allows 5000 ms; ask another peer, or"
+                        + " allow more",
+                staleness(reads.fresh(Duration.ofSeconds(5))));
+    }
+
+    /** The proof requires applying: the leader's response alone says nothing about this peer's state. */
+    @Test
+    void shouldTakeNoAnswerForAProofThatItHasNotApplied() throws Exception {
+        reads.close();
+        reads = reads(Duration.ofMillis(80));
+        CompletableFuture<View> behind = reads.fresh(Duration.ofHours(1));
+        answer(transport.next(), applied.last() + 1);
+        assertTrue(staleness(behind).startsWith("cairn: this peer has not been up to date since it started"));
+    }
+
+    @Test
+    void shouldCloseTheViewThatIsTooOld() throws Exception {
+        CompletableFuture<View> bounded = reads.fresh(Duration.ZERO);
+        answer(transport.next(), applied.last());
+        bounded.get(60, TimeUnit.SECONDS).close();
+        reads.close();
+        applied.close();
+        Store.open(directory.resolve("store"), StoreOptions.DEFAULTS).close();
+    }
+}

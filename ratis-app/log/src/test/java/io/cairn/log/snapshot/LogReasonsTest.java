@@ -1,0 +1,40 @@
+package io.cairn.log.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.cairn.log.SnapshotControl.LogExtent;
+import io.cairn.log.SnapshotControl.LogPart;
+import io.cairn.log.ratis.storage.LogFiles.Segment;
+import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The log may be purged up to 50; snapshots cover up to 100. */
+class LogReasonsTest {
+    private final LogReasons reasons = new LogReasons(
+            100,
+            50,
+            List.of(
+                    new LogHolds.Hold(70, "transfer to n2: it waits"),
+                    new LogHolds.Hold(60, "transfer to n3: it waits")),
+            104L << 20);
+
+    private LogPart explain(long first, long last, boolean open) {
+        return reasons.explain(new Segment(new LogExtent(first, last, 10), open));
+    }
+
+    @Test
+    void shouldNameWhoNeedsAFileMost() {
+        LogPart part = explain(65, 80, false);
+        assertEquals("transfer", part.heldBy());
+        assertEquals("transfer to n3: it waits; kept until it is there, or the log has 104 MiB", part.why());
+    }
+
+    @Test
+    void shouldNotBlameAPeerForWhatItDoesNotNeed() {
+        assertEquals("retained", explain(51, 60, false).heldBy());
+        assertEquals("purging", explain(1, 50, false).heldBy());
+        assertEquals("snapshot", explain(90, 101, false).heldBy());
+        assertEquals("open", explain(102, 110, true).heldBy());
+    }
+}

@@ -1,0 +1,348 @@
+package io.cairn.log.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.cairn.log.Transfer;
+import io.cairn.log.apply.AppliedEntries;
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.peer.PeerService;
+import io.cairn.log.proto.ChunkResponse;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerResponse;
+import io.cairn.log.raft.ScriptedLog;
+import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.snapshot.Manifest.FileSum;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.store.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A leader (peer 2) with a snapshot at index 4, and a peer that fetches it over a link the test can cut. */
+class SnapshotTransferTest {
+    private static final List<Participant> TWO = List.of(new Participant(1, "1", true), new Participant(2, "2", true));
+
+    @TempDir
+    Path directory;
+
+    private final PeerService service = new PeerService(2, () -> 9);
+    private final List<PeerRequest> asked = new ArrayList<>();
+    private final List<String> stops = new ArrayList<>();
+    private volatile int failAfter = Integer.MAX_VALUE;
+    private volatile boolean corrupt;
+    private volatile Runnable watch = () -> {};
+    private AppliedEntries leader;
+    private AppliedEntries follower;
+    private SnapshotStore leaderSnapshots;
+    private SnapshotStore ownSnapshots;
+    private OutgoingTransfers outgoing;
+    private volatile long followerCommit;
+    private Unsent unsent;
+    private SnapshotService sender;
+    private Snapshotter snapshotter;
+    private SnapshotFetcher fetcher;
+
+    @BeforeEach
+    void connect() throws IOException {
+        leader = new AppliedEntries(directory.resolve("leader"));
+        leader.configuration(TWO);
+        leader.put();
+        leader.put();
+        leader.put();
+        leaderSnapshots = SnapshotStore.open(directory.resolve("leader/checkpoints"), 1);
+        takeSnapshot();
+        outgoing = new OutgoingTransfers(leaderSnapshots, id -> followerCommit, () -> true);
+        unsent = new Unsent(leaderSnapshots);
+        sender = new SnapshotService(leaderSnapshots, outgoing, "n2", 0, () -> 1, unsent);
+        sender.register(service);
+        follower = new AppliedEntries(directory.resolve("follower"));
+        ownSnapshots = SnapshotStore.open(directory.resolve("follower/checkpoints"), 2);
+        snapshotter = new Snapshotter(
+                ownSnapshots,
+                follower.store(),
+                follower.progress(),
+                NoLog.in(directory.resolve("log")),
+                new SnapshotPolicy(1 << 30, Long.MAX_VALUE, 1 << 20, 1 << 20, Duration.ofDays(1), 2),
+                () -> 9,
+                (what, cause) -> stops.add(what),
+                AlwaysMine.ALONE);
+        PeerCalls calls = new PeerCalls(this::carry, 1, () -> 9, Long::toString);
+        SnapshotFetcher.Receiver me = new SnapshotFetcher.Receiver(1, "n1", new ScriptedLog(), () -> Long.MAX_VALUE);
+        fetcher = new SnapshotFetcher(directory.resolve("follower/incoming"), me, calls, snapshotter);
+    }
+
+    private void takeSnapshot() throws IOException {
+        leaderSnapshots.create(
+                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9),
+                leader.store()::writeCheckpoint,
+                () -> false);
+    }
+
+    @AfterEach
+    void close() {
+        assertEquals(List.of(), stops);
+        fetcher.close();
+        snapshotter.halt();
+        sender.close();
+        leader.close();
+        follower.close();
+    }
+
+    private CompletableFuture<byte[]> carry(String address, byte[] bytes, Duration timeout, boolean quick) {
+        try {
+            PeerRequest request = PeerRequest.parseFrom(bytes);
+            asked.add(request);
+            if (asked.size() > failAfter) {
+                return CompletableFuture.failedFuture(new IOException("cut"));
+            }
+            if (request.hasChunk()) {
+                watch.run();
+            }
+            CompletableFuture<byte[]> answer = service.handle(bytes);
+            return corrupt && request.hasChunk() ? answer.thenApply(SnapshotTransferTest::flipped) : answer;
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static byte[] flipped(byte[] answer) {
+        try {
+            PeerResponse response = PeerResponse.parseFrom(answer);
+            byte[] data = response.getChunk().getData().toByteArray();
+            data[data.length / 2] ^= 1;
+            return response.toBuilder()
+                    .setChunk(ChunkResponse.newBuilder().setData(ByteString.copyFrom(data)))
+                    .build()
+                    .toByteArray();
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private Position fetch(long first) throws Exception {
+        return fetcher.fetch(2, new Position(1, first)).get(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void shouldBringVerifiedFilesThatTheStoreCanBeOpenedFrom() throws Exception {
+        assertEquals(new Position(1, 4), fetch(3));
+        assertEquals(new Position(1, 4), fetcher.fetched().lastIncluded());
+        assertEquals(4, Store.readPosition(fetcher.fetched().files()).index());
+        follower.fetched = fetcher.fetched();
+        follower.applier().pause();
+        follower.applier().reinitialize();
+        assertEquals(new Position(1, 4), follower.store().position());
+        fetcher.abandonSnapshots();
+        fetcher.finished();
+        assertEquals(new Position(1, 4), adopted().lastIncluded());
+    }
+
+    private Snapshot adopted() throws InterruptedException {
+        for (int i = 0; i < 6000 && ownSnapshots.newest() == null; i++) {
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+        return java.util.Objects.requireNonNull(ownSnapshots.newest());
+    }
+
+    @Test
+    void shouldSayThatTheLeaderHasNoneThatReachesItsLog() throws Exception {
+        assertNull(fetch(6), "the log begins at 6, the snapshot ends at 4");
+        assertEquals(List.of(5L), unsent.wanted().stream().distinct().toList(), "it is to take one");
+        assertNotNull(fetch(5), "4 reaches a log from 5 on");
+    }
+
+    /** The chunks would arrive intact but carry the corruption from the leader's disk, on every retry. */
+    @Test
+    void shouldNeverSendADamagedFile() throws Exception {
+        Snapshot bad = leaderSnapshots.newest();
+        String name = bad.manifest().files().stream()
+                .filter(f -> f.size() > 0)
+                .findFirst()
+                .orElseThrow()
+                .name();
+        Path file = bad.files().resolve(name);
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.delete(file);
+        Files.write(file, bytes);
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        assertEquals(List.of(name), unsent.damagedFiles());
+        assertEquals(0, fetcher.fetchedBytes(), "nothing of it was sent");
+        takeSnapshot();
+        assertEquals(new Position(1, 4), fetch(3));
+    }
+
+    @Test
+    void shouldGoOnWhereItWasCut() throws Exception {
+        failAfter = 4;
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        assertThrows(NullPointerException.class, fetcher::fetched, "half a snapshot is none");
+        List<PeerRequest> before = asked.stream()
+                .filter(PeerRequest::hasChunk)
+                .limit(failAfter - 1)
+                .toList();
+        failAfter = Integer.MAX_VALUE;
+        asked.clear();
+        assertEquals(new Position(1, 4), fetch(3));
+        List<PeerRequest> after = asked.stream().filter(PeerRequest::hasChunk).toList();
+        assertTrue(before.stream().noneMatch(after::contains), "fetched twice");
+    }
+
+    /** The peer must not consider itself ready between two attempts. */
+    @Test
+    void shouldBeUnderWayAfterABreakUntilItIsHereOrTheLogGoesOn() throws Exception {
+        failAfter = 3;
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        TimeUnit.MILLISECONDS.sleep(100);
+        assertTrue(fetcher.inProgress());
+        follower.configuration(TWO);
+        awaitIdle();
+        failAfter = 0;
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        assertTrue(fetcher.inProgress());
+        failAfter = Integer.MAX_VALUE;
+        fetch(3);
+        awaitIdle();
+    }
+
+    private void awaitIdle() throws InterruptedException {
+        for (int i = 0; i < 6000 && fetcher.inProgress(); i++) {
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+        assertFalse(fetcher.inProgress());
+    }
+
+    @Test
+    void shouldNotTakeDamagedFilesAndFetchThemAgain() throws Exception {
+        corrupt = true;
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        assertThrows(NullPointerException.class, fetcher::fetched);
+        corrupt = false;
+        assertEquals(new Position(1, 4), fetch(3));
+    }
+
+    /** The snapshot is retired mid-transfer, because a newer one was taken and only one is retained. */
+    @Test
+    void shouldKeepWhatItIsSending() throws Exception {
+        failAfter = 3;
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        Snapshot sending = leaderSnapshots.newest();
+        leader.put();
+        takeSnapshot();
+        leaderSnapshots.retire();
+        assertTrue(leaderSnapshots.list().contains(sending), "somebody may come back for the rest");
+    }
+
+    /** The leader has taken a newer snapshot, but retains the one that the peer has partly fetched. */
+    @Test
+    void shouldGoOnWithTheSnapshotThatItHasAPartOf() throws Exception {
+        failAfter = 3;
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        leader.put();
+        takeSnapshot();
+        leaderSnapshots.retire();
+        failAfter = Integer.MAX_VALUE;
+        assertEquals(new Position(1, 4), fetch(3));
+        assertEquals(
+                List.of(4L), outgoing.now().stream().map(LogHolds.Hold::index).toList());
+    }
+
+    @Test
+    void shouldTakeTheNewestWhenTheLogDoesNotReachBackToThePartThatItHas() throws Exception {
+        failAfter = 3;
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        leader.put();
+        takeSnapshot();
+        failAfter = Integer.MAX_VALUE;
+        assertEquals(new Position(1, 5), fetch(6));
+    }
+
+    /** The peer fell behind the log after index 4, so its own snapshot has the same tables as the leader's. */
+    @Test
+    void shouldNotFetchTheTablesThatAnOwnSnapshotHas() throws Exception {
+        assertEquals(new Position(1, 4), fetch(3));
+        fetcher.abandonSnapshots();
+        fetcher.finished();
+        Snapshot own = adopted();
+        assertEquals(0, fetcher.reusedBytes());
+        List<String> tables = own.manifest().files().stream()
+                .map(FileSum::name)
+                .filter(name -> name.endsWith(".sst"))
+                .toList();
+        assertFalse(tables.isEmpty());
+        oneMoreTable(own);
+        asked.clear();
+        long before = fetcher.fetchedBytes();
+        assertEquals(new Position(1, 5), fetch(6));
+        assertTrue(fetcher.reusedBytes() > 0, "nothing was reused");
+        assertEquals(leaderSnapshots.newest().bytes(), fetcher.reusedBytes() + fetcher.fetchedBytes() - before);
+        assertTrue(asked.stream().noneMatch(r -> tables.contains(r.getChunk().getFile())), "a table was fetched twice");
+        for (String table : tables) {
+            Path linked = fetcher.fetched().files().resolve(table);
+            assertTrue(Files.isSameFile(linked, own.files().resolve(table)), table);
+        }
+    }
+
+    /** Creates the leader's next snapshot as it would be if RocksDB rewrote no table in between. */
+    private void oneMoreTable(Snapshot before) throws IOException {
+        leaderSnapshots.create(
+                new SnapshotInfo(new Position(1, 5), 1, 1, 9),
+                dir -> {
+                    Files.createDirectory(dir);
+                    for (FileSum file : before.manifest().files()) {
+                        Files.copy(before.files().resolve(file.name()), dir.resolve(file.name()));
+                    }
+                    Files.write(dir.resolve("999999.sst"), new byte[3000]);
+                },
+                () -> false);
+    }
+
+    @Test
+    void shouldTellBothEndsHowFarItIs() throws Exception {
+        List<Transfer> received = new ArrayList<>();
+        List<Transfer> sent = new ArrayList<>();
+        watch = () -> {
+            received.add(fetcher.transfer());
+            sent.addAll(outgoing.transfers());
+        };
+        fetch(3);
+        assertNull(fetcher.transfer(), "it is over");
+        Transfer last = received.get(received.size() - 1);
+        assertEquals("n2", last.peerName());
+        assertTrue(last.bytes() > 0 && last.bytes() < last.totalBytes(), last::toString);
+        assertEquals(leaderSnapshots.newest().bytes(), last.totalBytes());
+        assertEquals("n1", sent.get(0).peerName());
+        assertTrue(sent.get(sent.size() - 1).bytes() > sent.get(0).bytes(), sent::toString);
+    }
+
+    @Test
+    void shouldTakeASnapshotOnDemandAndClaimWhatWasDelivered() throws Exception {
+        follower.configuration(TWO);
+        follower.put();
+        follower.advance();
+        assertEquals(
+                new Position(1, 2),
+                snapshotter.create().get(60, TimeUnit.SECONDS).snapshot().lastIncluded());
+        assertEquals(new Position(1, 2), follower.progress().report(), "the log may go up to it");
+    }
+}

@@ -1,0 +1,72 @@
+package io.cairn.server;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.log.metrics.MetricName;
+import io.cairn.server.config.PeerConfig;
+import io.cairn.tls.endpoint.AutoTls;
+import io.cairn.tls.endpoint.LiveCredentials;
+import io.cairn.tls.endpoint.TlsEndpoint;
+import io.cairn.tls.endpoint.TlsFiles;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The credentials of all ports of one peer.
+ *
+ * @param client null if the client port has no TLS
+ * @param peer null if peers talk without TLS
+ * @param peerTls uses the peer credentials; null without them
+ */
+public record PortCredentials(
+        @Nullable LiveCredentials client,
+        @Nullable LiveCredentials peer,
+        @Nullable TlsEndpoint peerTls) implements AutoCloseable {
+    /**
+     * @throws IOException with a one-line message for the operator; a port that should have TLS never opens without it
+     */
+    public static PortCredentials open(PeerConfig config) throws IOException {
+        TlsFiles files = config.clientTls();
+        if (files != null && files.automatic()) {
+            AutoTls.provide(files, config.etcd().clients().hosts());
+        }
+        LiveCredentials client = open("client", files);
+        try {
+            LiveCredentials peer = open("peer", config.peerTls());
+            return new PortCredentials(
+                    client, peer, peer == null ? null : TlsEndpoint.forPeers(peer, config.tlsProtocols()));
+        } catch (IOException e) {
+            close(client);
+            throw e;
+        }
+    }
+
+    private static @Nullable LiveCredentials open(String port, @Nullable TlsFiles files) throws IOException {
+        return files == null ? null : LiveCredentials.open(port, files);
+    }
+
+    /** Registers certificate expiry gauges, for alerting. */
+    public void register(MetricRegistry registry) {
+        register(registry, "client", client);
+        register(registry, "peer", peer);
+    }
+
+    private static void register(MetricRegistry registry, String port, @Nullable LiveCredentials credentials) {
+        if (credentials != null) {
+            Gauge<Object> days = credentials::daysLeft;
+            registry.register(MetricName.of("cairn_certificate_days_left", "port", port), days);
+        }
+    }
+
+    @Override
+    public void close() {
+        close(client);
+        close(peer);
+    }
+
+    private static void close(@Nullable LiveCredentials credentials) {
+        if (credentials != null) {
+            credentials.close();
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** Applies committed entries. */
-@NullMarked
-package io.cairn.server.apply;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Automatic compaction: to which revision, when, and by which peer. */
-@NullMarked
-package io.cairn.server.autocompact;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** How a peer's memory is divided, and how clients take turns at what is scarce. */
-@NullMarked
-package io.cairn.server.budget;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,82 @@
+package io.cairn.server.config;
+
+import io.cairn.common.HostPort;
+import io.cairn.etcd.corruption.CorruptionChecks;
+import io.cairn.etcd.space.AutoCompaction;
+import io.cairn.etcd.trace.Tracing;
+import io.cairn.log.DiskMarks;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the settings for compaction, corruption checks, disk space and tracing. */
+final class MaintenanceSettings {
+    private static final long MILLION = 1_000_000;
+    private static final AutoCompaction NO_COMPACTION = new AutoCompaction(AutoCompaction.Mode.OFF, Duration.ZERO, 0);
+
+    private MaintenanceSettings() {}
+
+    static AutoCompaction autoCompaction(SettingValue mode, SettingValue retention) throws ConfigException {
+        boolean number = retention.text().matches("\\d+");
+        if (number && Quantities.count(retention) == 0) {
+            return NO_COMPACTION;
+        }
+        if (mode.text().equals("revision")) {
+            return new AutoCompaction(AutoCompaction.Mode.REVISION, Duration.ZERO, Quantities.count(retention));
+        }
+        if (!mode.text().equals("periodic")) {
+            throw mode.wrong("must be periodic or revision");
+        }
+        Duration period = Quantities.duration(retention, "h");
+        return period.isZero()
+                ? NO_COMPACTION
+                : new AutoCompaction(
+                        AutoCompaction.Mode.PERIODIC, Limits.atLeast(retention, period, Limits.RETENTION_MIN), 0);
+    }
+
+    static CorruptionChecks corruptionChecks(Layers layers) throws ConfigException {
+        SettingValue time = layers.get(Setting.COMPACT_HASH_CHECK_TIME);
+        boolean afterCompaction = layers.get(Setting.COMPACT_HASH_CHECK).isFirst("true", "false");
+        return new CorruptionChecks(
+                layers.get(Setting.INITIAL_CORRUPT_CHECK).isFirst("true", "false"),
+                Quantities.duration(layers.get(Setting.CORRUPT_CHECK_TIME)),
+                afterCompaction ? Quantities.duration(time) : Duration.ZERO);
+    }
+
+    static DiskMarks diskMarks(SettingValue warn, SettingValue purge, SettingValue refuse, SettingValue reserve)
+            throws ConfigException {
+        DiskMarks marks = new DiskMarks(
+                Quantities.size(warn), Quantities.size(purge), Quantities.size(refuse), Quantities.size(reserve));
+        checkOrder(purge, marks.purgeBytes(), warn, marks.warnBytes());
+        checkOrder(refuse, marks.refuseBytes(), purge, marks.purgeBytes());
+        checkOrder(reserve, marks.reserveBytes(), refuse, marks.refuseBytes());
+        return marks;
+    }
+    /** A more severe threshold must not trigger before a milder one. */
+    private static void checkOrder(SettingValue later, long bytes, SettingValue earlier, long bound)
+            throws ConfigException {
+        if (bytes > bound) {
+            throw later.wrong("must be at most " + earlier.setting().flag() + "=" + earlier.text());
+        }
+    }
+    /** Returns null if tracing is disabled; as in etcd, the other tracing settings are then ignored. */
+    static @Nullable Tracing tracing(Layers layers) throws ConfigException {
+        if (!layers.get(Setting.ENABLE_DISTRIBUTED_TRACING).isFirst("true", "false")) {
+            return null;
+        }
+        String instance = layers.get(Setting.DISTRIBUTED_TRACING_INSTANCE_ID).text();
+        SettingValue rate = layers.get(Setting.DISTRIBUTED_TRACING_SAMPLING_RATE);
+        return new Tracing(
+                collector(layers.get(Setting.DISTRIBUTED_TRACING_ADDRESS)),
+                layers.get(Setting.DISTRIBUTED_TRACING_SERVICE_NAME).text(),
+                instance.isEmpty() ? layers.get(Setting.NAME).text() : instance,
+                (double) Limits.between(rate, Quantities.count(rate), 0, MILLION) / MILLION);
+    }
+
+    private static HostPort collector(SettingValue address) throws ConfigException {
+        try {
+            return Addresses.one(new SettingValue(address.setting(), "http://" + address.text(), address.origin()));
+        } catch (ConfigException e) {
+            throw address.wrong("write HOST:PORT, for example localhost:4317");
+        }
+    }
+}

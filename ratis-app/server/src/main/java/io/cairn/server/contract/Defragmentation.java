@@ -1,9 +1,0 @@
-package io.cairn.server.contract;
-
-import java.util.concurrent.CompletableFuture;
-
-/** Reclaims the disk space of deleted data while this peer keeps serving. Thread-safe. */
-public interface Defragmentation {
-    /** Completes when all files are rewritten; fails with {@link Unavailable}. */
-    CompletableFuture<Void> defragment();
-}

@@ -1,5 +1,0 @@
-/** TLS for a peer's ports: certificates and keys, reloaded whenever their files change. */
-@NullMarked
-package io.cairn.server.tls;
-
-import org.jspecify.annotations.NullMarked;

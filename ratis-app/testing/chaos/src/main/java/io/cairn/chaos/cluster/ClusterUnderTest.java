@@ -1,0 +1,221 @@
+package io.cairn.chaos.cluster;
+
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.Role;
+import io.cairn.chaos.history.Fact.PeerStarted;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Network;
+import io.cairn.testkit.Place;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The peers of one run. One thread controls the cluster; any thread may query it. */
+public final class ClusterUnderTest implements AutoCloseable {
+    /** Allows for three JVMs on two cores that may have other load. */
+    public static final Duration READY_TIMEOUT = Duration.ofSeconds(120);
+
+    private final Path directory;
+    private final Path home;
+    private final Network network;
+    private final List<String> flags;
+    private final List<String> jvmFlags;
+    private final @Nullable ClusterTls tls;
+    private final List<PeerUnderTest> peers = new CopyOnWriteArrayList<>();
+    private final List<PeerUnderTest> retired = new CopyOnWriteArrayList<>();
+
+    /**
+     * Creates the cluster without starting it.
+     *
+     * @param directory the run's directory
+     * @param home the directory that contains the scripts directory
+     * @param flags flags for every peer
+     * @param jvmFlags JVM flags for every peer, in addition to those the script sets
+     * @param tls null to disable TLS and authentication for both clients and peers
+     */
+    public ClusterUnderTest(
+            Path directory,
+            Path home,
+            Network network,
+            List<String> flags,
+            List<String> jvmFlags,
+            @Nullable ClusterTls tls) {
+        this.tls = tls;
+        this.directory = directory;
+        this.home = home;
+        this.network = network;
+        this.flags = Stream.concat(flags.stream(), tls == null ? Stream.of() : tls.flags().stream())
+                .toList();
+        this.jvmFlags = List.copyOf(jvmFlags);
+        for (Place place : network.places()) {
+            peers.add(peer(place));
+        }
+        configureFounders();
+    }
+
+    private void configureFounders() {
+        List<String> founding = new ArrayList<>(flags);
+        founding.add("--initial-cluster=" + initialCluster());
+        peers.forEach(peer -> peer.flags(founding));
+    }
+
+    private PeerUnderTest peer(Place place) {
+        return new PeerUnderTest(peers.size() + retired.size() + 1, directory, place, home, jvmFlags, tls);
+    }
+
+    /** The current peers, as the value of {@code --initial-cluster}. */
+    public String initialCluster() {
+        return peers.stream().map(p -> p.name() + "=" + p.peerUrl()).collect(Collectors.joining(","));
+    }
+
+    /** Holds each peer's data directory, under the peer's name. */
+    public Path directory() {
+        return directory;
+    }
+
+    public CommandLine cli() {
+        return new CommandLine(home, tls == null ? List.of() : tls.rootFlags());
+    }
+
+    public Network network() {
+        return network;
+    }
+
+    /** The peers that are members or about to join. */
+    public List<PeerUnderTest> peers() {
+        return List.copyOf(peers);
+    }
+
+    /** The peers that were removed from the cluster. */
+    public List<PeerUnderTest> retired() {
+        return List.copyOf(retired);
+    }
+
+    public List<PeerUnderTest> others(PeerUnderTest without) {
+        return peers.stream().filter(p -> p != without).toList();
+    }
+
+    /** Whether its peers have run before. */
+    public boolean started() {
+        return peers.stream().anyMatch(peer -> peer.starts() > 0);
+    }
+
+    /** Present if the cluster is secure. */
+    public Optional<ClusterTls> tls() {
+        return Optional.ofNullable(tls);
+    }
+
+    /** Starts its peers for the first time, and waits until every one is ready. */
+    public void start() {
+        peers.forEach(PeerUnderTest::start);
+        peers.forEach(ClusterUnderTest::awaitReady);
+        if (tls != null) {
+            tls.enableUsers(peers.get(0).client());
+        }
+    }
+
+    public static void awaitReady(PeerUnderTest peer) {
+        Await.until(peer.name() + " is ready", READY_TIMEOUT, peer::ready);
+    }
+
+    /** The ready leader with the highest term. */
+    public Optional<PeerUnderTest> leader() {
+        PeerUnderTest leader = null;
+        long term = -1;
+        for (PeerUnderTest peer : peers) {
+            Optional<PeerStatusResponse> status = peer.status();
+            if (status.isPresent()
+                    && status.get().getRole() == Role.LEADER
+                    && status.get().getReady()
+                    && status.get().getTerm() > term) {
+                leader = peer;
+                term = status.get().getTerm();
+            }
+        }
+        return Optional.ofNullable(leader);
+    }
+
+    public PeerUnderTest awaitLeader() {
+        List<PeerUnderTest> found = new ArrayList<>();
+        Await.until("a peer leads", READY_TIMEOUT, () -> {
+            leader().ifPresent(found::add);
+            return !found.isEmpty();
+        });
+        return found.get(0);
+    }
+
+    /** Waits until all peers are ready and a failure is tolerated; only then has a wiped peer regained its vote. */
+    public void awaitWhole() {
+        peers.forEach(ClusterUnderTest::awaitReady);
+        Await.until(
+                "one peer may fail",
+                READY_TIMEOUT,
+                () -> leader().flatMap(PeerUnderTest::status)
+                        .filter(status -> status.getToleratedFailures() > 0)
+                        .isPresent());
+    }
+
+    /** Adds a peer with its own address, configured to join the cluster, without starting it. */
+    public PeerUnderTest joiner() {
+        PeerUnderTest joiner = peer(network.another());
+        rejoins(joiner);
+        if (hasDisks()) {
+            joiner.giveDisk();
+        }
+        peers.add(joiner);
+        return joiner;
+    }
+
+    /** Configures the peer to join the existing cluster when it next starts with no data. */
+    public void rejoins(PeerUnderTest peer) {
+        List<String> joining = new ArrayList<>(flags);
+        joining.add("--initial-cluster-state=existing");
+        joining.add("--initial-cluster=" + initialCluster());
+        peer.flags(joining);
+    }
+
+    /** Whether each peer has a disk of its own. */
+    public boolean hasDisks() {
+        return peers.stream().allMatch(peer -> peer.disk().isPresent());
+    }
+
+    /** All process starts since {@link #forgetPast}, including those of removed peers. */
+    public List<PeerStarted> processes() {
+        return Stream.concat(peers.stream(), retired.stream())
+                .flatMap(peer -> peer.started().stream())
+                .toList();
+    }
+
+    /** Discards the recorded process starts and exits, so that they do not affect the next run. */
+    public void forgetPast() {
+        peers.forEach(PeerUnderTest::forgetPast);
+        retired.forEach(PeerUnderTest::forgetPast);
+    }
+
+    /** Kills all peers and deletes their data. At their next start they are the initial members of a new cluster. */
+    public void destroy() {
+        peers.forEach(PeerUnderTest::kill);
+        peers.forEach(PeerUnderTest::wipe);
+        configureFounders();
+    }
+
+    /** Kills a peer that is no longer a member and marks it as retired. */
+    public void retire(PeerUnderTest peer) {
+        peer.kill();
+        peers.remove(peer);
+        retired.add(peer);
+    }
+
+    @Override
+    public void close() {
+        retired.forEach(PeerUnderTest::close);
+        peers.forEach(PeerUnderTest::close);
+        network.close();
+    }
+}

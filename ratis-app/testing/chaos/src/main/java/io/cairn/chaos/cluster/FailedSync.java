@@ -1,0 +1,96 @@
+package io.cairn.chaos.cluster;
+
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Shell;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Fails a single fsync of one file with an I/O error, like a disk that lost data and reports it only once.
+ * {@code strace} stays attached to the process until the error has been injected.
+ */
+public final class FailedSync {
+    private static final String SYNCS = "fdatasync,fsync";
+
+    /** How strace marks an injected result. */
+    private static final String MADE_UP = "(INJECTED)";
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+    private static final Duration LETS_GO_TIMEOUT = Duration.ofSeconds(10);
+
+    private FailedSync() {}
+
+    private static String command(long pid, String more) {
+        return "strace -f -qq -p " + pid + " -e trace=" + SYNCS + " -e inject=" + SYNCS + ":error=EIO:when=1 " + more;
+    }
+
+    /** Whether strace is installed and may attach to a process it did not start. The probe takes two seconds. */
+    public static boolean possible() {
+        return Shell.isRoot()
+                && Shell.tried("sleep 2 & strace -qq -o /dev/null -p $! -e trace=" + SYNCS + " -e inject=" + SYNCS
+                                + ":error=EIO:when=1")
+                        .well();
+    }
+
+    /**
+     * Fails the process's next fsync of the file, and waits for that to happen.
+     *
+     * @param file a file that the process has open
+     * @return whether an fsync failed; if not, this call causes no later failure either
+     */
+    public static boolean once(PeerUnderTest peer, Path file, Duration within) {
+        try {
+            Path said = Files.createTempFile("cairn-chaos", ".strace");
+            try {
+                String command = command(peer.pid(), "-P '" + file + "' -o '" + said + "'");
+                Process tracer = new ProcessBuilder("sh", "-c", "exec " + command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+                boolean failed;
+                try {
+                    failed = awaitError(tracer, said, within);
+                } finally {
+                    letGo(tracer);
+                }
+                // strace may have injected the error just before detaching.
+                return failed || Files.readString(said).contains(MADE_UP);
+            } finally {
+                Files.deleteIfExists(said);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean awaitError(Process tracer, Path said, Duration within) throws IOException {
+        long deadline = System.nanoTime() + within.toNanos();
+        // strace exits with the process, which the injected error may have stopped.
+        boolean ended = false;
+        while (!ended && System.nanoTime() - deadline < 0) {
+            ended = !tracer.isAlive();
+            if (Files.readString(said).contains(MADE_UP)) {
+                return true;
+            }
+            Await.pause(POLL_INTERVAL);
+        }
+        return false;
+    }
+
+    /** Detaches strace; the traced process continues normally. */
+    private static void letGo(Process tracer) {
+        tracer.destroy();
+        try {
+            if (!tracer.waitFor(LETS_GO_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                tracer.destroyForcibly();
+            }
+        } catch (InterruptedException e) {
+            tracer.destroyForcibly();
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.cairn.chaos.cluster;
+
+import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.PeerStatusRequest;
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.Role;
+import io.cairn.api.etcd.AuthGrpc;
+import io.cairn.api.etcd.ClusterGrpc;
+import io.cairn.api.etcd.KVGrpc;
+import io.cairn.api.etcd.LeaseGrpc;
+import io.cairn.api.etcd.MaintenanceGrpc;
+import io.cairn.api.etcd.MaintenanceGrpc.MaintenanceBlockingStub;
+import io.cairn.api.etcd.StatusRequest;
+import io.cairn.api.etcd.StatusResponse;
+import io.cairn.api.etcd.WatchGrpc;
+import io.cairn.testkit.Place;
+import io.grpc.Channel;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslContext;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection to one peer, with raw stubs. Never retries, so each response belongs to exactly one request.
+ * Thread-safe.
+ */
+public final class PeerClient implements AutoCloseable {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
+    private static final int CONNECT_MILLIS = 1_000;
+    private static final int MESSAGE_BYTES_MAX = 64 << 20;
+
+    /** The metadata with which etcd clients require a leader. */
+    private static final Metadata REQUIRES_LEADER = new Metadata();
+
+    static {
+        REQUIRES_LEADER.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+    }
+
+    private final ManagedChannel channel;
+
+    /** Whether the server is etcd, detected by calling an RPC that only Cairn implements. */
+    private volatile boolean ofEtcd;
+
+    /** @param tls null for plaintext */
+    PeerClient(Place place, @Nullable SslContext tls) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(place.host(), place.clientPort());
+        // Callbacks only record results, so they can run on the I/O thread.
+        channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls))
+                .disableRetry()
+                .directExecutor()
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+                .build();
+    }
+
+    /** For calls that no stub would make. */
+    public Channel channel() {
+        return channel;
+    }
+
+    public KVGrpc.KVBlockingStub kv(Duration within) {
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** An asynchronous stub. */
+    public KVGrpc.KVStub kvLater(Duration within) {
+        return KVGrpc.newStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Whether the channel is ready to send; if not, starts connecting. */
+    public boolean connected() {
+        if (channel.getState(true) == ConnectivityState.READY) {
+            return true;
+        }
+        reconnect();
+        return false;
+    }
+
+    public LeaseGrpc.LeaseBlockingStub leases(Duration within) {
+        return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    public MaintenanceGrpc.MaintenanceBlockingStub maintenance(Duration within) {
+        return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    public ClusterGrpc.ClusterBlockingStub cluster(Duration within) {
+        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    AuthGrpc.AuthBlockingStub auth(Duration within) {
+        return AuthGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    public AdminGrpc.AdminBlockingStub admin(Duration within) {
+        return AdminGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Streams have no deadline: the caller must close them. */
+    public WatchGrpc.WatchStub watches() {
+        return WatchGrpc.newStub(channel);
+    }
+
+    /** Streams that end when the peer has no leader for a while. */
+    public WatchGrpc.WatchStub watchesWithLeader() {
+        return watches().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(REQUIRES_LEADER));
+    }
+
+    public LeaseGrpc.LeaseStub keepAlives() {
+        return LeaseGrpc.newStub(channel);
+    }
+
+    /** The peer's status. Also works for etcd, with the fields that etcd reports. */
+    public PeerStatusResponse status() {
+        if (ofEtcd) {
+            return EtcdStatus.of(maintenance(STATUS_TIMEOUT));
+        }
+        try {
+            return admin(STATUS_TIMEOUT).status(PeerStatusRequest.getDefaultInstance());
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                ofEtcd = true;
+                return status();
+            }
+            throw e;
+        }
+    }
+
+    /** Reconnects immediately, skipping gRPC's backoff. */
+    public void reconnect() {
+        channel.resetConnectBackoff();
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+
+    /** Converts an etcd member's status to a peer status, so that the harness can query its control the same way. */
+    static final class EtcdStatus {
+        private EtcdStatus() {}
+
+        /** etcd reports neither its log size nor its fault tolerance; the latter assumes three members and a leader. */
+        static PeerStatusResponse of(MaintenanceBlockingStub member) {
+            StatusResponse said = member.status(StatusRequest.getDefaultInstance());
+            long self = said.getHeader().getMemberId();
+            boolean hasLeader = said.getLeader() != 0;
+            return PeerStatusResponse.newBuilder()
+                    .setId(self)
+                    .setRole(said.getLeader() == self ? Role.LEADER : Role.FOLLOWER)
+                    .setLeaderId(said.getLeader())
+                    .setTerm(said.getRaftTerm())
+                    .setIndex(said.getRaftIndex())
+                    .setCommit(said.getRaftIndex())
+                    .setApplied(said.getRaftAppliedIndex())
+                    .setRevision(said.getHeader().getRevision())
+                    .setReady(hasLeader)
+                    .setToleratedFailures(hasLeader ? 1 : 0)
+                    .build();
+        }
+    }
+}

@@ -1,0 +1,328 @@
+package io.cairn.chaos.cluster;
+
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.chaos.history.Fact.PeerStarted;
+import io.cairn.testkit.ChildProcess;
+import io.cairn.testkit.LossyDisk;
+import io.cairn.testkit.Place;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A peer run as an operator would: through {@code scripts/start-peer.sh}, which execs the JVM. Tracks its processes and
+ * what happened to its files. One thread controls it; any thread may query it.
+ */
+public final class PeerUnderTest implements AutoCloseable {
+    /** The environment variable from which the script reads extra JVM flags. */
+    private static final String JVM_VARIABLE = "CAIRN_JAVA_OPTS";
+
+    /** Logged by a peer that serves its own last state because it cannot reach a majority to catch up with. */
+    private static final String ALONE = "no majority reachable: serving this peer's own last state";
+
+    /** Small enough to fill quickly, yet several times what a peer stores in these runs. */
+    private static final int DISK_MEBIBYTES = 256;
+
+    private final String name;
+    private final int number;
+    private final Path directory;
+    private final Place place;
+    private final @Nullable ClusterTls tls;
+    private final Path home;
+    private final String jvmFlags;
+    private final ChildProcess process;
+    private final PeerClient client;
+    private final Map<String, String> environment = new ConcurrentHashMap<>();
+    private final List<Start> begun = new CopyOnWriteArrayList<>();
+    private volatile List<String> flags = List.of();
+    private volatile @Nullable LossyDisk disk;
+    private final Set<Integer> expectedExits = new HashSet<>();
+    private int forgottenExits;
+    private volatile int starts;
+    private volatile int directories = 1;
+    private boolean closed;
+
+    /**
+     * One process start.
+     *
+     * @param number its sequence number for this peer, from 1
+     * @param at {@link System#nanoTime()} just before the start
+     * @param logged the size of the log file before the start, in bytes
+     */
+    private record Start(int number, long at, long logged) {}
+
+    /**
+     * @param number from 1, as in its name
+     * @param directory holds its data directory and its logs
+     * @param home the directory that contains the scripts directory
+     * @param jvmFlags JVM flags in addition to those the script sets
+     * @param tls null for plaintext
+     */
+    PeerUnderTest(int number, Path directory, Place place, Path home, List<String> jvmFlags, @Nullable ClusterTls tls) {
+        this.number = number;
+        this.name = "n" + number;
+        this.directory = directory;
+        this.place = tls == null ? place : place.secured();
+        this.tls = tls;
+        this.home = home;
+        this.jvmFlags = String.join(" ", jvmFlags);
+        this.process = new ChildProcess(name);
+        this.client = connect();
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** The peer's number, from 1. */
+    public int number() {
+        return number;
+    }
+
+    /** Its data directory. */
+    public Path data() {
+        return directory.resolve(name);
+    }
+
+    /** Where other peers reach it. */
+    public String peerUrl() {
+        return place.peerUrl();
+    }
+
+    /** The connection for the harness's queries; workload clients have their own. */
+    public PeerClient client() {
+        return client;
+    }
+
+    /** Opens a new connection, which the caller must close. */
+    public PeerClient connect() {
+        return new PeerClient(place, tls == null ? null : tls.root());
+    }
+
+    /** The same, for a client that the peer must tell from all others, also where it tells them by user. */
+    public PeerClient connectAsOtherUser() {
+        return new PeerClient(place, tls == null ? null : tls.otherUser());
+    }
+
+    /** Its host and ports. */
+    public Place place() {
+        return place;
+    }
+
+    void flags(List<String> next) {
+        flags = List.copyOf(next);
+    }
+
+    /** Sets an environment variable, effective from the next start. */
+    public void environment(String variable, String value) {
+        environment.put(variable, value);
+    }
+
+    /** Gives the peer a dedicated disk, unless it has one. Call before the first start. */
+    public void giveDisk() {
+        if (disk == null) {
+            disk = LossyDisk.on(data(), DISK_MEBIBYTES);
+        }
+    }
+
+    /** The peer's dedicated disk, if any. */
+    public Optional<LossyDisk> disk() {
+        return Optional.ofNullable(disk);
+    }
+
+    /** Starts the process and returns at once. */
+    public void start() {
+        start("");
+    }
+
+    /** Starts the process with an extra JVM flag, for this start only. */
+    public synchronized void start(String more) {
+        if (closed) {
+            throw new IllegalStateException(name + " was closed");
+        }
+        List<String> command = new ArrayList<>(place.prefix());
+        command.add(home.resolve("scripts/start-peer.sh").toString());
+        command.addAll(List.of("--name=" + name, "--data-dir=" + data()));
+        command.addAll(place.flags());
+        command.addAll(flags);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().keySet().removeIf(variable -> variable.startsWith("CAIRN_"));
+        builder.environment().put(JVM_VARIABLE, (jvmFlags + " " + more).strip());
+        builder.environment().put("CAIRN_LOG_FILE", log().toString());
+        builder.environment().putAll(environment);
+        starts++;
+        begun.add(new Start(starts, System.nanoTime(), log().toFile().length()));
+        process.start(builder, directory.resolve(name + ".err"));
+        client.reconnect();
+    }
+
+    /** How many times the peer has been started. */
+    public int starts() {
+        return starts;
+    }
+
+    /** How many data directories the peer has had, including the current one. */
+    public int directories() {
+        return directories;
+    }
+
+    public Path log() {
+        return directory.resolve(name + ".log");
+    }
+
+    public boolean alive() {
+        return process.alive();
+    }
+
+    /** Sends SIGKILL and waits for the process to exit. Does nothing if it is not running. */
+    public void kill() {
+        process.kill();
+    }
+
+    /** SIGTERM. */
+    public void terminate() {
+        process.terminate();
+    }
+
+    /** SIGSTOP. */
+    public void pause() {
+        process.pause();
+    }
+
+    /** SIGCONT. */
+    public void resume() {
+        process.resume();
+    }
+
+    public boolean paused() {
+        return process.paused();
+    }
+
+    /** The process ID; the peer must have been started. */
+    long pid() {
+        return process.pid();
+    }
+
+    /** Whether the process exited within the timeout. */
+    public boolean exited(Duration within) {
+        return process.exited(within);
+    }
+
+    /** The exit codes of this peer's finished processes, oldest first. */
+    public List<Integer> exits() {
+        List<Integer> all = process.exits();
+        return IntStream.range(forgottenExits, all.size())
+                .filter(number -> !expectedExits.contains(number))
+                .mapToObj(all::get)
+                .toList();
+    }
+
+    /** Leaves the latest exit out of {@link #exits} if it had this code. */
+    public void expectExit(int code) {
+        List<Integer> all = process.exits();
+        if (all.get(all.size() - 1) == code) {
+            expectedExits.add(all.size() - 1);
+        }
+    }
+
+    /** Discards the process starts and exits recorded so far. */
+    void forgetPast() {
+        forgottenExits = process.exits().size();
+        begun.clear();
+    }
+
+    /** This peer's process starts, oldest first, noting which have logged that they serve without a majority. */
+    List<PeerStarted> started() {
+        String logged = begun.isEmpty() ? "" : logged();
+        List<PeerStarted> all = new ArrayList<>();
+        long end = logged.length();
+        for (int i = begun.size() - 1; i >= 0; i--) {
+            Start start = begun.get(i);
+            // The log file is shorter if it has been rotated since.
+            long from = Math.min(start.logged(), end);
+            boolean alone = logged.substring((int) from, (int) end).contains(ALONE);
+            all.add(0, new PeerStarted(name, start.number(), alone, start.at()));
+            end = from;
+        }
+        return all;
+    }
+
+    /** The log file's contents, one character per byte. */
+    private String logged() {
+        try {
+            return Files.exists(log()) ? Files.readString(log(), StandardCharsets.ISO_8859_1) : "";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Empty while the peer is unreachable. */
+    public Optional<PeerStatusResponse> status() {
+        if (!alive() || paused()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(client.status());
+        } catch (StatusRuntimeException unreachable) {
+            client.reconnect();
+            return Optional.empty();
+        }
+    }
+
+    /** Whether the peer responds and has reached the revision. */
+    public boolean hasApplied(long revision) {
+        return status().filter(status -> status.getRevision() >= revision).isPresent();
+    }
+
+    public boolean ready() {
+        return status().map(PeerStatusResponse::getReady).orElse(false);
+    }
+
+    /** Records that the peer's files were altered. It may have lost state, so they count as a new directory. */
+    public void forgets() {
+        directories++;
+    }
+
+    /** Deletes the data of a stopped peer. Keeps the directory itself, which may be a mount point. */
+    public void wipe() {
+        if (alive()) {
+            throw new IllegalStateException(name + " runs");
+        }
+        forgets();
+        try (Stream<Path> files = Files.exists(data()) ? Files.walk(data()) : Stream.empty()) {
+            for (Path file : files.sorted((a, b) -> b.compareTo(a)).toList()) {
+                if (!file.equals(data())) {
+                    Files.delete(file);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Stops the peer permanently: not even a fault still in progress at harness shutdown can restart it. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        // A process blocked on a frozen disk cannot be killed.
+        disk().ifPresent(LossyDisk::thaw);
+        kill();
+        client.close();
+        disk().ifPresent(LossyDisk::close);
+    }
+}

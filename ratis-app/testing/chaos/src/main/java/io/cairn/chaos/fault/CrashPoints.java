@@ -1,0 +1,114 @@
+package io.cairn.chaos.fault;
+
+import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.fault.DiskFault.PowerLoss;
+import io.cairn.chaos.fault.Fault.Target;
+import io.cairn.statemachine.CrashPoint;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.LossyDisk;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Crashes a peer at each of the given crash points in turn, restarting it each time.
+ *
+ * @param power whether its machine also loses power
+ */
+record CrashPoints(List<Step> steps, boolean power) implements Fault {
+    /** @param times how many times the point must be hit to trigger the crash */
+    record Step(CrashPoint point, int times) {
+        @Override
+        public String toString() {
+            return point + "@" + times;
+        }
+    }
+
+    private static final int STEPS = 2;
+
+    /** About the number of hits in a second or two. */
+    private static final int TIMES_MAX = 50;
+
+    /** Not every crash point is reached in every run; missing one is not a violation. */
+    private static final Duration REACHED_TIMEOUT = Duration.ofSeconds(20);
+
+    /** @param among the triggers whose crash points may be chosen */
+    static CrashPoints draw(Random random, Set<CrashWay> among, boolean power) {
+        List<CrashPoint> points = new ArrayList<>(CrashWay.points(among));
+        Collections.shuffle(points, random);
+        List<Step> steps = points.stream()
+                .limit(STEPS)
+                .map(point -> new Step(point, passedQuickly(point) ? 1 + random.nextInt(TIMES_MAX) : 1))
+                .toList();
+        return new CrashPoints(steps, power);
+    }
+
+    private static boolean passedQuickly(CrashPoint point) {
+        return point.name().startsWith("ENTRY_") || point.name().startsWith("BATCH_");
+    }
+
+    @Override
+    public boolean possibleHere() {
+        return !power || LossyDisk.possible();
+    }
+
+    @Override
+    public void prepare(FaultContext arena) {
+        if (power) {
+            arena.giveDisks();
+        }
+    }
+
+    @Override
+    public boolean canStrike(ClusterUnderTest running) {
+        return !power || running.hasDisks();
+    }
+
+    @Override
+    public void strike(FaultContext arena) {
+        for (Step step : steps) {
+            PeerUnderTest victim = arena.peer(Target.FOLLOWER);
+            ClusterUnderTest.awaitReady(victim);
+            victim.kill();
+            if (CrashWay.of(step.point()) == CrashWay.INSTALL) {
+                Provoke.leaveBehind(arena, victim);
+            }
+            victim.start("-D" + CrashPoint.PROPERTY + "=" + step);
+            if (reached(arena, victim, step)) {
+                arena.say(victim.name() + " ended at " + step);
+                arena.mark(step.point().name());
+            } else {
+                arena.say(victim.name() + " did not end at " + step + ", exits so far " + victim.exits());
+                victim.kill();
+            }
+            if (power) {
+                PowerLoss.strike(List.of(victim));
+            }
+            victim.start();
+        }
+    }
+
+    private static boolean reached(FaultContext arena, PeerUnderTest victim, Step step) {
+        try {
+            // Start the crash point's timeout only once the peer is up, however slow the machine is.
+            Await.until(
+                    victim.name() + " ends or is ready",
+                    ClusterUnderTest.READY_TIMEOUT,
+                    () -> !victim.alive() || victim.ready());
+            Await.until(victim.name() + " ends", REACHED_TIMEOUT, () -> {
+                if (victim.ready()) {
+                    Provoke.step(arena, CrashWay.of(step.point()), victim);
+                }
+                return !victim.alive();
+            });
+        } catch (Await.Overdue e) {
+            return false;
+        }
+        List<Integer> exits = victim.exits();
+        return exits.get(exits.size() - 1) == CrashPoint.EXIT;
+    }
+}

@@ -1,0 +1,89 @@
+package io.cairn.chaos.fault;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * All peers are destroyed and a new cluster is restored at their addresses, once or twice, while the same clients keep
+ * sending requests.
+ */
+record Disaster(List<Restore> restores) implements Fault {
+    /** What the new cluster is made from. */
+    enum Source {
+        NEWEST_BACKUP,
+        /** The first backup of the run, although there is a newer one. */
+        OLDER_BACKUP,
+        /** A file as written by {@code etcdctl snapshot save}. */
+        SNAPSHOT_FILE,
+        /** A follower's data directory, through {@code cairn recover commit}. */
+        SURVIVOR,
+        /** Whatever the previous restore used, with no backup in between. */
+        SAME_AGAIN
+    }
+
+    /** How the data directories are made. */
+    enum Method {
+        ALL_AT_ONCE,
+        MEMBER_BY_MEMBER,
+        /** Member by member, but one of them from a different backup. */
+        MIXED
+    }
+
+    record Restore(Source source, Method method) {
+        @Override
+        public String toString() {
+            return source + " " + method;
+        }
+    }
+
+    Disaster {
+        restores = List.copyOf(restores);
+    }
+
+    static Disaster draw(Random random) {
+        List<Restore> restores = new ArrayList<>();
+        restores.add(draw(
+                random, List.of(Source.NEWEST_BACKUP, Source.OLDER_BACKUP, Source.SNAPSHOT_FILE, Source.SURVIVOR)));
+        if (random.nextInt(2) == 0) {
+            // Going back to earlier data is what makes revisions repeat, so it is drawn most often.
+            Source again = random.nextBoolean() ? Source.SAME_AGAIN : Source.OLDER_BACKUP;
+            restores.add(draw(random, random.nextBoolean() ? List.of(again) : List.of(Source.values())));
+        }
+        return new Disaster(restores);
+    }
+
+    private static Restore draw(Random random, List<Source> sources) {
+        Method[] methods = Method.values();
+        return new Restore(sources.get(random.nextInt(sources.size())), methods[random.nextInt(methods.length)]);
+    }
+
+    @Override
+    public boolean isDisaster() {
+        return true;
+    }
+
+    @Override
+    public void strike(FaultContext arena) {
+        Copies copies = new Copies(arena);
+        if (restores.stream().anyMatch(r -> r.source() == Source.OLDER_BACKUP || r.method() == Method.MIXED)) {
+            copies.save();
+        }
+        Copies.Copy copy = null;
+        for (Restore restore : restores) {
+            copy = switch (restore.source()) {
+                case NEWEST_BACKUP -> copies.save();
+                case OLDER_BACKUP -> {
+                    copies.save();
+                    yield copies.oldest();
+                }
+                case SNAPSHOT_FILE -> copies.snapshotFile();
+                case SURVIVOR -> copies.survivor();
+                case SAME_AGAIN -> copy;
+            };
+            if (!new Restoration(arena, copies, copy).play(restore.method())) {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.cairn.chaos.fault;
+
+import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.testkit.Network;
+import java.util.Set;
+
+/** A fault whose random parameters are already chosen; its string form lists them. */
+public sealed interface Fault
+        permits CrashPoints,
+                Disaster,
+                DiskFault,
+                FileFault,
+                HostileClient,
+                MemberFault,
+                NetworkFault,
+                ProcessFault,
+                PurgeStorm,
+                RenewCertificates,
+                SyncError {
+    /** The cluster size, unless a fault needs more peers. */
+    int PEERS = 3;
+
+    /** The network capabilities that the fault requires. */
+    default Set<Network.Power> needs() {
+        return Set.of();
+    }
+
+    /** Whether the tools that it needs are on this machine. */
+    default boolean possibleHere() {
+        return true;
+    }
+
+    /** The minimum number of peers required. */
+    default int peers() {
+        return PEERS;
+    }
+
+    /** Whether the cluster must be secure. */
+    default boolean needsTls() {
+        return false;
+    }
+
+    /** Such a fault needs large keys to read, and a healthy cluster: otherwise the quiet client could fail for other reasons. */
+    default boolean isHostileClient() {
+        return false;
+    }
+
+    /** Such a fault replaces the cluster. It needs a healthy one to take its backups from. */
+    default boolean isDisaster() {
+        return false;
+    }
+
+    /** Called before the first peer starts. */
+    default void prepare(FaultContext arena) {}
+
+    /** Whether the fault can be injected into a running cluster that was not prepared for it. */
+    default boolean canStrike(ClusterUnderTest running) {
+        return true;
+    }
+
+    /** Injects the fault and blocks for its duration. The run heals anything still broken afterwards. */
+    void strike(FaultContext arena);
+
+    /**
+     * Whether a peer may lose its data. A second loss before it recovers would destroy the majority, which no cluster
+     * survives.
+     */
+    default boolean costsData() {
+        return false;
+    }
+
+    /** Which peers a fault hits. */
+    enum Target {
+        LEADER,
+        FOLLOWER,
+        ANY,
+        ALL
+    }
+}

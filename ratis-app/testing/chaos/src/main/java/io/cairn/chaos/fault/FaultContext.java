@@ -1,0 +1,73 @@
+package io.cairn.chaos.fault;
+
+import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.fault.Fault.Target;
+import io.cairn.chaos.load.Workload;
+import io.cairn.testkit.NetworkNamespaces;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The context in which faults are injected.
+ *
+ * @param clients supplies the running clients; not available before the first peer starts
+ * @param random makes the choices that were left open when a fault was created
+ * @param log receives progress messages, one line each
+ * @param marks receives the names of the crash points reached, for counting
+ * @param excuses receives the peers that are allowed to exit on their own
+ * @param violations receives what a fault itself finds wrong, as "guarantee: details"
+ */
+public record FaultContext(
+        ClusterUnderTest cluster,
+        Supplier<Workload> clients,
+        Random random,
+        Consumer<String> log,
+        Consumer<String> marks,
+        Consumer<PeerUnderTest> excuses,
+        Consumer<String> violations) {
+    /** The peers that currently match the target; never empty. */
+    List<PeerUnderTest> peers(Target target) {
+        return switch (target) {
+            case ALL -> cluster.peers();
+            case ANY -> List.of(oneOf(cluster.peers()));
+            case LEADER -> List.of(cluster.awaitLeader());
+            case FOLLOWER -> List.of(oneOf(cluster.others(cluster.awaitLeader())));
+        };
+    }
+
+    PeerUnderTest peer(Target target) {
+        return peers(target).get(0);
+    }
+
+    PeerUnderTest oneOf(List<PeerUnderTest> some) {
+        return some.get(random.nextInt(some.size()));
+    }
+
+    NetworkNamespaces network() {
+        if (cluster.network() instanceof NetworkNamespaces network) {
+            return network;
+        }
+        throw new IllegalStateException("faults of the network need network namespaces");
+    }
+
+    /** Gives each peer a dedicated disk that supports fault injection. */
+    void giveDisks() {
+        cluster.peers().forEach(PeerUnderTest::giveDisk);
+    }
+
+    /** Allows the peer to exit on its own from now on, because its files or disk are about to be damaged. */
+    void excuse(PeerUnderTest victim) {
+        excuses.accept(victim);
+    }
+
+    void mark(String step) {
+        marks.accept(step);
+    }
+
+    void say(String line) {
+        log.accept(line);
+    }
+}

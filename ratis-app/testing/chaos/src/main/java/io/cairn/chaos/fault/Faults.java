@@ -1,0 +1,131 @@
+package io.cairn.chaos.fault;
+
+import io.cairn.chaos.fault.DiskFault.DiskFails;
+import io.cairn.chaos.fault.DiskFault.DiskFull;
+import io.cairn.chaos.fault.DiskFault.DiskStalls;
+import io.cairn.chaos.fault.DiskFault.PowerLoss;
+import io.cairn.chaos.fault.Fault.Target;
+import io.cairn.chaos.fault.FileFault.BitFlip;
+import io.cairn.chaos.fault.FileFault.LostFile;
+import io.cairn.chaos.fault.FileFault.TornEntry;
+import io.cairn.chaos.fault.MemberFault.LeaderTransfers;
+import io.cairn.chaos.fault.MemberFault.Learner;
+import io.cairn.chaos.fault.MemberFault.Replace;
+import io.cairn.chaos.fault.MemberFault.Wipe;
+import io.cairn.chaos.fault.NetworkFault.Cut;
+import io.cairn.chaos.fault.NetworkFault.Delay;
+import io.cairn.chaos.fault.NetworkFault.Loss;
+import io.cairn.chaos.fault.NetworkFault.Resets;
+import io.cairn.chaos.fault.NetworkFault.SlowLine;
+import io.cairn.chaos.fault.NetworkFault.Unplug;
+import io.cairn.chaos.fault.ProcessFault.ClockJump;
+import io.cairn.chaos.fault.ProcessFault.Kill;
+import io.cairn.chaos.fault.ProcessFault.Pause;
+import io.cairn.chaos.fault.ProcessFault.RollingRestart;
+import io.cairn.chaos.hostile.Attack;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Function;
+
+/** All fault kinds by command-line name, ordered by how likely they are to find a bug. */
+public final class Faults {
+    private static final Map<String, Function<Random, Fault>> KINDS = new LinkedHashMap<>();
+
+    static {
+        KINDS.put("kill-leader", r -> new Kill(Target.LEADER, millis(r, 0, 2_000)));
+        KINDS.put("pause-leader", r -> new Pause(Target.LEADER, millis(r, 2_000, 5_000)));
+        KINDS.put("isolate-leader", r -> cut(r, Target.LEADER, Cut.Shape.ALONE));
+        KINDS.put("kill-all", r -> new Kill(Target.ALL, millis(r, 0, 1_000)));
+        KINDS.put("wipe", r -> new Wipe(Target.FOLLOWER, millis(r, 0, 1_500)));
+        KINDS.put("deaf-leader", r -> cut(r, Target.LEADER, Cut.Shape.DEAF));
+        KINDS.put("mute-leader", r -> cut(r, Target.LEADER, Cut.Shape.MUTE));
+        KINDS.put("kill-follower", r -> new Kill(Target.FOLLOWER, millis(r, 0, 3_000)));
+        KINDS.put("transfer", r -> new LeaderTransfers(2 + r.nextInt(4)));
+        KINDS.put("resets", r -> new Resets(3 + r.nextInt(5), millis(r, 100, 500)));
+        KINDS.put("loss", r -> new Loss(List.of(5, 20, 50).get(r.nextInt(3)), millis(r, 2_000, 5_000)));
+        KINDS.put("bridge", r -> cut(r, Target.ANY, Cut.Shape.BRIDGE));
+        KINDS.put("isolate-follower", r -> cut(r, Target.FOLLOWER, Cut.Shape.ALONE));
+        KINDS.put("one-way", r -> cut(r, Target.ANY, Cut.Shape.UNHEARD_BY_ONE));
+        KINDS.put("pause-follower", r -> new Pause(Target.FOLLOWER, millis(r, 1_000, 5_000)));
+        KINDS.put("unplug", r -> new Unplug(Target.ANY, millis(r, 2_000, 5_000)));
+        KINDS.put("slow-line", r -> new SlowLine(Target.ANY, 64 << r.nextInt(4), millis(r, 2_000, 5_000)));
+        KINDS.put("purge", r -> new PurgeStorm(2 + r.nextInt(2), PurgeStorm.Absent.NOBODY));
+        KINDS.put("purge-install", r -> new PurgeStorm(2 + r.nextInt(2), PurgeStorm.Absent.DOWN));
+        KINDS.put("cut-install", r -> new PurgeStorm(2 + r.nextInt(2), PurgeStorm.Absent.CUT_OFF));
+        KINDS.put("flip-log", r -> new BitFlip(BitFlip.Where.LOG));
+        KINDS.put("flip-table", r -> new BitFlip(BitFlip.Where.TABLE));
+        KINDS.put("flip-any", r -> new BitFlip(r.nextBoolean() ? BitFlip.Where.SNAPSHOT : BitFlip.Where.ANY));
+        KINDS.put("lost-file", r -> new LostFile(r.nextBoolean() ? Duration.ZERO : millis(r, 500, 3_000)));
+        KINDS.put("torn-tail", r -> new TornEntry(1 + r.nextInt(200)));
+        KINDS.put("disk-full", r -> new DiskFull(leaderOrAny(r), millis(r, 1_000, 4_000)));
+        KINDS.put("replace", r -> new Replace(r.nextBoolean()));
+        KINDS.put("clock", r -> new ClockJump(leaderOrAny(r), r.nextInt(7_200) - 3_600, millis(r, 2_000, 4_000)));
+        KINDS.put("rolling-restart", r -> new RollingRestart(Target.ALL));
+        KINDS.put("power-loss-all", r -> new PowerLoss(Target.ALL, millis(r, 0, 1_000)));
+        KINDS.put("power-loss-one", r -> new PowerLoss(leaderOrAny(r), millis(r, 0, 2_000)));
+        KINDS.put("crash-point", r -> CrashPoints.draw(r, CrashWay.OTHERS, false));
+        KINDS.put("crash-snapshot", r -> CrashPoints.draw(r, CrashWay.SNAPSHOTS, false));
+        KINDS.put("crash-power", r -> CrashPoints.draw(r, CrashWay.OF_A_RUNNING_CLUSTER, true));
+        KINDS.put("fsync-error", r -> new DiskFails(leaderOrAny(r), DiskFails.How.ERROR));
+        KINDS.put("sync-error-once", r -> new SyncError(leaderOrAny(r)));
+        KINDS.put("read-only", r -> new DiskFails(leaderOrAny(r), DiskFails.How.READ_ONLY));
+        KINDS.put("slow-fsync", Faults::stalls);
+        KINDS.put("delay", Faults::delay);
+        KINDS.put("ring", r -> cut(r, Target.ANY, Cut.Shape.RING));
+        KINDS.put("renew-certificates", r -> new RenewCertificates(leaderOrAny(r)));
+        KINDS.put("learner", r -> new Learner(r.nextInt(3) == 0, millis(r, 0, 1_500)));
+        KINDS.put("huge-lists", r -> hostile(r, Attack.HUGE_LISTS));
+        KINDS.put("write-flood", r -> hostile(r, Attack.WRITE_FLOOD));
+        KINDS.put("stalled-readers", r -> hostile(r, Attack.STALLED_READERS));
+        KINDS.put("idle-connections", r -> hostile(r, Attack.IDLE_CONNECTIONS));
+        KINDS.put("failing-commands", r -> hostile(r, Attack.FAILING_COMMANDS));
+        KINDS.put("disaster", Disaster::draw);
+    }
+
+    private Faults() {}
+
+    public static List<String> names() {
+        return List.copyOf(KINDS.keySet());
+    }
+
+    /** @throws IllegalArgumentException if the name is unknown */
+    public static Fault make(String name, Random random) {
+        Function<Random, Fault> kind = KINDS.get(name);
+        if (kind == null) {
+            throw new IllegalArgumentException("no fault " + name + "; there are " + String.join(", ", names()));
+        }
+        return kind.apply(random);
+    }
+
+    private static Fault cut(Random random, Target target, Cut.Shape shape) {
+        return new Cut(target, shape, millis(random, 2_000, 5_000));
+    }
+
+    private static Fault hostile(Random random, Attack attack) {
+        return new HostileClient(attack, leaderOrAny(random), millis(random, 3_000, 5_000));
+    }
+
+    private static Target leaderOrAny(Random random) {
+        return random.nextBoolean() ? Target.LEADER : Target.ANY;
+    }
+
+    /** One long stall or many short ones. */
+    private static Fault stalls(Random random) {
+        return random.nextBoolean()
+                ? new DiskStalls(leaderOrAny(random), 1, millis(random, 1_000, 4_000))
+                : new DiskStalls(leaderOrAny(random), 5 + random.nextInt(6), millis(random, 100, 500));
+    }
+
+    private static Fault delay(Random random) {
+        Duration each = millis(random, 20, 300);
+        Target slow = random.nextBoolean() ? Target.ALL : leaderOrAny(random);
+        return new Delay(slow, each, each.dividedBy(1 + random.nextInt(4)), millis(random, 2_000, 5_000));
+    }
+
+    private static Duration millis(Random random, int from, int to) {
+        return Duration.ofMillis(from + random.nextInt(to - from + 1));
+    }
+}

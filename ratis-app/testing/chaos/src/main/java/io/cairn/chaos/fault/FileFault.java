@@ -1,0 +1,182 @@
+package io.cairn.chaos.fault;
+
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.testkit.Await;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Damage to a peer's files. */
+sealed interface FileFault extends Fault {
+
+    /** Flips one bit in a stopped peer's file. The corruption must be detected, and never served or replicated. */
+    record BitFlip(Where where) implements FileFault {
+        /** Which files to corrupt. Only the used part of a log file is targeted. */
+        enum Where {
+            LOG(file -> file.getFileName().toString().matches("log_.*\\d")),
+            TABLE(file -> file.toString().contains("store") && file.toString().endsWith(".sst")),
+            SNAPSHOT(file -> file.toString().contains("checkpoints")),
+            /** All files except locks and RocksDB's info log, which is never read. */
+            ANY(file -> !file.getFileName().toString().matches("lock|LOCK|in_use.lock|LOG.*"));
+
+            private final Predicate<Path> files;
+
+            Where(Predicate<Path> files) {
+                this.files = files;
+            }
+
+            boolean holds(Path file) {
+                return files.test(file);
+            }
+        }
+
+        @Override
+        public boolean costsData() {
+            return true;
+        }
+
+        @Override
+        public void strike(FaultContext arena) {
+            PeerUnderTest victim = arena.peer(Target.FOLLOWER);
+            arena.excuse(victim);
+            victim.kill();
+            List<Path> files = Damaged.files(victim, where);
+            if (files.isEmpty()) {
+                files = Damaged.files(victim, Where.ANY);
+            }
+            flip(arena, files.get(arena.random().nextInt(files.size())));
+            victim.start();
+            Damaged.mend(arena, victim);
+        }
+
+        private static void flip(FaultContext arena, Path path) {
+            long offset = (long) (arena.random().nextDouble() * TornEntry.used(path));
+            int bit = arena.random().nextInt(8);
+            try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+                file.seek(offset);
+                int old = file.read();
+                file.seek(offset);
+                file.write(old ^ 1 << bit);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            arena.say("flipped bit " + bit + " of byte " + offset + " of " + path);
+        }
+    }
+
+    /**
+     * A peer starts with one file missing or replaced by an older version, as after a careless copy. Some cases are
+     * undetectable; a healthy majority compensates for them.
+     *
+     * @param age the age of the restored version; zero deletes the file
+     */
+    record LostFile(Duration age) implements FileFault {
+        @Override
+        public boolean costsData() {
+            return true;
+        }
+
+        @Override
+        public void strike(FaultContext arena) {
+            PeerUnderTest victim = arena.peer(Target.FOLLOWER);
+            arena.excuse(victim);
+            try {
+                if (age.isZero()) {
+                    victim.kill();
+                    Path file = any(arena, victim);
+                    Files.delete(file);
+                    arena.say("lost " + file);
+                } else {
+                    bringBack(arena, victim);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            victim.forgets();
+            victim.start();
+            Damaged.mend(arena, victim);
+        }
+
+        private void bringBack(FaultContext arena, PeerUnderTest victim) throws IOException {
+            Path old = Files.createTempFile("cairn-chaos", ".old");
+            try {
+                // Otherwise the peer might delete the file during the copy.
+                victim.pause();
+                Path file = any(arena, victim);
+                Files.copy(file, old, StandardCopyOption.REPLACE_EXISTING);
+                victim.resume();
+                Await.pause(age);
+                victim.kill();
+                Files.createDirectories(file.getParent());
+                Files.copy(old, file, StandardCopyOption.REPLACE_EXISTING);
+                arena.say(file + " is as it was " + age.toMillis() + " ms ago");
+            } finally {
+                Files.delete(old);
+            }
+        }
+
+        private static Path any(FaultContext arena, PeerUnderTest victim) {
+            List<Path> files = Damaged.files(victim, BitFlip.Where.ANY);
+            return files.get(arena.random().nextInt(files.size()));
+        }
+    }
+
+    /** Appends a partially written entry to a killed peer's log. */
+    record TornEntry(int bytes) implements FileFault {
+        @Override
+        public boolean costsData() {
+            return true;
+        }
+
+        @Override
+        public void strike(FaultContext arena) {
+            PeerUnderTest victim = arena.peer(Target.FOLLOWER);
+            arena.excuse(victim);
+            victim.kill();
+            Path open = open(victim.data());
+            byte[] torn = new byte[bytes];
+            arena.random().nextBytes(torn);
+            try (RandomAccessFile file = new RandomAccessFile(open.toFile(), "rw")) {
+                long end = used(open);
+                file.seek(end);
+                file.write(torn);
+                arena.say(bytes + " bytes of a torn entry at " + end + " of " + open);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            victim.start();
+            Damaged.mend(arena, victim);
+        }
+
+        private static Path open(Path data) {
+            try (Stream<Path> all = Files.walk(data)) {
+                return all.filter(file -> file.getFileName().toString().startsWith("log_inprogress_"))
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalStateException("no open log file in " + data));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** The file's length in bytes, excluding the preallocated zeros at its end. */
+        static long used(Path file) {
+            try {
+                byte[] all = Files.readAllBytes(file);
+                int end = all.length;
+                while (end > 0 && all[end - 1] == 0) {
+                    end--;
+                }
+                return end;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.cairn.chaos.fault;
+
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.hostile.Attack;
+import io.cairn.chaos.hostile.Attacker;
+import io.cairn.chaos.hostile.QuietClient;
+import java.time.Duration;
+
+/** A client tries to exhaust one peer. No peer may stop, and that peer must serve a quiet client meanwhile. */
+record HostileClient(Attack attack, Target target, Duration duration) implements Fault {
+    @Override
+    public boolean isHostileClient() {
+        return true;
+    }
+
+    @Override
+    public void strike(FaultContext arena) {
+        PeerUnderTest victim = arena.peer(target);
+        try (QuietClient quiet = new QuietClient(victim);
+                Attacker attacker = new Attacker(victim)) {
+            attacker.begin(attack);
+            quiet.run(duration).ifPresent(failure -> arena.violations().accept("starvation: " + failure));
+            arena.say("hostile client of " + victim.name() + ": " + attacker.summary());
+            arena.say("quiet client: " + quiet.summary());
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.cairn.chaos.fault;
+
+import io.cairn.chaos.cluster.FailedSync;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.fault.Fault.Target;
+import io.cairn.testkit.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A single fsync of one peer's log fails. The next would succeed, but the first one's data may be lost, so the peer
+ * must exit rather than retry.
+ */
+record SyncError(Target target) implements Fault {
+    /** The timeout per attempt; by then the peer may be writing to another log segment. */
+    private static final Duration EACH = Duration.ofSeconds(5);
+
+    private static final Duration SYNCS_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration STOPS_TIMEOUT = Duration.ofSeconds(60);
+
+    @Override
+    public boolean possibleHere() {
+        return Here.POSSIBLE;
+    }
+
+    /** Probes lazily, on first use. */
+    private static final class Here {
+        private static final boolean POSSIBLE = FailedSync.possible();
+    }
+
+    @Override
+    public void strike(FaultContext arena) {
+        PeerUnderTest victim = arena.peer(target);
+        arena.excuse(victim);
+        Await.until("a sync of the log of " + victim.name() + " fails", SYNCS_TIMEOUT, () -> {
+            Optional<Path> log = openLog(victim.data().resolve("raft"));
+            return log.isPresent() && FailedSync.once(victim, log.get(), EACH);
+        });
+        arena.say("one sync of the log of " + victim.name() + " failed");
+        if (!victim.exited(STOPS_TIMEOUT)) {
+            throw new IllegalStateException(victim.name() + " goes on although a sync of its log failed");
+        }
+        arena.say(victim.name() + " ended, exits so far " + victim.exits());
+        victim.start();
+    }
+
+    /** The open log segment; empty during a rollover. Reads only names, because the peer is changing these files. */
+    private static Optional<Path> openLog(Path groups) {
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(groups)) {
+            for (Path group : all) {
+                try (DirectoryStream<Path> open =
+                        Files.newDirectoryStream(group.resolve("current"), "log_inprogress_*")) {
+                    for (Path file : open) {
+                        return Optional.of(file);
+                    }
+                }
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.cairn.chaos.load;
+
+import com.google.protobuf.ByteString;
+import io.cairn.api.etcd.WatchCreateRequest;
+import io.cairn.chaos.cluster.PeerClient;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.load.Workload.Actor;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches the keys and resumes whenever its stream ends: where it left off, or at the compaction that overtook it. A
+ * fickle watcher also closes streams at random and restarts at another revision with other options; after losing a
+ * stream, it watches from the current revision.
+ */
+final class Watcher implements Actor {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    private static final Duration AFTER_FAILURE = Duration.ofMillis(200);
+
+    /** A partitioned peer reports no error, so most watchers abandon a stream that has been silent this long. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+
+    /** As both ends of a range it stands for all keys. */
+    static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
+
+    /** The start revision that requests only events after the watch is created. */
+    private static final long FROM_NOW = 0;
+
+    private static final int REVISIONS_AROUND = 100;
+    private static final int BEGINS_AT_COMPACTED_ONE_IN = 3;
+    private static final int LEAVES_ONE_IN = 40;
+    private static final int ASKS_PROGRESS_ONE_IN = 30;
+
+    /**
+     * A watcher's behaviour.
+     *
+     * @param home the index of the peer it is pinned to, from 0; -1 to move between peers
+     * @param requiresLeader whether its streams end when their peer has no leader
+     */
+    record Kind(int home, boolean fickle, boolean requiresLeader) {
+        Kind(int home, boolean fickle) {
+            this(home, fickle, false);
+        }
+
+        /**
+         * Whether the watcher keeps waiting while its stream is open. Resuming elsewhere would hide that a peer has
+         * dropped the watch. Occasional requests on the stream still detect a dead connection.
+         */
+        boolean patient() {
+            return (home >= 0 || requiresLeader) && !fickle;
+        }
+    }
+
+    private final Kind kind;
+    private final Supplier<List<PeerUnderTest>> peers;
+    private final Random random;
+    private final Recorder recorder;
+    private volatile long next;
+    private int watcher;
+    private WatchCreateRequest wish;
+    private @Nullable RecordedWatch stream;
+    private @Nullable PeerClient line;
+
+    Watcher(int watcher, Kind kind, Supplier<List<PeerUnderTest>> peers, Random random, Recorder recorder) {
+        this.watcher = watcher;
+        this.kind = kind;
+        this.peers = peers;
+        this.random = random;
+        this.recorder = recorder;
+        this.next = recorder.first();
+        this.wish = newWish();
+    }
+
+    boolean wantsAll() {
+        return !kind.fickle();
+    }
+
+    /** Every event before this revision has arrived. Thread-safe. */
+    long next() {
+        return next;
+    }
+
+    @Override
+    public Duration act() {
+        RecordedWatch open = stream;
+        if (open == null) {
+            open();
+            return POLL_INTERVAL;
+        }
+        next = Math.max(next, open.next());
+        boolean lost = open.ended();
+        if (lost || kind.fickle() && random.nextInt(LEAVES_ONE_IN) == 0 || deserted(open)) {
+            leave();
+            if (kind.fickle()) {
+                watcher = (int) recorder.nextId();
+                wish = newWish();
+                next = lost ? FROM_NOW : Math.max(recorder.first(), somewhere());
+            }
+            return AFTER_FAILURE;
+        } else if (random.nextInt(ASKS_PROGRESS_ONE_IN) == 0) {
+            open.askProgress();
+        }
+        return POLL_INTERVAL;
+    }
+
+    private boolean deserted(RecordedWatch open) {
+        return !kind.patient() && open.silent(SILENCE_MAX) && recorder.revision() > next;
+    }
+
+    /** Closes the current stream, expecting no further events from it. */
+    void leave() {
+        end(RecordedWatch::close);
+    }
+
+    private void open() {
+        List<PeerUnderTest> now = peers.get();
+        PeerUnderTest peer = now.get(kind.home() >= 0 ? kind.home() % now.size() : random.nextInt(now.size()));
+        PeerClient client = peer.connect();
+        line = client;
+        stream = RecordedWatch.open(
+                kind.requiresLeader() ? client.watchesWithLeader() : client.watches(),
+                recorder,
+                watcher,
+                peer.name(),
+                wish.toBuilder()
+                        .setStartRevision(next)
+                        .setWatchId(recorder.nextId())
+                        .build());
+    }
+
+    /** A revision near the latest one, or the oldest one retained. */
+    private long somewhere() {
+        long compacted = recorder.compacted();
+        return compacted > 0 && random.nextInt(BEGINS_AT_COMPACTED_ONE_IN) == 0
+                ? compacted
+                : recorder.revision() + random.nextInt(2 * REVISIONS_AROUND) - REVISIONS_AROUND;
+    }
+
+    private WatchCreateRequest newWish() {
+        WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder()
+                .setKey(EVERYTHING)
+                .setRangeEnd(EVERYTHING)
+                .setPrevKv(!kind.fickle() || random.nextBoolean());
+        if (kind.fickle()) {
+            request.setProgressNotify(random.nextBoolean()).setFragment(random.nextBoolean());
+            if (random.nextInt(4) == 0) {
+                request.addFilters(WatchCreateRequest.FilterType.forNumber(random.nextInt(2)));
+            }
+        }
+        return request.build();
+    }
+
+    /** A patient watcher must have received every event by the end of the run. */
+    @Override
+    public void close() {
+        end(kind.patient() ? RecordedWatch::lastToTheEnd : RecordedWatch::close);
+    }
+
+    private void end(Consumer<RecordedWatch> how) {
+        RecordedWatch open = stream;
+        PeerClient client = line;
+        if (open != null && client != null) {
+            how.accept(open);
+            client.close();
+            next = Math.max(next, open.next());
+        }
+        stream = null;
+        line = null;
+    }
+}

@@ -1,0 +1,249 @@
+package io.cairn.chaos.load;
+
+import com.google.protobuf.ByteString;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.testkit.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/** All clients of a run, each on a thread of its own. */
+public final class Workload implements AutoCloseable {
+    /** Recorded as the peer name when a request may have gone to any peer. */
+    public static final String ANY_PEER = "any";
+
+    /** Independent of cluster size: more clients would only compete for the same CPU. */
+    private static final int KV_CLIENTS = 8;
+
+    /** The minimum number of clients that are not pinned to a peer. */
+    private static final int MOVING_MIN = 2;
+
+    /** Client numbers that make the non-KV clients easy to recognize in a history. */
+    private static final int LEASE_CLIENT = 100;
+
+    private static final int COMPACTING_CLIENT = 101;
+    private static final int FIRST_LOCAL_READER = 110;
+    private static final int FIRST_WATCHER = 200;
+
+    /** Enough writes to change most of the keys in use. */
+    private static final int SOME_WRITES = 100;
+
+    private static final Duration WRITES_TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+
+    private final Supplier<List<PeerUnderTest>> peers;
+    private final int size;
+    private final Recorder recorder;
+    private final Random random;
+    private final List<Actor> writing = new ArrayList<>();
+    private final List<Watcher> watching = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "client");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final AtomicInteger writers = new AtomicInteger();
+    private volatile boolean wanted = true;
+    private volatile boolean open = true;
+    private volatile boolean compacting = true;
+
+    private Workload(Supplier<List<PeerUnderTest>> peers, long seed, Recorder recorder) {
+        this.peers = peers;
+        this.size = peers.get().size();
+        this.recorder = recorder;
+        this.random = new Random(seed);
+    }
+
+    /**
+     * A workload of all request types, at the rate that the cluster can serve.
+     *
+     * @param peers supplies the current peers; the initial count determines how many get dedicated clients
+     * @param seed the seed from which each client's random generator is derived
+     */
+    public static Workload everything(Supplier<List<PeerUnderTest>> peers, long seed, Recorder recorder) {
+        Workload workload = new Workload(peers, seed, recorder);
+        workload.addClients();
+        workload.addWatchers();
+        workload.writing.add(
+                new Compactor(COMPACTING_CLIENT, peers, workload.numbers(), workload::compactable, recorder));
+        return workload;
+    }
+
+    /** A light, steady workload for measuring downtime: a {@link Prober} plus the clients that must never fail. */
+    public static Workload probes(Supplier<List<PeerUnderTest>> peers, long seed, Recorder recorder) {
+        Workload workload = new Workload(peers, seed, recorder);
+        workload.addLocalReaders(new SharedKeys());
+        workload.writing.add(new Prober(peers.get(), recorder));
+        List<PeerUnderTest> endpoints = peers.get();
+        for (int i = 0; i < workload.size; i++) {
+            workload.addWatcher(new Watcher.Kind(-1, false, true), () -> endpoints);
+        }
+        for (int peer = 0; peer <= workload.size; peer++) {
+            workload.addWatcher(new Watcher.Kind(peer, true));
+        }
+        return workload;
+    }
+
+    private void addClients() {
+        SharedKeys keys = new SharedKeys();
+        GrantedLeases leases = new GrantedLeases();
+        int staying = (KV_CLIENTS - MOVING_MIN) / size * size;
+        for (int i = 0; i < KV_CLIENTS; i++) {
+            int home = i < staying ? i % size : -1;
+            boolean reader = home >= 0 && i >= size;
+            writing.add(new KvClient(i, new KvClient.Kind(home, reader), peers, numbers(), keys, leases, recorder));
+        }
+        writing.add(new LeaseClient(LEASE_CLIENT, peers, numbers(), leases, recorder));
+        addLocalReaders(keys);
+    }
+
+    /** One for each peer, and one for a peer that joins. */
+    private void addLocalReaders(SharedKeys keys) {
+        for (int home = 0; home <= size; home++) {
+            writing.add(new LocalReader(FIRST_LOCAL_READER + home, home, peers, numbers(), keys, recorder));
+        }
+    }
+
+    /**
+     * The first watcher moves between peers and sees every event. Each peer also gets a steady and a fickle watcher,
+     * and one more fickle watcher covers a joining peer.
+     */
+    private void addWatchers() {
+        addWatcher(new Watcher.Kind(-1, false));
+        for (int peer = 0; peer < size; peer++) {
+            addWatcher(new Watcher.Kind(peer, false));
+            addWatcher(new Watcher.Kind(peer, true));
+        }
+        addWatcher(new Watcher.Kind(size, true));
+    }
+
+    private void addWatcher(Watcher.Kind kind) {
+        addWatcher(kind, peers);
+    }
+
+    private void addWatcher(Watcher.Kind kind, Supplier<List<PeerUnderTest>> of) {
+        watching.add(new Watcher(FIRST_WATCHER + watching.size(), kind, of, numbers(), recorder));
+    }
+
+    private Random numbers() {
+        return new Random(random.nextLong());
+    }
+
+    public void start() {
+        watching.forEach(watcher -> threads.execute(() -> repeat(watcher)));
+        for (Actor actor : writing) {
+            writers.incrementAndGet();
+            threads.execute(() -> {
+                try {
+                    repeat(actor);
+                } finally {
+                    writers.decrementAndGet();
+                }
+            });
+        }
+        Set<PeerUnderTest> asked = ConcurrentHashMap.newKeySet();
+        for (int peer = 0; peer < size; peer++) {
+            Sampler sampler = new Sampler(peer, peers, asked, recorder);
+            threads.execute(() -> repeat(sampler));
+        }
+    }
+
+    private void repeat(Actor actor) {
+        try (actor) {
+            while (actor instanceof Watcher || actor instanceof Sampler ? open : wanted) {
+                Duration rest = actor.act();
+                if (!rest.isNegative()) {
+                    Await.pause(rest);
+                }
+            }
+        }
+    }
+
+    public Recorder recorder() {
+        return recorder;
+    }
+
+    /** The revision up to which the first watcher has seen every event. */
+    private long witnessed() {
+        return watching.get(0).next() - 1;
+    }
+
+    private long compactable() {
+        long witnessed = witnessed();
+        return compacting ? witnessed : 0;
+    }
+
+    /** While compaction is not allowed, no revision that is made from now on is compacted. */
+    public void allowCompaction(boolean allowed) {
+        compacting = allowed;
+    }
+
+    /** Waits until clients have made some revisions after this one, and the history has all their events. */
+    public void awaitWritesAfter(long revision) {
+        Await.until(
+                "a watcher sees writes after revision " + revision,
+                WRITES_TIMEOUT,
+                () -> witnessed() >= revision + SOME_WRITES);
+    }
+
+    /** Counts the operations acknowledged during the next second. */
+    public long operationsPerSecond() {
+        long before = recorder.acknowledged();
+        Await.pause(SECOND);
+        return recorder.acknowledged() - before;
+    }
+
+    /** The prefix of the keys that only a few clients use, for checks that depend on that. */
+    public static ByteString registers() {
+        return SharedKeys.registers();
+    }
+
+    /** Stops sending requests and waits for those in flight. Watches keep running. */
+    public void stopWriting() {
+        wanted = false;
+        Await.until("every client has its last answer", STOP_TIMEOUT, () -> writers.get() == 0);
+    }
+
+    /** The longest time that a lease lives without being renewed. */
+    public static Duration leaseTtlMax() {
+        return LeaseClient.TTL_MAX;
+    }
+
+    /** Whether every non-fickle watcher has received all events up to this revision. */
+    public boolean watchedUpTo(long revision) {
+        return watching.stream().filter(Watcher::wantsAll).allMatch(watcher -> watcher.next() > revision);
+    }
+
+    @Override
+    public void close() {
+        wanted = false;
+        open = false;
+        threads.shutdown();
+        try {
+            if (!threads.awaitTermination(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                threads.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            threads.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A task that repeats on its own thread until the workload ends. */
+    interface Actor extends AutoCloseable {
+        /** Runs one iteration and returns the delay before the next. */
+        Duration act();
+
+        @Override
+        void close();
+    }
+}

@@ -1,0 +1,17 @@
+package io.cairn.chaos.mutant;
+
+import io.cairn.chaos.mutant.Mutant.MethodChange;
+import java.util.List;
+import net.bytebuddy.implementation.FixedValue;
+
+/** The lessor never checks for expired leases. */
+final class LeasesNeverEnd {
+    static final Mutant MUTANT = new Mutant(
+            "leases-never-end",
+            "a lease that nobody renews lives on",
+            true,
+            List.of(MethodChange.instead(
+                    "io.cairn.etcd.lease.Lessor", "expireDue", types -> FixedValue.value(Long.MAX_VALUE))));
+
+    private LeasesNeverEnd() {}
+}

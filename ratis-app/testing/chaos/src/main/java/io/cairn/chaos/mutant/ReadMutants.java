@@ -1,0 +1,75 @@
+package io.cairn.chaos.mutant;
+
+import io.cairn.chaos.mutant.Mutant.MethodChange;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import net.bytebuddy.asm.Advice;
+import net.bytebuddy.implementation.FixedValue;
+import net.bytebuddy.implementation.Implementation;
+import net.bytebuddy.implementation.MethodCall;
+import net.bytebuddy.matcher.ElementMatchers;
+import net.bytebuddy.pool.TypePool;
+
+/** Bugs that cause stale reads. */
+final class ReadMutants {
+    private ReadMutants() {}
+
+    /** Reads skip the check with the leader. */
+    static final class ReadWithoutBarrier {
+        private static final String READS = "io.cairn.log.read.LinearizableReads";
+
+        static final Mutant MUTANT = new Mutant(
+                "read-without-barrier",
+                "every read is answered from what this peer happens to have applied",
+                true,
+                List.of(MethodChange.instead(READS, "linearizable", ReadWithoutBarrier::local)));
+
+        private ReadWithoutBarrier() {}
+
+        private static Implementation local(TypePool types) {
+            try {
+                return MethodCall.invoke(CompletableFuture.class.getMethod("completedFuture", Object.class))
+                        .withMethodCall(MethodCall.invoke(types.describe(READS)
+                                .resolve()
+                                .getDeclaredMethods()
+                                .filter(ElementMatchers.named("local"))
+                                .getOnly()));
+            } catch (NoSuchMethodException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    /** The leader assumes that all peers confirm its leadership. */
+    static final class ReadWithoutQuorum {
+        static final Mutant MUTANT = new Mutant(
+                "read-without-quorum",
+                "a leader answers reads without asking the others whether it still leads",
+                true,
+                List.of(MethodChange.around("io.cairn.log.read.ReadIndex", "ask", ReadWithoutQuorum.class)));
+
+        private ReadWithoutQuorum() {}
+
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean enter() {
+            return true;
+        }
+
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return(readOnly = false) CompletableFuture<Boolean> same) {
+            same = CompletableFuture.completedFuture(true);
+        }
+    }
+
+    /** A starting peer does not wait to catch up with what clients have already seen. */
+    static final class ServesTooEarly {
+        static final Mutant MUTANT = new Mutant(
+                "serves-too-early",
+                "a peer opens its client port before it has caught up",
+                true,
+                List.of(MethodChange.instead(
+                        "io.cairn.log.bootstrap.StartBarrier", "await", types -> FixedValue.value(true))));
+
+        private ServesTooEarly() {}
+    }
+}

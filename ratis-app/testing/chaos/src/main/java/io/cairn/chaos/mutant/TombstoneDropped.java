@@ -1,0 +1,40 @@
+package io.cairn.chaos.mutant;
+
+import io.cairn.chaos.mutant.Mutant.MethodChange;
+import java.util.List;
+import net.bytebuddy.asm.Advice;
+
+/**
+ * Reproduces an etcd bug: https://github.com/etcd-io/etcd/issues/19179. Also forces watches to read from stored
+ * history, because a peer would still deliver the event while it is in memory.
+ */
+final class TombstoneDropped {
+    static final Mutant MUTANT = new Mutant(
+            "tombstone-dropped",
+            "compaction takes the delete at the compacted revision along, which watches may still begin with",
+            true,
+            List.of(
+                    MethodChange.around("io.cairn.statemachine.store.Collector", "isPast", TombstoneDropped.class),
+                    MethodChange.around("io.cairn.etcd.watch.EventWindow", "covers", Empty.class),
+                    MethodChange.around("io.cairn.etcd.watch.EventWindow$EventPage", "covers", Empty.class)));
+
+    private TombstoneDropped() {}
+
+    @Advice.OnMethodExit
+    static void exit(
+            @Advice.Argument(0) long main,
+            @Advice.Argument(1) long target,
+            @Advice.Return(readOnly = false) boolean past) {
+        past = main <= target;
+    }
+
+    /** Makes the in-memory event window appear empty. */
+    static final class Empty {
+        private Empty() {}
+
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return(readOnly = false) boolean covers) {
+            covers = false;
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.cairn.chaos.mutant;
+
+import io.cairn.chaos.mutant.Mutant.MethodChange;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import net.bytebuddy.asm.Advice;
+import net.bytebuddy.implementation.bytecode.assign.Assigner.Typing;
+
+/**
+ * Watches go silent rather than receive wrong events: their streams stay open, and new watches work. Public because the
+ * instrumented code calls it. Thread-safe.
+ */
+public final class WatchForgotten {
+    static final Mutant MUTANT = new Mutant(
+            "watch-forgotten",
+            "watches that are open while a snapshot is installed hear nothing any more",
+            true,
+            List.of(
+                    MethodChange.around("io.cairn.statemachine.store.Store", "swap", WatchForgotten.class),
+                    MethodChange.around("io.cairn.etcd.watch.Cursors", "add", Made.class),
+                    MethodChange.around("io.cairn.etcd.watch.Feed", "collect", Silence.class),
+                    MethodChange.around("io.cairn.etcd.watch.WatchDispatcher", "answerProgress", NoProgress.class)));
+
+    private static final AtomicInteger INSTALLS = new AtomicInteger();
+
+    /** The number of snapshot installs before each watch was created. */
+    private static final Map<Object, Integer> WATCHES = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private WatchForgotten() {}
+
+    @Advice.OnMethodEnter
+    static void enter() {
+        installed();
+    }
+
+    /** The state is about to be replaced. */
+    public static void installed() {
+        INSTALLS.incrementAndGet();
+    }
+
+    public static boolean anyInstall() {
+        return INSTALLS.get() > 0;
+    }
+
+    public static void made(Object watch) {
+        WATCHES.put(watch, INSTALLS.get());
+    }
+
+    /** Whether the watch was open during an install. */
+    public static boolean forgot(Object watch) {
+        return WATCHES.getOrDefault(watch, INSTALLS.get()) < INSTALLS.get();
+    }
+
+    static final class Made {
+        private Made() {}
+
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return(typing = Typing.DYNAMIC) Object watch) {
+            made(watch);
+        }
+    }
+
+    static final class Silence {
+        private Silence() {}
+
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean enter(@Advice.Argument(value = 0, typing = Typing.DYNAMIC) Object watch) {
+            return forgot(watch);
+        }
+    }
+
+    /** Suppresses progress responses, which would claim that no events were missed. */
+    static final class NoProgress {
+        private NoProgress() {}
+
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean enter() {
+            return anyInstall();
+        }
+    }
+}

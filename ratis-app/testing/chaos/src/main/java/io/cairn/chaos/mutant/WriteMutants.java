@@ -1,0 +1,74 @@
+package io.cairn.chaos.mutant;
+
+import io.cairn.chaos.mutant.Mutant.MethodChange;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import net.bytebuddy.asm.Advice;
+import net.bytebuddy.implementation.Implementation;
+import net.bytebuddy.implementation.MethodCall;
+import net.bytebuddy.matcher.ElementMatchers;
+import net.bytebuddy.pool.TypePool;
+
+/** Bugs that lose writes or apply them twice, and the stress that exposes them. */
+final class WriteMutants {
+    private WriteMutants() {}
+
+    /** An entry counts as committed once a single peer has logged it. */
+    static final class ReplyBeforeCommit {
+        static final Mutant MUTANT = new Mutant(
+                "reply-before-commit",
+                "a leader applies and answers what only its own log has",
+                true,
+                List.of(MethodChange.around(
+                        "org.apache.ratis.server.impl.LeaderStateImpl$MinMajorityMax",
+                        "getMajority",
+                        ReplyBeforeCommit.class)));
+
+        private ReplyBeforeCommit() {}
+
+        @Advice.OnMethodExit
+        static void exit(@Advice.Argument(0) long[] sorted, @Advice.Return(readOnly = false) long committed) {
+            committed = sorted[sorted.length - 1];
+        }
+    }
+
+    /** Opening a state discards its record of the batches already applied. */
+    static final class DedupeTableNotSaved {
+        static final Mutant MUTANT = new Mutant(
+                "dedupe-table-not-in-snapshot",
+                "after a snapshot was installed or a store opened, no batch counts as seen",
+                true,
+                List.of(MethodChange.instead(
+                        "io.cairn.statemachine.store.MetaRows", "readOrigin", DedupeTableNotSaved::unseen)));
+
+        private DedupeTableNotSaved() {}
+
+        private static Implementation unseen(TypePool types) {
+            return MethodCall.construct(types.describe("io.cairn.statemachine.store.DedupEntry")
+                            .resolve()
+                            .getDeclaredMethods()
+                            .filter(ElementMatchers.isConstructor())
+                            .getOnly())
+                    .withArgument(0)
+                    .with(0L, 0L, 0L);
+        }
+    }
+
+    /** Wasteful but legal: a batch must never be applied twice, however often it is resent. */
+    static final class ImpatientProposers {
+        static final Mutant MUTANT = new Mutant(
+                "impatient-proposers",
+                "most batches are sent again, some several times, although nothing is known to be amiss",
+                false,
+                List.of(MethodChange.around(
+                        "io.cairn.log.propose.InFlight", "needsCopyFor", ImpatientProposers.class)));
+
+        private ImpatientProposers() {}
+
+        /** Resends so often that any log position a state may start from is likely to fall between two copies. */
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return(readOnly = false) boolean needed) {
+            needed = needed || ThreadLocalRandom.current().nextInt(4) > 0;
+        }
+    }
+}

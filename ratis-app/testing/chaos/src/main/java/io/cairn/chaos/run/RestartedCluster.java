@@ -1,0 +1,110 @@
+package io.cairn.chaos.run;
+
+import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.fault.Fault;
+import io.cairn.chaos.fault.FaultContext;
+import io.cairn.chaos.history.Fact.WatchClosed;
+import io.cairn.chaos.history.Fact.WatchOpened;
+import io.cairn.chaos.history.History;
+import io.cairn.chaos.load.Recorder;
+import io.cairn.chaos.load.StoreReset;
+import io.cairn.chaos.load.Workload;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Loopback;
+import io.cairn.testkit.LossyDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** A cluster of stock Cairn peers or etcd members that undergoes a series of restarts. Not thread-safe. */
+final class RestartedCluster implements AutoCloseable {
+    private static final Duration BEFORE = Duration.ofSeconds(3);
+    private static final Duration AFTER = Duration.ofSeconds(2);
+    private static final Duration WITHIN = Duration.ofSeconds(60);
+
+    private final Subject subject;
+    private final RunDirectory files;
+    private final ClusterUnderTest cluster;
+    private final Random random;
+
+    /** Starts the peers, each on its own small disk if this machine supports that. */
+    RestartedCluster(Subject subject, Options options) throws IOException {
+        this.subject = subject;
+        this.random = new Random(options.seed());
+        Path directory = options.directory().resolve("restarts-" + subject);
+        files = RunDirectory.make(directory);
+        cluster = new ClusterUnderTest(
+                directory, subject.home(options.home()), new Loopback(Fault.PEERS), Plan.SMALL_DISK, List.of(), null);
+        if (LossyDisk.possible()) {
+            cluster.peers().forEach(PeerUnderTest::giveDisk);
+        }
+        cluster.start();
+    }
+
+    /**
+     * Injects the fault and returns the downtime that clients saw.
+     *
+     * @param broken receives the violations
+     * @throws Await.Overdue if the cluster does not recover
+     */
+    LongestPause strike(Fault fault, List<String> broken) {
+        cluster.forgetPast();
+        Set<String> endpoints =
+                cluster.peers().stream().map(PeerUnderTest::name).collect(Collectors.toSet());
+        Recorder recorder = StoreReset.wipe(cluster.peers(), peer -> {});
+        LongestPause pause;
+        try (Workload probes = Workload.probes(cluster::peers, random.nextLong(), recorder)) {
+            probes.start();
+            Await.until("probes are answered", WITHIN, () -> recorder.acknowledged() > 0);
+            Await.pause(BEFORE);
+            long from = System.nanoTime();
+            fault.strike(
+                    new FaultContext(cluster, () -> probes, random, files::log, step -> {}, damaged -> {}, files::log));
+            Await.until("every peer runs and is ready", ClusterUnderTest.READY_TIMEOUT, this::supervise);
+            cluster.awaitWhole();
+            Await.pause(AFTER);
+            pause = LongestPause.of(recorder.history(), from, System.nanoTime());
+            probes.stopWriting();
+            Await.until("every watch was told everything", WITHIN, () -> probes.watchedUpTo(recorder.revision()));
+        }
+        cluster.processes().forEach(recorder::note);
+        History history = recorder.history();
+        broken.addAll(Guarantees.broken(history, false));
+        broken.addAll(endedWatches(history, endpoints));
+        return pause;
+    }
+
+    /** Ignores a joining learner: it rejects watches, as in etcd, but other peers' clients are never sent there. */
+    private static List<String> endedWatches(History history, Set<String> endpoints) {
+        Set<Long> streams = history.all(WatchOpened.class).stream()
+                .filter(opened -> endpoints.contains(opened.peer()))
+                .map(WatchOpened::stream)
+                .collect(Collectors.toSet());
+        return history.all(WatchClosed.class).stream()
+                .filter(closed -> closed.forGood() && streams.contains(closed.stream()))
+                .map(closed -> "watch: ended for good: " + closed.why())
+                .toList();
+    }
+
+    /** Restarts any peer that has exited, as a supervisor would, and returns whether all are ready. */
+    private boolean supervise() {
+        cluster.peers().stream().filter(peer -> !peer.alive()).forEach(PeerUnderTest::start);
+        return cluster.peers().stream().allMatch(PeerUnderTest::ready);
+    }
+
+    /** May be called from any thread. */
+    void abandon() {
+        cluster.close();
+    }
+
+    @Override
+    public void close() throws IOException {
+        cluster.close();
+        files.remove();
+    }
+}

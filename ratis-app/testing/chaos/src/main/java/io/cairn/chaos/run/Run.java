@@ -1,0 +1,185 @@
+package io.cairn.chaos.run;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.fault.Fault;
+import io.cairn.chaos.fault.FaultContext;
+import io.cairn.chaos.history.Fact.Healed;
+import io.cairn.chaos.history.History;
+import io.cairn.chaos.hostile.LargeKeys;
+import io.cairn.chaos.load.Recorder;
+import io.cairn.chaos.load.StoreReset;
+import io.cairn.chaos.load.Workload;
+import io.cairn.testkit.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One run, from the first request to the last read: traffic, faults, healing, checks. Not thread-safe. */
+final class Run {
+    private static final Duration TRAFFIC_AFTER = Duration.ofSeconds(2);
+
+    /** Maximum one-second throughput samples; early ones may see cold JVMs. One good sample ends the warm-up. */
+    private static final int WARM_POLLS_MAX = 20;
+
+    private static final int BETWEEN_FAULTS_MILLIS_MAX = 1_500;
+
+    private final Plan plan;
+    private final long rateMin;
+    private final ClusterUnderTest cluster;
+    private final Consumer<String> log;
+    private final Random random;
+    private final List<String> violations = new ArrayList<>();
+    private final List<String> reached = new ArrayList<>();
+    private final Set<PeerUnderTest> excused = new HashSet<>();
+    private Recorder recorder = new Recorder();
+    private @Nullable Workload clients;
+    private String voided = "";
+
+    /** Only a run that got to its end has the evidence that all checks need. */
+    private boolean finished;
+
+    /**
+     * @param rateMin operations per second below which the run is void
+     * @param cluster a cluster that has not started yet, or whose last run passed
+     * @param log receives progress messages
+     */
+    Run(Plan plan, long rateMin, ClusterUnderTest cluster, Consumer<String> log) {
+        this.plan = plan;
+        this.rateMin = rateMin;
+        this.cluster = cluster;
+        this.log = log;
+        this.random = new Random(plan.seed());
+    }
+
+    Verdict play() {
+        long began = System.nanoTime();
+        FaultContext arena = new FaultContext(
+                cluster, () -> requireNonNull(clients), random, log, reached::add, excused::add, violations::add);
+        try {
+            recorder = begin(arena);
+            withTraffic(arena);
+        } catch (RuntimeException | AssertionError e) {
+            violations.add(
+                    e instanceof Await.Overdue
+                            ? Verdict.LATE + e.getMessage()
+                            : Verdict.HARNESS + "the run itself failed: " + e);
+        }
+        violations.addAll(new Ends(cluster, excused).violations());
+        cluster.processes().forEach(recorder::note);
+        History history = recorder.history();
+        log.accept(history.facts().size() + " facts to check");
+        violations.addAll(Guarantees.broken(history, finished));
+        Duration took = Duration.ofNanos(System.nanoTime() - began);
+        long operations = recorder.acknowledged();
+        int facts = history.facts().size();
+        return new Verdict(plan, finished, operations, facts, violations, voided, reached, took);
+    }
+
+    /** Whether files or a disk were damaged; latent damage may stop a peer long after this run. */
+    boolean damaged() {
+        return !excused.isEmpty();
+    }
+
+    History history() {
+        return recorder.history();
+    }
+
+    private Recorder begin(FaultContext arena) {
+        boolean used = cluster.started();
+        if (used) {
+            cluster.forgetPast();
+        } else {
+            plan.faults().forEach(fault -> fault.prepare(arena));
+            cluster.start();
+            log.accept("started");
+        }
+        if (plan.faults().get(0).isHostileClient()) {
+            return StoreReset.wipe(cluster.peers(), LargeKeys::write);
+        }
+        return used ? StoreReset.wipe(cluster.peers(), peer -> {}) : new Recorder();
+    }
+
+    private void withTraffic(FaultContext arena) {
+        try (Workload workload = Workload.everything(cluster::peers, random.nextLong(), recorder)) {
+            clients = workload;
+            workload.start();
+            if (!warm(workload)) {
+                return;
+            }
+            boolean costly = false;
+            for (Fault fault : plan.faults()) {
+                if (fault != plan.faults().get(0)) {
+                    Await.pause(Duration.ofMillis(random.nextInt(BETWEEN_FAULTS_MILLIS_MAX)));
+                }
+                costly |= fault.costsData();
+                if (costly) {
+                    cluster.awaitWhole();
+                }
+                strike(fault, arena);
+                if (fault.isDisaster() && !violations.isEmpty()) {
+                    // The final steps would only time out, waiting for revisions that this cluster does not have.
+                    return;
+                }
+            }
+            heal();
+            Await.pause(TRAFFIC_AFTER);
+            workload.stopWriting();
+            if (LeaseEndCheck.isDue(plan.seed())) {
+                violations.addAll(LeaseEndCheck.violations(cluster.peers().get(0), recorder));
+                log.accept("looked at how leases end");
+            }
+            Finish finish = new Finish(cluster, workload, recorder);
+            finish.play();
+            finished = true;
+            finish.late().forEach(what -> violations.add(Verdict.LATE + what));
+        }
+    }
+
+    private boolean warm(Workload workload) {
+        long rate = 0;
+        for (int poll = 1; poll <= WARM_POLLS_MAX; poll++) {
+            rate = workload.operationsPerSecond();
+            if (rate >= rateMin) {
+                log.accept(rate + " operations/s before the fault");
+                return true;
+            }
+        }
+        voided = "only " + rate + " operations/s before the fault, " + rateMin + " are needed";
+        return false;
+    }
+
+    private void strike(Fault fault, FaultContext arena) {
+        long began = System.nanoTime();
+        log.accept("fault: " + fault);
+        int before = reached.size();
+        try {
+            fault.strike(arena);
+        } finally {
+            recorder.note(new io.cairn.chaos.history.Fact.InjectedFault(
+                    plan.kinds().get(plan.faults().indexOf(fault)),
+                    cluster.peers().stream().map(PeerUnderTest::name).toList().toString(),
+                    fault + " " + reached.subList(before, reached.size()),
+                    began,
+                    System.nanoTime()));
+        }
+    }
+
+    private void heal() {
+        cluster.network().heal();
+        cluster.peers().forEach(PeerUnderTest::resume);
+        cluster.peers().stream().filter(peer -> !peer.alive()).forEach(PeerUnderTest::start);
+        recorder.note(
+                new Healed(cluster.peers().stream().map(PeerUnderTest::name).toList(), System.nanoTime()));
+        log.accept("healed");
+        cluster.awaitWhole();
+        log.accept("all ready, and one may fail");
+    }
+}

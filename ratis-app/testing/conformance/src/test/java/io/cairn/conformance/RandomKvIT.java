@@ -1,0 +1,63 @@
+package io.cairn.conformance;
+
+import io.cairn.api.etcd.CompactionRequest;
+import io.cairn.api.etcd.HashKVRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Thousands of random requests, each answered by a real etcd and by Cairn, over one peer and over three. */
+@RequiresEtcd
+class RandomKvIT {
+    @ParameterizedTest(name = "{1} requests to {0} peers")
+    @CsvSource({"1, 1500", "3, 300"})
+    void shouldAnswerAsEtcd(int peers, int requests, @TempDir Path directory) {
+        compare(peers, requests, directory);
+    }
+
+    /** Kept at this length: etcd 3.7.4 may crash after some ten thousand requests. */
+    @Test
+    @Tag("slow")
+    void shouldAnswerAsEtcdForLong(@TempDir Path directory) {
+        compare(1, 6_000, directory);
+    }
+
+    /** Found by random testing. Only a new store can be compacted at 0, so this case needs its own servers. */
+    @Test
+    void shouldHashTheNewestRevisionAfterACompactionAtZero(@TempDir Path directory) {
+        try (EtcdMember etcd = new EtcdMember(directory);
+                CairnPeers cairn = new CairnPeers(1, directory)) {
+            RandomRun run = new RandomRun(new Pair(etcd.endpoint()), cairn.endpoints(), new Dice(0));
+            CompactionRequest.Builder compaction =
+                    CompactionRequest.newBuilder().setPhysical(true);
+            run.exchange(compaction.setRevision(0).build());
+            run.exchange(compaction.setRevision(1).build());
+            run.exchange(HashKVRequest.getDefaultInstance());
+            run.finish();
+        }
+    }
+
+    private static void compare(int peers, int requests, Path directory) {
+        long seed = Dice.seed("RandomKvIT with " + peers + " peers");
+        long from = System.nanoTime();
+        try (EtcdMember etcd = new EtcdMember(directory);
+                CairnPeers cairn = new CairnPeers(peers, directory)) {
+            Pair pair = new Pair(etcd.endpoint());
+            Dice dice = new Dice(seed);
+            RandomKvRequests kv = new RandomKvRequests(dice, pair::revision);
+            RandomRun run = new RandomRun(pair, cairn.endpoints(), dice);
+            for (int i = 0; i < requests; i++) {
+                run.exchange(kv.next());
+            }
+            run.finish();
+            Duration took = Duration.ofNanos(System.nanoTime() - from);
+            System.out.println("with " + peers + " peers: " + pair.exchanges() + " requests in " + took.toSeconds()
+                    + " s, up to revision " + pair.revision() + "; errors alike: "
+                    + pair.errors().size() + " kinds; differences allowed: " + pair.allowed());
+        }
+    }
+}

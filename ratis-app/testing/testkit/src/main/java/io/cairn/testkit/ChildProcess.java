@@ -1,0 +1,142 @@
+package io.cairn.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A server process that can be killed, paused and restarted. Only its own pid is ever signalled. One thread controls
+ * it; any thread may query it.
+ */
+public final class ChildProcess implements AutoCloseable {
+    private static final Duration GONE_TIMEOUT = Duration.ofSeconds(60);
+
+    private final String name;
+    private final List<Process> all = new CopyOnWriteArrayList<>();
+    private volatile @Nullable Process process;
+    private volatile boolean paused;
+
+    /** @param name used in failure messages */
+    public ChildProcess(String name) {
+        this.name = name;
+    }
+
+    /**
+     * Starts the process with empty stdin and returns immediately.
+     *
+     * @param output the file that its output is appended to
+     * @throws IllegalStateException if it is already running
+     */
+    public void start(ProcessBuilder command, Path output) {
+        if (alive()) {
+            throw new IllegalStateException(name + " runs already");
+        }
+        paused = false;
+        Process started;
+        try {
+            started = command.redirectInput(Path.of("/dev/null").toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
+                    .start();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot start " + name, e);
+        }
+        all.add(started);
+        process = started;
+    }
+
+    public boolean alive() {
+        Process now = process;
+        return now != null && now.isAlive();
+    }
+
+    /** @throws IllegalStateException when it was never started */
+    public long pid() {
+        return started().pid();
+    }
+
+    private Process started() {
+        Process now = process;
+        if (now == null) {
+            throw new IllegalStateException(name + " was not started");
+        }
+        return now;
+    }
+
+    /** Sends SIGKILL and waits for the process to exit. Does nothing if it is not running. */
+    public void kill() {
+        Process now = process;
+        if (now != null) {
+            now.destroyForcibly();
+            exitCode(GONE_TIMEOUT);
+            paused = false;
+        }
+    }
+
+    /** SIGTERM; returns at once. */
+    public void terminate() {
+        Process now = process;
+        if (now != null) {
+            now.destroy();
+        }
+    }
+
+    /** SIGSTOP. */
+    public void pause() {
+        Shell.run("kill -STOP " + pid());
+        paused = true;
+    }
+
+    /** SIGCONT. */
+    public void resume() {
+        if (paused && alive()) {
+            Shell.run("kill -CONT " + pid());
+        }
+        paused = false;
+    }
+
+    public boolean paused() {
+        return paused;
+    }
+
+    /** Whether the process exited within the timeout or was not running. */
+    public boolean exited(Duration within) {
+        Process now = process;
+        try {
+            return now == null || now.waitFor(within.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted", e);
+        }
+    }
+
+    /**
+     * Waits for the process to end by itself.
+     *
+     * @throws AssertionError when it still runs after that time
+     */
+    public int exitCode(Duration within) {
+        if (!exited(within)) {
+            throw new AssertionError(name + " still runs after " + within);
+        }
+        return started().exitValue();
+    }
+
+    /** Exit codes of all finished runs, oldest first. */
+    public List<Integer> exits() {
+        return all.stream()
+                .filter(one -> !one.isAlive())
+                .map(Process::exitValue)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        kill();
+    }
+}

@@ -1,0 +1,78 @@
+package io.cairn.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Helpers for inspecting and changing a peer's files. A running peer may delete files concurrently. */
+public final class Directories {
+    private Directories() {}
+
+    public static List<Path> files(Path folder) {
+        try (Stream<Path> all = Files.walk(folder)) {
+            return all.filter(Files::isRegularFile).toList();
+        } catch (UncheckedIOException | IOException e) {
+            if (e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException) {
+                return Files.exists(folder) ? files(folder) : List.of();
+            }
+            throw new AssertionError(e);
+        }
+    }
+
+    public static Path make(Path folder) {
+        try {
+            return Files.createDirectories(folder);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    public static long bytes(Path folder) {
+        long sum = 0;
+        for (Path file : files(folder)) {
+            try {
+                sum += Files.size(file);
+            } catch (NoSuchFileException deleted) {
+                continue;
+            } catch (IOException e) {
+                throw new AssertionError(e);
+            }
+        }
+        return sum;
+    }
+
+    public static void delete(Path folder) {
+        Await.until(folder + " is deleted", () -> {
+            try (Stream<Path> all = Files.walk(folder)) {
+                for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(path);
+                }
+            } catch (UncheckedIOException | NoSuchFileException | DirectoryNotEmptyException changedMeanwhile) {
+                return !Files.exists(folder);
+            }
+            return !Files.exists(folder);
+        });
+    }
+
+    /** The directory and everything in it, as far as group or others have any permission on them. */
+    public static List<Path> openToOthers(Path directory) throws IOException {
+        List<Path> open = new ArrayList<>();
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path path : all.toList()) {
+                if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(path))
+                        .endsWith("------")) {
+                    open.add(path);
+                }
+            }
+        }
+        return open;
+    }
+}

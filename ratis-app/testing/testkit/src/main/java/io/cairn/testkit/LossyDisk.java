@@ -1,0 +1,161 @@
+package io.cairn.testkit;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A disk that can fill up, lose power, fail and stall: an ext4 image mounted on a directory. Needs root, a loop device and
+ * {@code perl}, which every Debian has. Thread-safe; operations are serialized.
+ */
+public final class LossyDisk implements AutoCloseable {
+    /**
+     * ext4 syncs every 5 s by default, but data that was not fsynced should be lost however late the power is cut.
+     * Errors remount the disk read-only, as on most systems.
+     */
+    private static final String OPTIONS = "loop,commit=600,errors=remount-ro";
+
+    /** Shuts ext4 down immediately (FS_IOC_SHUTDOWN) without flushing its journal (NOLOGFLUSH). */
+    private static final String CUT = "use Fcntl; for (@ARGV) { sysopen(my $disk, $_, O_RDONLY) or die;"
+            + " my $how = pack(\"L\", 2); ioctl($disk, 0x8004587D, $how) or die }";
+
+    private static final boolean POSSIBLE = Shell.isRoot()
+            && Shell.tried("test -e /dev/loop-control && perl -MFcntl -e 1 && mkfs.ext4 -V && fsfreeze --version")
+                    .well();
+
+    private static final Duration FAILS_TIMEOUT = Duration.ofSeconds(10);
+    private static final String FILL = "fill";
+
+    private final Path directory;
+    private final Path image;
+    private boolean mounted;
+    private boolean frozen;
+    private boolean full;
+    private boolean closed;
+
+    private LossyDisk(Path directory) {
+        this.directory = directory;
+        this.image = directory.resolveSibling(directory.getFileName() + ".disk");
+    }
+
+    /** Whether this machine supports lossy disks. */
+    public static boolean possible() {
+        return POSSIBLE;
+    }
+
+    /**
+     * Creates the directory and mounts an empty disk on it. The image file is placed next to the directory.
+     *
+     * @param mebibytes size of the file system; the image is sparse
+     */
+    public static LossyDisk on(Path directory, int mebibytes) {
+        LossyDisk disk = new LossyDisk(Directories.make(directory));
+        Shell.run("truncate -s " + mebibytes + "M '" + disk.image + "' && mkfs.ext4 -q -F -m 0 '" + disk.image + "'");
+        disk.mount();
+        Shell.run("chmod 700 '" + directory + "'");
+        return disk;
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** Makes the disk's current contents durable. */
+    public synchronized void sync() {
+        Shell.run("sync -f '" + directory + "'");
+    }
+
+    /** Cuts its power, as {@link #cut(Collection)}. */
+    public void cut() {
+        cut(List.of(this));
+    }
+
+    /**
+     * Cuts power to all the disks within microseconds, losing all unsynced data and directory entries. The disks stay
+     * mounted, and running processes get only I/O errors.
+     */
+    public static void cut(Collection<LossyDisk> disks) {
+        Shell.run("perl -e '" + CUT + "' "
+                + disks.stream().map(disk -> "'" + disk.directory + "'").collect(Collectors.joining(" ")));
+    }
+
+    /** Triggers a file system error, which makes the disk read-only. */
+    public synchronized void turnReadOnly() {
+        Shell.run("echo testkit > /sys/fs/ext4/$(basename $(findmnt -no SOURCE '" + directory + "'))/trigger_fs_error");
+        Await.until(
+                "no writes are possible in " + directory,
+                FAILS_TIMEOUT,
+                () -> !Shell.tried("touch '" + directory.resolve(FILL) + "'").well());
+    }
+
+    /** Syncs the disk, then blocks all writes and syncs until it is thawed. */
+    public synchronized void freeze() {
+        if (!closed) {
+            Shell.run("fsfreeze -f '" + directory + "'");
+            frozen = true;
+        }
+    }
+
+    public synchronized void thaw() {
+        if (frozen) {
+            Shell.run("fsfreeze -u '" + directory + "'");
+            frozen = false;
+        }
+    }
+
+    /** Uses up all free space. */
+    public synchronized void fill() {
+        full = true;
+        // dd is expected to fail once the disk is full.
+        Shell.tried("dd if=/dev/zero bs=64k of='" + directory.resolve(FILL) + "'");
+    }
+
+    /** Frees the space used by {@link #fill}. */
+    public synchronized void empty() {
+        full = false;
+        removeFill();
+    }
+
+    private void removeFill() {
+        Shell.run("rm -f '" + directory.resolve(FILL) + "'");
+    }
+
+    /**
+     * Checks and remounts the disk as on a reboot; the peer must be stopped. Mounts a copy of the image, because other
+     * peers' processes may still hold the old one, which would remain in its state after the cut.
+     */
+    public synchronized void powerOn() {
+        if (closed) {
+            return;
+        }
+        Shell.run("umount '" + directory + "' || umount -l '" + directory + "'");
+        mounted = false;
+        String copy = "'" + image + ".copy'";
+        Shell.run("cp --sparse=always '" + image + "' " + copy + " && mv " + copy + " '" + image + "'");
+        // Exit code 1: errors were found and fixed.
+        Shell.run("e2fsck -p '" + image + "' || test $? = 1");
+        mount();
+        if (!full) {
+            // The fill file's deletion may have been lost in the power cut, and nothing else would remove it.
+            removeFill();
+        }
+    }
+
+    private void mount() {
+        Shell.run("mount -o " + OPTIONS + " '" + image + "' '" + directory + "'");
+        mounted = true;
+    }
+
+    /** Unmounts the disk. Its contents remain in the image file. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        thaw();
+        if (mounted) {
+            Shell.tried("umount '" + directory + "' || umount -l '" + directory + "'");
+            mounted = false;
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.cairn.testkit;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * Creates a test's lossy disks and unmounts them afterwards. Register it before {@link Clusters}, so that it is cleaned
+ * up later.
+ */
+public final class LossyDisks implements BeforeEachCallback, AfterEachCallback {
+    /** Many times what a peer writes in a test. */
+    private static final int MEBIBYTES = 512;
+
+    private final List<LossyDisk> made = new ArrayList<>();
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        assumeTrue(
+                LossyDisk.possible(), "NOT RUN: cutting the power of a disk needs root, loop devices, ext4 and perl");
+    }
+
+    public LossyDisk on(Path directory) {
+        LossyDisk disk = LossyDisk.on(directory, MEBIBYTES);
+        made.add(disk);
+        return disk;
+    }
+
+    /** Mounts a disk on the data directory of a peer that has not started yet. */
+    public LossyDisk of(PeerProcess peer) {
+        return on(peer.data());
+    }
+
+    /** Cuts power to all disks. */
+    public void cut() {
+        LossyDisk.cut(made);
+    }
+
+    public void powerOn() {
+        made.forEach(LossyDisk::powerOn);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        made.forEach(LossyDisk::close);
+    }
+}

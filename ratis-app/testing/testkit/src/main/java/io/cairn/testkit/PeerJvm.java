@@ -1,0 +1,156 @@
+package io.cairn.testkit;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.JarFile;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The JVM that peers run in. Tests start hundreds of peers, so two things are prepared once: a class archive, which
+ * halves startup CPU time, and RocksDB's native library. The archive is recorded in a short run of a two-peer cluster,
+ * because every startup involves peer-to-peer traffic.
+ */
+public final class PeerJvm {
+    private static final Path TARGET = Path.of("target").toAbsolutePath();
+
+    /** Peers live for seconds: a small heap, no optimizing compiler, and no collection for class metadata. */
+    private static final List<String> JVM_FLAGS =
+            List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=96m");
+
+    /** As in the start scripts: suppresses stderr warnings about RocksDB's native library and Unsafe in Ratis. */
+    private static final List<String> QUIET = Runtime.version().feature() < 24
+            ? List.of()
+            : List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+
+    /** The class path without test classes: peers do not need them, and only jars can be archived. */
+    private static final String PATH = Stream.of(
+                    System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"))
+            .collect(Collectors.joining(File.pathSeparator));
+
+    /** From Java 25 on, the archive also holds method profiles and uses different flags. */
+    private static final boolean LEARNS = Runtime.version().feature() >= 25;
+
+    private static final String SAVE = LEARNS ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=";
+    private static final String USE = LEARNS ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
+
+    private static final List<String> JAVA = java(unpacked());
+    private static final List<String> ARCHIVE = archive();
+
+    private PeerJvm() {}
+
+    /** The command line for one of the server's main classes; the caller appends the arguments. */
+    public static List<String> command(String mainClass) {
+        return command(ARCHIVE, mainClass);
+    }
+
+    /** @param flags additional JVM flags */
+    static List<String> command(List<String> flags, String mainClass) {
+        return Stream.of(JAVA, flags, List.of("-cp", PATH, mainClass))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Flags that enable the archive; empty if there is no archive. */
+    static List<String> archived() {
+        return ARCHIVE;
+    }
+
+    private static List<String> java(Path libraries) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(JVM_FLAGS);
+        command.addAll(QUIET);
+        command.add("-Djava.library.path=" + libraries);
+        command.add("-Dlogback.configurationFile=" + Checkout.ROOT.resolve("conf/logback.xml"));
+        return List.copyOf(command);
+    }
+
+    /** Unpacks RocksDB's native library into a directory, as in the distribution, so that each start need not. */
+    private static Path unpacked() {
+        String arch = System.getProperty("os.arch").equals("amd64") ? "64" : "-" + System.getProperty("os.arch");
+        String name = "librocksdbjni-linux" + arch + ".so";
+        Path file = TARGET.resolve("native-" + ProcessHandle.current().pid()).resolve(name);
+        for (String entry : PATH.split(File.pathSeparator)) {
+            if (entry.contains("rocksdbjni")) {
+                try (JarFile jar = new JarFile(entry);
+                        InputStream library = jar.getInputStream(jar.getEntry(name))) {
+                    Files.createDirectories(file.getParent());
+                    Files.copy(library, file);
+                } catch (IOException e) {
+                    System.out.println("PeerJvm: peers start slowly: " + e);
+                }
+            }
+        }
+        // Deleted in the opposite order.
+        file.getParent().toFile().deleteOnExit();
+        file.toFile().deleteOnExit();
+        return file.getParent();
+    }
+
+    private static List<String> archive() {
+        if (Stream.of(PATH.split(File.pathSeparator)).anyMatch(entry -> Files.isDirectory(Path.of(entry)))) {
+            System.out.println("PeerJvm: not archived, because some are not in jars; peers start slowly");
+            return List.of();
+        }
+        Path file = TARGET.resolve("peer-classes.archive");
+        Path stamp = TARGET.resolve("peer-classes.inputs");
+        try (FileChannel lock = FileChannel.open(TARGET.resolve("peer-classes.lock"), CREATE, WRITE)) {
+            // The first build fork creates the archive for all. Timeouts bound how long it holds the lock.
+            lock.lock();
+            if (!Files.exists(stamp) || !Files.readString(stamp).equals(archiveInputs())) {
+                Files.deleteIfExists(stamp);
+                Files.deleteIfExists(file);
+                Path directory = Files.createTempDirectory("cairn-peer-classes");
+                load(directory, file);
+                Directories.delete(directory);
+                Files.writeString(stamp, archiveInputs());
+            }
+        } catch (IOException | RuntimeException | AssertionError e) {
+            System.out.println("PeerJvm: not archived: " + e);
+            return List.of();
+        }
+        // Java 25 would warn on stderr of a mismatch between its archive and the native access flag for RocksDB.
+        return Files.exists(file)
+                ? List.of("-Xlog:disable", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", USE + file)
+                : List.of();
+    }
+
+    /** An archive fits only the JVM and the jars that it was made with. */
+    private static String archiveInputs() {
+        return Stream.of(PATH.split(File.pathSeparator))
+                .map(jar -> jar + " " + new File(jar).lastModified())
+                .collect(Collectors.joining("\n", Runtime.version() + "\n", "\n"));
+    }
+
+    /** Runs a peer that archives its loaded classes to the file on exit. */
+    private static void load(Path directory, Path file) {
+        PeerProcess peer = new PeerProcess("n1", directory, Place.onLoopback());
+        PeerProcess partner = new PeerProcess("n2", directory, Place.onLoopback());
+        List<String> both = List.of("--initial-cluster=n1=" + peer.peerUrl() + ",n2=" + partner.peerUrl());
+        try (peer;
+                partner) {
+            peer.flags(both);
+            partner.flags(both);
+            peer.start(List.of(SAVE + file));
+            partner.start(List.of());
+            peer.awaitReady();
+            partner.awaitReady();
+            peer.client().put("k", "v");
+            peer.client().get("k");
+            peer.client().members();
+            peer.terminate();
+            peer.exitCode(Await.LONG);
+        }
+    }
+}

@@ -1,0 +1,267 @@
+package io.cairn.testkit;
+
+import com.google.protobuf.util.JsonFormat;
+import io.cairn.api.admin.PeerStatusResponse;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * One peer in its own process, run as an operator would but from the test class path. It can be killed, stopped, paused
+ * and restarted on the same addresses. One thread controls it; any thread may query it.
+ */
+public final class PeerProcess implements AutoCloseable {
+    /** A paused peer accepts the connection but never responds. */
+    private static final int STATUS_MILLIS = 3000;
+
+    private static final int TAIL_LINES = 60;
+    private static final int LAST_WORDS = 3;
+
+    /** Makes file permissions apply to root. The process stays root, so the class path stays readable. */
+    private static final String WITHOUT_PRIVILEGE =
+            "setpriv --inh-caps=-dac_override,-dac_read_search --bounding-set=-dac_override,-dac_read_search";
+
+    private final String name;
+    private final Path directory;
+    private final ChildProcess process;
+    private volatile Place place;
+    private volatile EtcdClient client;
+    private List<String> flags = List.of();
+    private List<String> jvm = List.of();
+    private boolean unprivileged;
+
+    /** @param directory holds the data directory and the logs of this peer */
+    public PeerProcess(String name, Path directory, Place place) {
+        this.name = name;
+        this.directory = directory;
+        this.place = place;
+        this.process = new ChildProcess(name);
+        this.client = new EtcdClient(place);
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** Its data directory. */
+    public Path data() {
+        return directory.resolve(name);
+    }
+
+    public Place place() {
+        return place;
+    }
+
+    public String peerUrl() {
+        return place.peerUrl();
+    }
+
+    /** Allocates a new peer URL, effective from the next start. */
+    public String newPeerUrl() {
+        place = place.withPeerPort(Ports.free());
+        return peerUrl();
+    }
+
+    /** Used from the next start on. */
+    public void flags(List<String> next) {
+        flags = List.copyOf(next);
+    }
+
+    public List<String> flags() {
+        return flags;
+    }
+
+    /** Further flags of its JVM, used from the next start on. */
+    public void jvm(String... next) {
+        jvm = List.of(next);
+    }
+
+    /** Whether {@link #dropPrivilege} works on this machine. */
+    public static boolean canDropPrivilege() {
+        return !Shell.isRoot() || Shell.tried(WITHOUT_PRIVILEGE + " true").well();
+    }
+
+    /** Sets whether file permissions apply to the peer even when tests run as root, from the next start. */
+    public void dropPrivilege(boolean drop) {
+        unprivileged = drop && Shell.isRoot();
+    }
+
+    /**
+     * Starts the process and returns at once.
+     *
+     * @param changed flags that are different this time
+     */
+    public void start(String... changed) {
+        start(PeerJvm.archived(), changed);
+    }
+
+    /** @param archive JVM flags for the class archive */
+    void start(List<String> archive, String... changed) {
+        client.close();
+        Directories.make(directory);
+        process.start(new ProcessBuilder(command(archive, changed)), stderr());
+        client = new EtcdClient(place);
+    }
+
+    private List<String> command(List<String> archive, String... changed) {
+        List<String> command = new ArrayList<>(place.prefix());
+        if (unprivileged) {
+            command.addAll(List.of(WITHOUT_PRIVILEGE.split(" ")));
+        }
+        List<String> ofJvm = new ArrayList<>(archive);
+        ofJvm.addAll(jvm);
+        ofJvm.add("-Dcairn.log.file=" + log());
+        command.addAll(PeerJvm.command(ofJvm, "io.cairn.server.PeerMain"));
+        Map<String, String> byName = new LinkedHashMap<>();
+        Stream.of(List.of("--name=" + name, "--data-dir=" + data()), place.flags(), flags, List.of(changed))
+                .flatMap(List::stream)
+                .forEach(flag -> byName.put(flag.substring(0, flag.indexOf('=')), flag));
+        command.addAll(byName.values());
+        return command;
+    }
+
+    private Path log() {
+        return directory.resolve(name + ".log");
+    }
+
+    private Path stderr() {
+        return directory.resolve(name + ".err");
+    }
+
+    /** The stdout and stderr of all runs so far. */
+    public String errors() {
+        return text(stderr());
+    }
+
+    /** The log of all runs so far. */
+    public String logged() {
+        return text(log());
+    }
+
+    private static String text(Path file) {
+        try {
+            return Files.exists(file) ? Files.readString(file) : "";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public boolean alive() {
+        return process.alive();
+    }
+
+    /** The peer's client, which is replaced on each start. */
+    public EtcdClient client() {
+        return client;
+    }
+
+    /** Works even while the client port is closed, but fails like a gRPC call on that port. */
+    public PeerStatusResponse status() {
+        PeerStatusResponse.Builder status = PeerStatusResponse.newBuilder();
+        try {
+            URLConnection page = url("/status").openConnection();
+            page.setConnectTimeout(STATUS_MILLIS);
+            page.setReadTimeout(STATUS_MILLIS);
+            try (InputStream body = page.getInputStream()) {
+                JsonFormat.parser().merge(new InputStreamReader(body, StandardCharsets.UTF_8), status);
+            }
+        } catch (IOException e) {
+            throw Status.UNAVAILABLE.withCause(e).asRuntimeException();
+        }
+        return status.build();
+    }
+
+    /** SIGKILL; returns when the process is gone. */
+    public void kill() {
+        process.kill();
+    }
+
+    /** SIGTERM. */
+    public void terminate() {
+        process.terminate();
+    }
+
+    /** SIGSTOP. */
+    public void pause() {
+        process.pause();
+    }
+
+    /** SIGCONT. */
+    public void resume() {
+        process.resume();
+    }
+
+    /** Takes a thread dump. */
+    public String threads() {
+        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+        return Shell.tried("'" + jcmd + "' " + process.pid() + " Thread.print").said();
+    }
+
+    /** Waits for the process to end by itself; fails when it still runs after that time. */
+    public int exitCode(Duration within) {
+        return process.exitCode(within);
+    }
+
+    /** Waits until the peer reports that it is ready. */
+    public void awaitReady() {
+        Await.until(() -> name + " is ready" + (alive() ? "" : "; " + end()), Await.LONG, () -> status().getReady());
+        client.awaitConnected();
+    }
+
+    /** Describes the exit briefly enough for a one-line failure summary when test output is truncated. */
+    private String end() {
+        List<String> said = errors().lines().toList();
+        return "it ended with " + exitCode(Duration.ZERO) + ", saying "
+                + said.subList(Math.max(0, said.size() - LAST_WORDS), said.size());
+    }
+
+    /** Fetches a path from the peer's HTTP port. */
+    public String page(String path) {
+        try (InputStream body = url(path).openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private URL url(String path) throws MalformedURLException {
+        return URI.create(place.httpUrl() + path).toURL();
+    }
+
+    /** Deletes the data directory. The peer must be stopped. */
+    public void wipe() {
+        if (alive()) {
+            throw new IllegalStateException(name + " runs");
+        }
+        Directories.delete(data());
+    }
+
+    /** The tail of the log, for diagnosing failures. */
+    public String tail() {
+        List<String> lines = logged().lines().toList();
+        String log = String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
+        return "==== " + name + (alive() ? " (running)" : " (ended)") + " ====\n" + log + "\n---- " + name
+                + ", standard error ----\n" + errors();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        process.close();
+    }
+}

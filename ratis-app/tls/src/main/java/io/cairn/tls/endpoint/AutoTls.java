@@ -1,0 +1,91 @@
+package io.cairn.tls.endpoint;
+
+import io.cairn.tls.Authority;
+import io.cairn.tls.Authority.Issued;
+import io.cairn.tls.Pem;
+import io.cairn.tls.Profile;
+import io.cairn.tls.endpoint.TlsFiles.AllowedCertificates;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Generates a certificate for a client port that has none, and a CA that clients can trust. */
+public final class AutoTls {
+    private static final String OWNER_ONLY = "rw-------";
+    private static final String FOR_ALL = "rw-r--r--";
+
+    /** Same as etcd's default. */
+    private static final Duration VALID = Duration.ofDays(365);
+
+    /** A certificate that expires sooner than this is regenerated at startup. */
+    private static final Duration LEFT_MIN = Duration.ofDays(90);
+
+    private static final Logger LOG = LoggerFactory.getLogger(AutoTls.class);
+
+    private AutoTls() {}
+
+    /**
+     * Generates the files unless they exist, are intact and are not close to expiry.
+     *
+     * @param hosts the hosts that clients use to reach the port
+     */
+    public static void provide(TlsFiles files, List<String> hosts) throws IOException {
+        if (isGood(files, hosts)) {
+            return;
+        }
+        Path directory =
+                Files.createDirectories(files.certificate().toAbsolutePath().getParent());
+        Authority authority = Authority.create("Cairn --auto-tls", VALID);
+        Issued port = authority.issue(Profile.ofPeer("cairn", hosts, VALID));
+        Path trusted = directory.resolve("ca.pem");
+        write(trusted, Pem.text(List.of(authority.own().certificate())), FOR_ALL);
+        write(files.key(), Pem.text(port.key()), OWNER_ONLY);
+        write(files.certificate(), Pem.text(List.of(port.certificate())), FOR_ALL);
+        LOG.info("made a certificate for the client port; clients can trust {}", trusted);
+    }
+
+    private static boolean isGood(TlsFiles files, List<String> hosts) {
+        try {
+            TlsFiles pair = new TlsFiles(files.certificate(), files.key(), null, null, false, AllowedCertificates.ANY);
+            X509Certificate own = Credentials.of(TlsContents.of(pair), AllowedCertificates.ANY, null)
+                    .chain()
+                    .get(0);
+            for (String host : hosts) {
+                new AllowedHosts(Set.of(host)).check(new X509Certificate[] {own});
+            }
+            return own.getNotAfter().toInstant().isAfter(Instant.now().plus(LEFT_MIN));
+        } catch (IOException | CertificateException notYet) {
+            return false;
+        }
+    }
+
+    /** Replaces the file atomically. One that a power loss undoes is checked at the next start. */
+    private static void write(Path file, String text, String permissions) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(next);
+        Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)));
+        try (FileChannel out = FileChannel.open(next, StandardOpenOption.WRITE)) {
+            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+            while (bytes.hasRemaining()) {
+                out.write(bytes);
+            }
+            out.force(true);
+        }
+        Files.setPosixFilePermissions(next, PosixFilePermissions.fromString(permissions));
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+}

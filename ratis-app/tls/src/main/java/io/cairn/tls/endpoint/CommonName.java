@@ -1,0 +1,41 @@
+package io.cairn.tls.endpoint;
+
+import java.security.cert.X509Certificate;
+import javax.naming.InvalidNameException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+
+/** Extracts a certificate's common name. */
+public final class CommonName {
+    private CommonName() {}
+
+    /** The common name of the remote certificate; empty if there is no certificate or no common name. */
+    public static String of(SSLSession session) {
+        try {
+            return of((X509Certificate) session.getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException showedNone) {
+            return "";
+        }
+    }
+
+    /** If there are several common names, the last one wins, as in Go. */
+    static String of(X509Certificate certificate) {
+        String last = "";
+        try {
+            // Iterates in certificate order, which differs from the order in the string.
+            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                Attribute name = part.toAttributes().get("CN");
+                last = name == null ? last : String.valueOf(name.get(name.size() - 1));
+            }
+            return last;
+        } catch (InvalidNameException e) {
+            return "";
+        } catch (NamingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

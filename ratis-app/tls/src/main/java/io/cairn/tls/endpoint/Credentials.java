@@ -1,0 +1,133 @@
+package io.cairn.tls.endpoint;
+
+import io.cairn.tls.Pem;
+import io.cairn.tls.endpoint.TlsFiles.AllowedCertificates;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A port's identity and trust material, as loaded from its files at one moment.
+ *
+ * @param chain begins with the port's own certificate
+ * @param revocations null if none are known
+ */
+record Credentials(
+        List<X509Certificate> chain,
+        X509ExtendedKeyManager keys,
+        X509ExtendedTrustManager trust,
+        @Nullable Revocations revocations) {
+    /** For a key store that is never persisted. */
+    private static final char[] PASSWORD = "memory".toCharArray();
+
+    /**
+     * @param before the revocations in force so far, if any
+     * @throws IOException with the file and a human-readable reason
+     */
+    static Credentials of(TlsContents contents, AllowedCertificates allowed, @Nullable Revocations before)
+            throws IOException {
+        List<X509Certificate> chain = contents.certificate().read(Pem::certificates);
+        PublicKey publicKey = chain.get(0).getPublicKey();
+        PrivateKey key = contents.key().read(pem -> Pem.privateKey(pem, publicKey.getAlgorithm()));
+        try {
+            if (!fits(key, publicKey)) {
+                throw new IOException(contents.key().path() + ": private key does not match public key of "
+                        + contents.certificate().path());
+            }
+            X509ExtendedTrustManager authorities = authorities(contents);
+            Revocations revocations = contents.revocations() == null
+                    ? null
+                    : contents.revocations()
+                            .read(bytes -> Revocations.read(bytes, List.of(authorities.getAcceptedIssuers()), before));
+            return new Credentials(chain, keys(chain, key), stricter(authorities, allowed, revocations), revocations);
+        } catch (GeneralSecurityException e) {
+            throw new IOException(contents.certificate().path() + " cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /** Whether the public key verifies the private key's signature. */
+    private static boolean fits(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
+        String algorithm = switch (publicKey.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> publicKey.getAlgorithm();
+        };
+        byte[] anything = {1, 2, 3};
+        Signature signature = Signature.getInstance(algorithm);
+        signature.initSign(key);
+        signature.update(anything);
+        byte[] signed = signature.sign();
+        signature.initVerify(publicKey);
+        signature.update(anything);
+        return signature.verify(signed);
+    }
+
+    private static X509ExtendedKeyManager keys(List<X509Certificate> chain, PrivateKey key)
+            throws GeneralSecurityException, IOException {
+        KeyStore store = emptyStore();
+        store.setKeyEntry("port", key, PASSWORD, chain.toArray(X509Certificate[]::new));
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(store, PASSWORD);
+        return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
+    }
+
+    private static X509ExtendedTrustManager authorities(TlsContents contents)
+            throws GeneralSecurityException, IOException {
+        KeyStore store = null;
+        if (contents.authorities() != null) {
+            store = emptyStore();
+            for (X509Certificate authority : contents.authorities().read(Pem::certificates)) {
+                store.setCertificateEntry(String.valueOf(store.size()), authority);
+            }
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        // A null store selects the system's default trust store.
+        factory.init(store);
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+
+    private static X509ExtendedTrustManager stricter(
+            X509ExtendedTrustManager authorities, AllowedCertificates allowed, @Nullable Revocations revocations) {
+        List<StricterTrust.Rule> rules = new ArrayList<>();
+        if (!allowed.names().isEmpty()) {
+            rules.add(new AllowedNames(allowed.names()));
+        }
+        if (!allowed.hosts().isEmpty()) {
+            rules.add(new AllowedHosts(allowed.hosts()));
+        }
+        if (revocations != null) {
+            rules.add(revocations);
+        }
+        return new StricterTrust(authorities, rules);
+    }
+
+    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        return store;
+    }
+
+    /** Accepts only certificates with one of these common names. */
+    record AllowedNames(Set<String> names) implements StricterTrust.Rule {
+        @Override
+        public void check(X509Certificate[] chain) throws CertificateException {
+            String name = CommonName.of(chain[0]);
+            if (!names.contains(name)) {
+                throw new CertificateException("common name '" + name + "' is not allowed here");
+            }
+        }
+    }
+}

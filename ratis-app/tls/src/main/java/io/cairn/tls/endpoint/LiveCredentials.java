@@ -1,0 +1,178 @@
+package io.cairn.tls.endpoint;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The credentials of one port. Polls their files every few seconds. The certificate with its key, the CAs and the
+ * revocation lists are reloaded independently, so that one broken file cannot keep a removed CA or a revoked certificate
+ * trusted. Thread-safe.
+ */
+public final class LiveCredentials implements AutoCloseable {
+    /** Polling reads only a few kilobytes, and certificates are renewed hours before expiry, not seconds. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
+
+    /** Tools renew certificates earlier than this, so an operator should investigate. */
+    private static final Duration WARN_BEFORE_END = Duration.ofDays(14);
+
+    private static final Duration WARN_INTERVAL = Duration.ofDays(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LiveCredentials.class);
+
+    private final String port;
+    private final TlsFiles files;
+    private final ScheduledExecutorService polls = DaemonThreads.scheduler("cairn-certificates");
+    private TlsContents seen;
+    private volatile Credentials current;
+    private volatile String keptOld = "";
+    private Instant warned = Instant.MIN;
+    private volatile Consumer<Credentials> changed = before -> {};
+
+    private LiveCredentials(String port, TlsFiles files) throws IOException {
+        this.port = port;
+        this.files = files;
+        this.seen = TlsContents.of(files);
+        this.current = Credentials.of(seen, files.allowed(), null);
+        warnOfEnd(Instant.now());
+    }
+
+    /**
+     * Loads the files and starts polling them.
+     *
+     * @param port the name used in messages: client or peer
+     * @throws IOException with a one-line message for the operator when a file is missing, unreadable, or does not
+     *     match the others
+     */
+    public static LiveCredentials open(String port, TlsFiles files) throws IOException {
+        LiveCredentials opened = new LiveCredentials(port, files);
+        opened.polls.scheduleWithFixedDelay(
+                opened::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        return opened;
+    }
+
+    Credentials current() {
+        return current;
+    }
+
+    /** Sets the action to run after every reload, replacing any earlier one. It gets the old credentials, and must not block. */
+    void onChange(Consumer<Credentials> action) {
+        changed = action;
+    }
+
+    /** Whether the common name of a client's certificate is its user. */
+    public boolean namesUsers() {
+        return files.namesUsers();
+    }
+
+    /** Whether the remote side must present a certificate. */
+    public boolean asksForCertificate() {
+        return files.asksForCertificate();
+    }
+
+    /** Why the current files could not be loaded; empty if they were. */
+    String keptOld() {
+        return keptOld;
+    }
+
+    /** Days until the port's own certificate expires; negative once expired. */
+    public double daysLeft() {
+        Duration left = Duration.between(Instant.now(), end());
+        return (double) left.toSeconds() / Duration.ofDays(1).toSeconds();
+    }
+
+    private Instant end() {
+        // An issuer may expire first, which invalidates the chain.
+        return current.chain().stream()
+                .map(X509Certificate::getNotAfter)
+                .min(Date::compareTo)
+                .orElseThrow()
+                .toInstant();
+    }
+
+    /** Reads some of the files again. */
+    private interface Part {
+        TlsContents reread(TlsContents old) throws IOException;
+    }
+
+    private void poll() {
+        Credentials next = current;
+        List<String> faults = new ArrayList<>();
+        for (Part part : List.<Part>of(
+                TlsContents::rereadPair, TlsContents::rereadAuthorities, TlsContents::rereadRevocations)) {
+            try {
+                TlsContents found = part.reread(seen);
+                if (!found.equals(seen)) {
+                    next = Credentials.of(found, files.allowed(), next.revocations());
+                    seen = found;
+                }
+            } catch (IOException | RuntimeException e) {
+                faults.add(String.valueOf(e.getMessage()));
+            }
+        }
+        if (next != current) {
+            use(next);
+        }
+        stay(String.join("; ", faults));
+        warnOfEnd(Instant.now());
+    }
+
+    private void use(Credentials next) {
+        Credentials before = current;
+        current = next;
+        warned = Instant.MIN;
+        LOG.info("the {} port has new certificates; its own is good until {}", port, end());
+        try {
+            changed.accept(before);
+        } catch (RuntimeException e) {
+            // An exception would end the polling for good.
+            LOG.error("cannot check the open connections of the {} port", port, e);
+        }
+    }
+
+    /** Logs the fault once rather than on every poll. */
+    private void stay(String fault) {
+        if (!fault.isEmpty() && !fault.equals(keptOld)) {
+            LOG.warn("the {} port keeps the old contents of a file: {}", port, fault);
+        }
+        keptOld = fault;
+    }
+
+    private void warnOfEnd(Instant now) {
+        if (!warned.isBefore(now.minus(WARN_INTERVAL))) {
+            return;
+        }
+        if (end().isBefore(now.plus(WARN_BEFORE_END))) {
+            LOG.warn("the certificate of the {} port, {}, ends on {}: renew it", port, files.certificate(), end());
+            warned = now;
+        }
+        Revocations revocations = current.revocations();
+        if (revocations != null && !revocations.verified()) {
+            LOG.warn(
+                    "no trusted CA has signed the revocation list of the {} port, {}; it applies nonetheless",
+                    port,
+                    files.revocations());
+            warned = now;
+        }
+        if (revocations != null && revocations.nextUpdate().filter(now::isAfter).isPresent()) {
+            // The list is still enforced: listed certificates are rejected, all others accepted.
+            LOG.warn("the revocation list of the {} port, {}, is out of date: renew it", port, files.revocations());
+            warned = now;
+        }
+    }
+
+    @Override
+    public void close() {
+        polls.shutdownNow();
+    }
+}

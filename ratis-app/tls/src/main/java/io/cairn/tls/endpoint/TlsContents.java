@@ -1,0 +1,90 @@
+package io.cairn.tls.endpoint;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The files of one port, read at one moment. Compared byte for byte. */
+record TlsContents(
+        Content certificate,
+        Content key,
+        @Nullable Content authorities,
+        @Nullable Content revocations) {
+    /** @throws IOException with the file and a human-readable reason */
+    static TlsContents of(TlsFiles files) throws IOException {
+        return new TlsContents(
+                Content.of(files.certificate()),
+                Content.of(files.key()),
+                optional(files.authorities()),
+                optional(files.revocations()));
+    }
+
+    /** Reads the certificate and its key again. */
+    TlsContents rereadPair() throws IOException {
+        return new TlsContents(certificate.reread(), key.reread(), authorities, revocations);
+    }
+
+    TlsContents rereadAuthorities() throws IOException {
+        return new TlsContents(certificate, key, authorities == null ? null : authorities.reread(), revocations);
+    }
+
+    TlsContents rereadRevocations() throws IOException {
+        return new TlsContents(certificate, key, authorities, revocations == null ? null : revocations.reread());
+    }
+
+    private static @Nullable Content optional(@Nullable Path path) throws IOException {
+        return path == null ? null : Content.of(path);
+    }
+
+    /** Parses the bytes of a file. */
+    interface Reader<T> {
+        T read(byte[] bytes) throws IOException;
+    }
+
+    /** One file. */
+    record Content(Path path, byte[] bytes) {
+        static Content of(Path path) throws IOException {
+            try {
+                return new Content(path, Files.readAllBytes(path));
+            } catch (NoSuchFileException e) {
+                throw new IOException(path + ": no such file", e);
+            } catch (AccessDeniedException e) {
+                throw new IOException(path + ": permission denied", e);
+            } catch (IOException e) {
+                throw new IOException(path + " cannot be read: " + e.getMessage(), e);
+            }
+        }
+
+        Content reread() throws IOException {
+            return of(path);
+        }
+
+        <T> T read(Reader<T> reader) throws IOException {
+            try {
+                return reader.read(bytes);
+            } catch (IOException e) {
+                throw new IOException(path + ": " + e.getMessage(), e);
+            }
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Content content && path.equals(content.path) && Arrays.equals(bytes, content.bytes);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(bytes);
+        }
+
+        /** Without the bytes, which may be a key. */
+        @Override
+        public String toString() {
+            return path.toString();
+        }
+    }
+}

@@ -1,0 +1,242 @@
+package io.cairn.tls.endpoint;
+
+import io.cairn.common.LogThrottle;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import java.security.PublicKey;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** TLS for the connections of one port, and for those that a peer opens to other peers. Thread-safe. */
+public final class TlsEndpoint {
+    /** Same as etcd. */
+    private static final long HANDSHAKE_SECONDS = 10;
+
+    /**
+     * Order matters: a client that offers both, like curl, wants JSON, which is served over HTTP/1 only. gRPC clients
+     * offer only HTTP/2.
+     */
+    private static final ApplicationProtocolConfig APPLICATIONS = new ApplicationProtocolConfig(
+            Protocol.ALPN,
+            SelectorFailureBehavior.NO_ADVERTISE,
+            SelectedListenerFailureBehavior.ACCEPT,
+            "http/1.1",
+            "h2");
+
+    /** The JDK's name for the key exchange of TLS 1.3, which is independent of the certificate. */
+    private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
+
+    private static final int P_384_BITS = 384;
+
+    /** The TLS 1.2 suites that BoringSSL is sure to support. Given others, it would silently offer none. */
+    private static final Pattern USUAL_SUITE = Pattern.compile("TLS_ECDHE_.*_(GCM|POLY1305)_.*");
+
+    private static final Logger LOG = LoggerFactory.getLogger(TlsEndpoint.class);
+    private static final LogThrottle THROTTLE = new LogThrottle();
+
+    private final LiveCredentials credentials;
+    private final TlsProtocols protocols;
+    private final long resumeSeconds;
+    private final Map<Channel, Remote> remotes = new ConcurrentHashMap<>();
+    private final Context server = new Context(this::serverSide);
+    private final Context client = new Context(this::clientSide);
+
+    /** TLS sessions resume only within one context, so a new context revalidates all clients. */
+    private record Made(Credentials of, SslContext context) {}
+
+    /** The other side of an open connection. */
+    private record Remote(X509Certificate[] chain, boolean isServer) {}
+
+    /** A resumed session presents no certificate and would readmit a peer whose own has expired; 1 s is the minimum. */
+    public static TlsEndpoint forPeers(LiveCredentials credentials, TlsProtocols protocols) {
+        return new TlsEndpoint(credentials, protocols, 1);
+    }
+
+    public TlsEndpoint(LiveCredentials credentials, TlsProtocols protocols) {
+        this(credentials, protocols, 0);
+    }
+
+    /** @param resumeSeconds how long a session can be resumed; 0 for the library's default */
+    private TlsEndpoint(LiveCredentials credentials, TlsProtocols protocols, long resumeSeconds) {
+        this.resumeSeconds = resumeSeconds;
+        this.credentials = credentials;
+        this.protocols = protocols;
+        credentials.onChange(this::closeUntrusted);
+    }
+
+    /** Whether the common name of a client's certificate is its user. */
+    public boolean namesUsers() {
+        return credentials.namesUsers();
+    }
+
+    /** Creates the handler for an accepted connection. */
+    public SslHandler serverHandler(ByteBufAllocator allocator) throws SSLException {
+        return timed(server.current().newHandler(allocator));
+    }
+
+    /** Creates the handler for an outgoing connection. The server's certificate must be valid for the host. */
+    public SslHandler clientHandler(ByteBufAllocator allocator, String host, int port) throws SSLException {
+        return timed(client.current().newHandler(allocator, host, port));
+    }
+
+    private static SslHandler timed(SslHandler handler) {
+        handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+        return handler;
+    }
+
+    /** Adds the handler to a connection, and calls {@link #connected} after its handshake. */
+    public void secure(Channel connection, SslHandler handler) {
+        handler.handshakeFuture().addListener(handshake -> {
+            if (handshake.isSuccess()) {
+                connected(connection, handler.engine());
+            }
+        });
+        connection.pipeline().addFirst(handler);
+    }
+
+    /** Records the other side's certificate chain, so that its connection is closed once that is no longer trusted. */
+    public void connected(Channel connection, SSLEngine engine) {
+        Remote remote;
+        try {
+            remote = new Remote(Revocations.shown(engine.getSession()), engine.getUseClientMode());
+        } catch (SSLPeerUnverifiedException showedNone) {
+            return;
+        }
+        remotes.put(connection, remote);
+        connection.closeFuture().addListener(closed -> remotes.remove(connection));
+        // The files may have changed since the handshake checked them.
+        closeIfUntrusted(connection, remote, true);
+    }
+
+    /** Validates chains anew only if a CA was removed: a routine renewal must not end connections that have outlived their certificate. */
+    private void closeUntrusted(Credentials before) {
+        boolean removed = !List.of(credentials.current().trust().getAcceptedIssuers())
+                .containsAll(List.of(before.trust().getAcceptedIssuers()));
+        remotes.forEach((connection, remote) -> closeIfUntrusted(connection, remote, removed));
+    }
+
+    private void closeIfUntrusted(Channel connection, Remote remote, boolean validate) {
+        Credentials current = credentials.current();
+        try {
+            if (validate && remote.isServer()) {
+                current.trust().checkServerTrusted(remote.chain(), ANY_KEY_EXCHANGE);
+            } else if (validate) {
+                current.trust().checkClientTrusted(remote.chain(), ANY_KEY_EXCHANGE);
+            } else if (current.revocations() != null) {
+                current.revocations().check(remote.chain());
+            }
+        } catch (CertificateException untrusted) {
+            THROTTLE.log(
+                    LOG::warn,
+                    "closed the connection of " + connection.remoteAddress() + ": " + untrusted.getMessage());
+            abort(connection);
+        }
+    }
+
+    /** Bypasses the handlers: HTTP/2 would wait for open streams to end, and TLS for the other side to read. */
+    private static void abort(Channel connection) {
+        ChannelHandlerContext first = connection.pipeline().firstContext();
+        if (first != null) {
+            first.close();
+        }
+    }
+
+    /** One side's context, rebuilt when the credentials change. */
+    private final class Context {
+        private final Function<Credentials, SslContextBuilder> side;
+        private volatile @Nullable Made made;
+
+        Context(Function<Credentials, SslContextBuilder> side) {
+            this.side = side;
+        }
+
+        SslContext current() throws SSLException {
+            Credentials current = credentials.current();
+            Made last = made;
+            if (last == null || last.of() != current) {
+                last = new Made(current, build(current));
+                made = last;
+            }
+            return last.context();
+        }
+
+        private SslContext build(Credentials current) throws SSLException {
+            return side.apply(current)
+                    .trustManager(current.trust())
+                    .sessionTimeout(resumeSeconds)
+                    .sslProvider(provider(current))
+                    .protocols(protocols.versions())
+                    .ciphers(cipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
+                    .build();
+        }
+    }
+
+    private SslContextBuilder serverSide(Credentials current) {
+        return SslContextBuilder.forServer(current.keys())
+                .clientAuth(credentials.asksForCertificate() ? ClientAuth.REQUIRE : ClientAuth.NONE)
+                .applicationProtocolConfig(APPLICATIONS);
+    }
+
+    private SslContextBuilder clientSide(Credentials current) {
+        return SslContextBuilder.forClient().keyManager(current.keys()).endpointIdentificationAlgorithm("HTTPS");
+    }
+
+    /** BoringSSL is faster, especially after startup, but supports less than Go's TLS and the JDK's. */
+    private SslProvider provider(Credentials current) {
+        Stream<X509Certificate> certificates = credentials.asksForCertificate()
+                ? Stream.concat(
+                        current.chain().stream(), Stream.of(current.trust().getAcceptedIssuers()))
+                : current.chain().stream();
+        boolean fits = OpenSsl.isAvailable()
+                && protocols.cipherSuites().stream().allMatch(USUAL_SUITE.asMatchPredicate())
+                && certificates.map(Certificate::getPublicKey).allMatch(TlsEndpoint::isUsual);
+        return fits ? SslProvider.OPENSSL : SslProvider.JDK;
+    }
+
+    /** Whether BoringSSL accepts signatures by such a key: RSA, P-256 or P-384. */
+    private static boolean isUsual(PublicKey key) {
+        return key instanceof RSAPublicKey
+                || key instanceof ECPublicKey curve
+                        && curve.getParams().getCurve().getField().getFieldSize() <= P_384_BITS;
+    }
+
+    /** As in Go, the TLS 1.3 suites are all secure and not configurable. Only older suites name a key exchange. */
+    private List<String> cipherSuites() {
+        if (protocols.cipherSuites().isEmpty()) {
+            return Http2SecurityUtil.CIPHERS;
+        }
+        Stream<String> newer = protocols.versions().contains("TLSv1.3")
+                ? Http2SecurityUtil.CIPHERS.stream().filter(suite -> !suite.contains("_WITH_"))
+                : Stream.empty();
+        return Stream.concat(newer, protocols.cipherSuites().stream()).toList();
+    }
+}

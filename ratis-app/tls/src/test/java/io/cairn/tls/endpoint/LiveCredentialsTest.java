@@ -1,0 +1,99 @@
+package io.cairn.tls.endpoint;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.tls.Authority;
+import io.cairn.tls.Authority.Issued;
+import io.cairn.tls.Pem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LiveCredentialsTest {
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    @TempDir
+    Path directory;
+
+    private TestCertificates certificates;
+
+    @BeforeEach
+    void write() throws IOException {
+        certificates = new TestCertificates(directory);
+    }
+
+    @Test
+    void shouldTakeANewPairOnceItIsWhole() throws Exception {
+        try (LiveCredentials live = LiveCredentials.open("client", certificates.withClientCertificates(false))) {
+            X509Certificate old = live.current().chain().get(0);
+            assertEquals(30, live.daysLeft(), 0.1);
+            Issued next = certificates.client("next");
+            certificates.replace("port.pem", Pem.text(List.of(next.certificate())));
+            await(() -> live.keptOld().contains("private key does not match public key"));
+            assertEquals(old, live.current().chain().get(0));
+            certificates.replace("port.key", Pem.text(next.key()));
+            await(() -> live.current().chain().get(0).equals(next.certificate()));
+            await(() -> live.keptOld().isEmpty());
+            Files.delete(directory.resolve("ca.pem"));
+            await(() -> live.keptOld().endsWith("ca.pem: no such file"));
+            assertEquals(next.certificate(), live.current().chain().get(0));
+        }
+    }
+
+    @Test
+    void shouldLiftNoRevocationForAListOfAnotherAuthority() throws Exception {
+        TlsFiles files = certificates.withRevocations();
+        Issued lost = certificates.client("lost");
+        certificates.revoke(lost);
+        try (LiveCredentials live = LiveCredentials.open("client", files)) {
+            Duration day = Duration.ofDays(1);
+            certificates.replace(
+                    "crl.pem", Pem.text(Authority.create("test", day).revoke(List.of(), day)));
+
+            await(() -> !live.current().revocations().verified());
+            X509Certificate[] chain = {lost.certificate()};
+            assertThrows(
+                    CertificateException.class, () -> live.current().trust().checkClientTrusted(chain, "EC"));
+        }
+    }
+
+    @Test
+    void shouldSayWhatKeepsItFromStarting() throws IOException {
+        TlsFiles files = certificates.withClientCertificates(true);
+        certificates.replace("port.key", Pem.text(certificates.client("other").key()));
+        assertMistake(files, "port.key: private key does not match public key of " + files.certificate());
+        certificates.replace("port.key", "");
+        assertMistake(files, "port.key: no private key in PEM is in it");
+        certificates.renew();
+        certificates.replace("ca.pem", "nothing");
+        assertMistake(files, "ca.pem: no certificate in PEM is in it");
+        Files.delete(directory.resolve("port.pem"));
+        assertMistake(files, "port.pem: no such file");
+    }
+
+    private void assertMistake(TlsFiles files, String message) {
+        assertEquals(
+                directory + "/" + message,
+                assertThrows(IOException.class, () -> LiveCredentials.open("client", files))
+                        .getMessage());
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        long deadline = System.nanoTime() + WAIT_NANOS;
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() < deadline, "waited too long");
+            Thread.sleep(20);
+        }
+    }
+}

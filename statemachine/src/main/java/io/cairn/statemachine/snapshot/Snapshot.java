@@ -1,0 +1,46 @@
+package io.cairn.statemachine.snapshot;
+
+import io.cairn.statemachine.Position;
+import java.nio.file.Path;
+
+/**
+ * A complete, immutable snapshot. Its directory exists while it is pinned or retained.
+ *
+ * @param directory holds {@code manifest} and {@code files/}
+ */
+public record Snapshot(Path directory, Manifest manifest) {
+    /** Name of the directory with the store's files. */
+    public static final String FILES = "files";
+
+    /** The files include every entry up to this position, and possibly later ones. */
+    public Position lastIncluded() {
+        return manifest.info().position();
+    }
+
+    /** The store's files. Never write here; open a copy instead. */
+    public Path files() {
+        return directory.resolve(FILES);
+    }
+
+    /** Sum of the files' sizes; less on disk, where hard links are shared. */
+    public long bytes() {
+        return manifest.bytes();
+    }
+
+    /**
+     * What a snapshot is guaranteed to cover. Its files may also hold later entries, which replay skips.
+     *
+     * @param position every entry up to it is in the files
+     * @param revision the store's revision when the claim was taken
+     * @param createdMillis the creating peer's wall clock, in epoch milliseconds; only for display and computing ages
+     * @param clusterId the owning cluster; the caller is responsible for checking it
+     */
+    public record SnapshotInfo(Position position, long revision, long createdMillis, long clusterId) {
+        public SnapshotInfo {
+            if (position.term() < 0 || position.index() < 0 || revision < 0 || createdMillis < 0) {
+                throw new IllegalArgumentException("a claim has no negative numbers: " + position + ", revision "
+                        + revision + ", created " + createdMillis);
+            }
+        }
+    }
+}

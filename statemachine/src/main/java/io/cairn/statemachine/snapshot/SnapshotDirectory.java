@@ -1,0 +1,178 @@
+package io.cairn.statemachine.snapshot;
+
+import io.cairn.statemachine.CrashPoint;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.statemachine.snapshot.SnapshotStore.SnapshotSource;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshot directory: {@code <term>_<index>} are snapshots, {@code *.tmp} are partly written or deleted,
+ * {@code *.corrupt} are quarantined; anything else is ignored. Not thread-safe.
+ */
+final class SnapshotDirectory {
+    private static final String TMP = ".tmp";
+    private static final String CORRUPT = ".corrupt";
+
+    /** Enough for diagnosis; more would hold disk space for files that the store dropped long ago. */
+    private static final int MAX_SET_ASIDE = 2;
+
+    private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}_\\d{19}");
+
+    private final Path dir;
+
+    SnapshotDirectory(Path dir) {
+        this.dir = dir;
+    }
+
+    /** The directory's contents when it was opened. */
+    record Found(List<Snapshot> snapshots, List<CorruptSnapshotException> problems) {
+        Found {
+            snapshots = List.copyOf(snapshots);
+            problems = List.copyOf(problems);
+        }
+    }
+
+    Found open() throws IOException {
+        DurableDirectories.makeDirectory(dir);
+        removeHalfMade();
+        List<Snapshot> snapshots = new ArrayList<>();
+        List<CorruptSnapshotException> problems = new ArrayList<>();
+        for (String name : DurableDirectories.names(dir)) {
+            Path directory = dir.resolve(name);
+            if (SNAPSHOT.matcher(name).matches() && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+                try {
+                    snapshots.add(load(directory, name));
+                } catch (CorruptSnapshotException e) {
+                    problems.add(new CorruptSnapshotException(e.file(), e.reason() + ", in " + directory, e));
+                    setAside(directory);
+                }
+            }
+        }
+        return new Found(snapshots, problems);
+    }
+
+    private static Snapshot load(Path directory, String name) throws IOException {
+        Manifest manifest = Manifest.read(directory.resolve(Manifest.NAME));
+        Position position = manifest.info().position();
+        if (!name.equals(name(position))) {
+            throw new CorruptSnapshotException(Manifest.NAME, "claims " + position + ", unlike its directory's name");
+        }
+        Verification.shape(directory, manifest);
+        return new Snapshot(directory, manifest);
+    }
+
+    @Nullable
+    Snapshot create(SnapshotInfo info, SnapshotSource source, Checksums sums, BooleanSupplier abort)
+            throws IOException {
+        try (HalfMade tmp = new HalfMade(dir.resolve(name(info.position()) + TMP))) {
+            DurableDirectories.delete(tmp.path);
+            Files.createDirectory(tmp.path);
+            CrashPoint.SNAPSHOT_BEGUN.reached();
+            Manifest manifest = fill(tmp.path, info, source, sums);
+            return abort.getAsBoolean() ? null : publish(tmp.path, manifest);
+        }
+    }
+
+    /** Deleted on close, unless publishing has renamed it. */
+    private record HalfMade(Path path) implements Closeable {
+        @Override
+        public void close() throws IOException {
+            DurableDirectories.delete(path);
+        }
+    }
+
+    /** Writes the manifest last, so that its presence implies that all files are durable. */
+    private static Manifest fill(Path tmp, SnapshotInfo info, SnapshotSource source, Checksums sums)
+            throws IOException {
+        Path files = tmp.resolve(Snapshot.FILES);
+        source.writeTo(files);
+        CrashPoint.SNAPSHOT_LINKED.reached();
+        Manifest manifest = manifest(info, files, sums);
+        DurableDirectories.sync(files);
+        CrashPoint.SNAPSHOT_SYNCED.reached();
+        manifest.write(tmp.resolve(Manifest.NAME));
+        DurableDirectories.sync(tmp);
+        CrashPoint.SNAPSHOT_LISTED.reached();
+        return manifest;
+    }
+
+    private static Manifest manifest(SnapshotInfo info, Path files, Checksums sums) throws IOException {
+        try {
+            return new Manifest(info, sums.syncAndSum(files));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("what was written can not be a snapshot: " + e.getMessage(), e);
+        }
+    }
+
+    /** Renames a complete, durable directory after its position. Rolls back if the rename cannot be fsynced. */
+    Snapshot publish(Path complete, Manifest manifest) throws IOException {
+        Path directory = dir.resolve(name(manifest.info().position()));
+        DurableDirectories.rename(complete, directory);
+        CrashPoint.SNAPSHOT_RENAMED.reached();
+        try {
+            DurableDirectories.sync(dir);
+        } catch (IOException e) {
+            takeBack(directory, complete, e);
+            throw e;
+        }
+        CrashPoint.SNAPSHOT_DURABLE.reached();
+        return new Snapshot(directory, manifest);
+    }
+
+    private static void takeBack(Path directory, Path complete, IOException cause) {
+        try {
+            DurableDirectories.rename(directory, complete);
+        } catch (IOException e) {
+            cause.addSuppressed(e);
+        }
+    }
+
+    /** Each is renamed durably first: a crash can not leave a snapshot that lacks files. */
+    void delete(List<Snapshot> snapshots) throws IOException {
+        for (Snapshot snapshot : snapshots) {
+            Path directory = snapshot.directory();
+            DurableDirectories.rename(directory, dir.resolve(directory.getFileName() + TMP));
+        }
+        CrashPoint.RETIRE_RENAMED.reached();
+        DurableDirectories.sync(dir);
+        removeHalfMade();
+        CrashPoint.RETIRED.reached();
+    }
+
+    void setAside(Path directory) throws IOException {
+        Path aside = dir.resolve(directory.getFileName() + CORRUPT);
+        DurableDirectories.delete(aside);
+        DurableDirectories.rename(directory, aside);
+        DurableDirectories.sync(dir);
+        List<String> all = DurableDirectories.names(dir).stream()
+                .filter(n -> n.endsWith(CORRUPT))
+                .toList();
+        for (String oldest : all.subList(0, Math.max(0, all.size() - MAX_SET_ASIDE))) {
+            DurableDirectories.delete(dir.resolve(oldest));
+        }
+    }
+
+    private void removeHalfMade() throws IOException {
+        for (String name : DurableDirectories.names(dir)) {
+            if (name.endsWith(TMP)) {
+                DurableDirectories.delete(dir.resolve(name));
+            }
+        }
+    }
+
+    /** Zero-padded, so that names sort by position. */
+    private static String name(Position position) {
+        return String.format(Locale.ROOT, "%019d_%019d", position.term(), position.index());
+    }
+}

@@ -1,0 +1,94 @@
+package io.cairn.statemachine.snapshot;
+
+import io.cairn.statemachine.snapshot.Manifest.FileSum;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Verifies files on disk against a manifest. Thread-safe. */
+public final class Verification {
+    private Verification() {}
+
+    /** Checks names and sizes without reading any file. */
+    static void shape(Path directory, Manifest manifest) throws IOException {
+        shape(directory, manifest, Set.of(Manifest.NAME, Snapshot.FILES));
+    }
+
+    /**
+     * Checks names and sizes without reading any file.
+     *
+     * @param beside what may be in the directory, the manifest and {@code files/} included
+     * @throws CorruptSnapshotException names the first file that is missing, of another size, or not expected
+     */
+    public static void shape(Path directory, Manifest manifest, Set<String> beside) throws IOException {
+        noExtra(DurableDirectories.names(directory), beside);
+        Path folder = directory.resolve(Snapshot.FILES);
+        for (FileSum file : manifest.files()) {
+            size(folder, file);
+        }
+        if (DurableDirectories.exists(folder)) {
+            noExtra(
+                    DurableDirectories.names(folder),
+                    manifest.files().stream().map(FileSum::name).collect(Collectors.toSet()));
+        } else {
+            throw new CorruptSnapshotException(Snapshot.FILES, "is missing");
+        }
+    }
+
+    /** Reads everything: the manifest and all files. */
+    static void everything(Path directory, Manifest manifest) throws IOException {
+        if (!Manifest.read(directory.resolve(Manifest.NAME)).equals(manifest)) {
+            throw new CorruptSnapshotException(Manifest.NAME, "is that of another snapshot");
+        }
+        shape(directory, manifest);
+        contents(directory.resolve(Snapshot.FILES), manifest);
+    }
+
+    /**
+     * Reads all files of a directory; files that are not in the manifest are not looked at.
+     *
+     * @throws CorruptSnapshotException names the first file that is missing or differs
+     */
+    public static void contents(Path folder, Manifest manifest) throws IOException {
+        for (FileSum file : manifest.files()) {
+            size(folder, file);
+            content(folder, file);
+        }
+    }
+
+    static void size(Path folder, FileSum file) throws IOException {
+        BasicFileAttributes attributes;
+        try {
+            attributes = DurableDirectories.attributes(folder.resolve(file.name()));
+        } catch (NoSuchFileException e) {
+            throw new CorruptSnapshotException(file.name(), "is missing", e);
+        }
+        if (!attributes.isRegularFile()) {
+            throw new CorruptSnapshotException(file.name(), "is not a plain file");
+        }
+        if (attributes.size() != file.size()) {
+            throw new CorruptSnapshotException(
+                    file.name(), "has " + attributes.size() + " bytes, the manifest says " + file.size());
+        }
+    }
+
+    static void content(Path folder, FileSum file) throws IOException {
+        int crc32c = Checksums.crc32c(folder.resolve(file.name()));
+        if (crc32c != file.crc32c()) {
+            throw new CorruptSnapshotException(
+                    file.name(), String.format("has CRC32C %08x, the manifest says %08x", crc32c, file.crc32c()));
+        }
+    }
+
+    private static void noExtra(List<String> found, Set<String> expected) throws CorruptSnapshotException {
+        for (String name : found) {
+            if (!expected.contains(name)) {
+                throw new CorruptSnapshotException(name, "is not in the manifest");
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.cairn.statemachine.store;
+
+import io.cairn.statemachine.Member;
+import io.cairn.statemachine.command.Batch;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The deduplication table that ensures a batch executes at most once. Immutable; one row per member. */
+record DedupTable(Map<Long, DedupEntry> rows) {
+    static final DedupTable NONE = new DedupTable(Map.of());
+
+    @Nullable
+    DedupEntry row(long origin) {
+        return rows.get(origin);
+    }
+
+    /** Returns why the batch must be skipped, or null to execute it. */
+    Applied.@Nullable Why refuse(Batch batch) {
+        DedupEntry row = row(batch.origin());
+        if (row == null) {
+            return Applied.Why.UNKNOWN_ORIGIN;
+        }
+        if (batch.incarnation() != row.incarnation()) {
+            return batch.incarnation() < row.incarnation() ? Applied.Why.OLD_INCARNATION : null;
+        }
+        if (batch.nonce() != row.nonce()) {
+            return Applied.Why.CLONED;
+        }
+        return batch.sequence() <= row.sequence() ? Applied.Why.DUPLICATE : null;
+    }
+
+    DedupTable with(DedupEntry row) {
+        Map<Long, DedupEntry> next = new HashMap<>(rows);
+        next.put(row.origin(), row);
+        return new DedupTable(next);
+    }
+
+    /** Keeps exactly one row per member. Batches without a row are skipped, so a late duplicate cannot run again. */
+    DedupTable with(Membership membership) {
+        Map<Long, DedupEntry> next = new HashMap<>();
+        for (Member member : membership.members()) {
+            DedupEntry old = row(member.id());
+            next.put(member.id(), old == null ? new DedupEntry(member.id(), 0, 0, 0) : old);
+        }
+        return new DedupTable(next);
+    }
+}
