@@ -6,7 +6,7 @@ import io.cairn.etcd.admin.ReplicaInfo;
 import io.cairn.etcd.corruption.CorruptionCheck;
 import io.cairn.etcd.corruption.HashService;
 import io.cairn.etcd.kv.SessionSupport;
-import io.cairn.etcd.lease.Leases;
+import io.cairn.etcd.lease.PeerLeases;
 import io.cairn.etcd.maintenance.MaintenanceService;
 import io.cairn.etcd.metrics.KvCounts;
 import io.cairn.etcd.overview.ConnectivityWarnings;
@@ -58,7 +58,7 @@ public final class EtcdServer implements AutoCloseable {
     private final CloseStack resources;
     private final PeerInfo info;
     private final WatchPump watches;
-    private final Leases leases;
+    private final PeerLeases leases;
     private final Housekeeping housekeeping;
     private final HashService hashes;
     private final CorruptionCheck corruption;
@@ -82,7 +82,7 @@ public final class EtcdServer implements AutoCloseable {
         Replica replica = log.replica();
         FailStop failStop = host.failStop();
         info = new ReplicaInfo(replica, host.log(), () -> serves);
-        leases = resources.push(new Leases(log, host.log(), failStop));
+        leases = resources.push(new PeerLeases(log, host.log(), failStop));
         log.register(leases);
         watches = resources.push(new WatchPump(
                 log::local, options.watchProgressInterval(), host.log().memory(), failStop));
@@ -184,7 +184,7 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /** For tests. */
-    public Leases leases() {
+    public PeerLeases leases() {
         return leases;
     }
 

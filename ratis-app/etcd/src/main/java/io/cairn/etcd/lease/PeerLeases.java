@@ -14,12 +14,12 @@ import java.time.Duration;
 import java.util.List;
 
 /** A peer's leases: their deadlines while it leads, the way to the leader while it does not, and their quota. */
-public final class Leases implements ReplicatedLog.Listener, AutoCloseable {
+public final class PeerLeases implements ReplicatedLog.Listener, AutoCloseable {
     private final Lessor lessor;
     private final LeaseRouter router;
     private final LeaseQuota quota;
 
-    public Leases(ReplicatedLog log, LogOptions options, FailStop failStop) {
+    public PeerLeases(ReplicatedLog log, LogOptions options, FailStop failStop) {
         Replica replica = log.replica();
         LogState raft = replica.raft();
         PeerCalls calls = replica.network().calls();
