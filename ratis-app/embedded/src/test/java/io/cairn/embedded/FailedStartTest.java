@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.cairn.etcd.EtcdServer;
+import io.cairn.log.node.RaftNode;
 import io.cairn.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +20,7 @@ import org.slf4j.Marker;
 
 /** A program may try again after a start that failed with an {@link Error}, such as a missing class. */
 class FailedStartTest {
-    /** Throws from the first log call of this thread that is made below a method of {@code Peer}. */
+    /** Throws from the first log call of this thread that is made below a method, given with its class. */
     private static final class FailIn extends TurboFilter {
         private final Thread thread = Thread.currentThread();
         private final String method;
@@ -41,8 +43,7 @@ class FailedStartTest {
         }
 
         private boolean isMethod(StackTraceElement frame) {
-            return frame.getClassName().equals("io.cairn.server.Peer")
-                    && frame.getMethodName().equals(method);
+            return method.equals(frame.getClassName() + "." + frame.getMethodName());
         }
     }
 
@@ -55,7 +56,10 @@ class FailedStartTest {
             // Also initializes the classes, which an error in a static initializer would break for good.
             startAndClose(builder);
 
-            for (String method : List.of("<init>", "open")) {
+            for (String method : List.of(
+                    RaftNode.class.getName() + ".open",
+                    EtcdServer.class.getName() + ".open",
+                    RaftNode.class.getName() + ".start")) {
                 FailIn failure = new FailIn(method);
                 logging.addTurboFilter(failure);
                 try {
