@@ -1,6 +1,7 @@
 package io.cairn.log.node;
 
 import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.FailStop;
 import io.cairn.log.LogOptions;
 import io.cairn.log.StartRefusedException;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Core(
         LogOptions options,
+        Clock clock,
         DataDirectory directory,
         OwnIdentity identity,
         OpenedState state,
@@ -57,6 +59,7 @@ record Core(
         LogMetrics metrics = new LogMetrics(host.metrics());
         return new Core(
                 options,
+                Clock.SYSTEM,
                 directory,
                 new OwnIdentity(identity.id(), identity.incarnation(), new SecureRandom().nextLong()),
                 state,
