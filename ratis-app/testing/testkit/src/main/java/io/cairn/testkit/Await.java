@@ -2,16 +2,28 @@ package io.cairn.testkit;
 
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Polls for conditions, with timeouts generous enough for a loaded machine. Thread-safe. */
+/**
+ * The one way in which tests wait: for a condition, a value, assertions, a future or a latch, or while a condition must
+ * keep holding. Every wait has a deadline that is generous enough for a loaded machine. Thread-safe.
+ */
 public final class Await {
     /** For anything that takes a second or two on an idle machine; a shorter timeout would prove nothing. */
     public static final Duration LONG = Duration.ofMinutes(3);
 
+    /** Polls begin a millisecond apart, for unit tests, and slow down to this, for tests that query servers. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private Await() {}
@@ -35,8 +47,8 @@ public final class Await {
         until(() -> what, LONG, condition);
     }
 
-    public static void until(String what, Duration within, Callable<Boolean> condition) {
-        until(() -> what, within, condition);
+    public static void until(String what, Duration timeout, Callable<Boolean> condition) {
+        until(() -> what, timeout, condition);
     }
 
     /**
@@ -45,10 +57,10 @@ public final class Await {
      * @param what describes the condition; evaluated only on failure
      * @throws Overdue on timeout
      */
-    public static void until(Supplier<String> what, Duration within, Callable<Boolean> condition) {
-        long deadline = System.nanoTime() + within.toNanos();
+    public static void until(Supplier<String> what, Duration timeout, Callable<Boolean> condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         Throwable last = null;
-        while (true) {
+        for (long millis = 1; ; millis = Math.min(2 * millis, POLL_INTERVAL.toMillis())) {
             try {
                 if (condition.call()) {
                     return;
@@ -62,10 +74,58 @@ public final class Await {
                 throw new AssertionError("while waiting for: " + what.get(), e);
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new Overdue("not within " + within.toSeconds() + " s: " + what.get(), last);
+                throw overdue(what.get(), timeout, last);
             }
-            pause();
+            pause(Duration.ofMillis(millis));
         }
+    }
+
+    /** Polls until the value is accepted and returns it. A timeout reports the last value. */
+    public static <T> T value(String what, Callable<T> source, Predicate<? super T> accepted) {
+        AtomicReference<T> last = new AtomicReference<>();
+        until(() -> what + "; last value: " + last.get(), LONG, () -> {
+            T value = source.call();
+            last.set(value);
+            return accepted.test(value);
+        });
+        return Objects.requireNonNull(last.get());
+    }
+
+    /** The result of the future. */
+    public static <T> T result(Future<T> future) throws ExecutionException {
+        try {
+            return future.get(LONG.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw overdue("the future completes", LONG, e);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    /** Waits until the latch has counted down to zero. */
+    public static void latch(CountDownLatch latch) {
+        try {
+            if (!latch.await(LONG.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw overdue("the latch opens; its count is " + latch.getCount(), LONG, null);
+            }
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    /**
+     * Fails as soon as the condition is false, at any time up to and including the end of the period. For showing that
+     * something does not happen; it always takes the whole period, so prefer simulated time.
+     */
+    public static void holds(String what, Duration period, BooleanSupplier condition) {
+        long end = System.nanoTime() + period.toNanos();
+        until(() -> what, period.plus(LONG), () -> {
+            boolean elapsed = System.nanoTime() - end >= 0;
+            if (!condition.getAsBoolean()) {
+                throw new AssertionError("did not hold for " + period.toMillis() + " ms: " + what);
+            }
+            return elapsed;
+        });
     }
 
     /**
@@ -90,13 +150,21 @@ public final class Await {
         pause(POLL_INTERVAL);
     }
 
-    /** Sleeps while the servers run, for fault schedules. To wait for an event, use {@link #until}. */
+    /** Sleeps where real time is the subject: a fault lasts, a lease ages. To wait for an event, use {@link #until}. */
     public static void pause(Duration duration) {
         try {
             Thread.sleep(duration.toMillis());
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
+            throw interrupted(e);
         }
+    }
+
+    private static Overdue overdue(String what, Duration timeout, @Nullable Throwable cause) {
+        return new Overdue("not within " + timeout.toSeconds() + " s: " + what, cause);
+    }
+
+    private static AssertionError interrupted(InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return new AssertionError("interrupted", e);
     }
 }
