@@ -2,7 +2,7 @@
 # Makes the starts of peers quick, once for each build and each Java; start-cluster.sh does it by itself: prepare.sh
 # Runs a cluster of two for some seconds, in a temporary directory and under load, and keeps the JVM's archive of the classes that
 # one of them loaded (from Java 25 on with what it learned about its methods). A start then takes less than half of the CPU time.
-# image.sh calls it with --image ROOT: the same for the image whose root file system lies there.
+# dev/image.sh calls it with --image ROOT: the same for the image whose root file system lies there.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"

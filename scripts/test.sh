@@ -6,7 +6,7 @@
 #   --all     also the tests tagged "slow", the container image, the chart on Kubernetes, backups in S3, moving from and to etcd, and a
 #             long chaos campaign (CHAOS_MINUTES, 45 by default)
 # CAIRN_ETCD_BIN, a directory with etcd and etcdctl, adds the tests that compare with etcd.
-# OLDER_ETCD, the directory that test/older-etcd.sh prints, repeats those of moving from etcd with 3.4 to 3.6.
+# OLDER_ETCD, the directory that dev/test/older-etcd.sh prints, repeats those of moving from etcd with 3.4 to 3.6.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -34,7 +34,7 @@ slowest_classes() {
 # start_beside NAME...: runs these tests of the scripts in the background, and keeps their output for later.
 start_beside() {
   output=$(mktemp)
-  "$CAIRN_HOME/scripts/test/beside.sh" "$@" >"$output" 2>&1 </dev/null &
+  "$CAIRN_HOME/scripts/dev/test/beside.sh" "$@" >"$output" 2>&1 </dev/null &
   beside=$!
   # If a test in the foreground fails, these still have to clean up.
   trap 'wait "$beside" || true; cat "$output"; rm -f "$output"' EXIT
@@ -66,7 +66,6 @@ case $tier in
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
   *) die "unknown argument $tier; $USAGE" 2 ;;
 esac
-[[ -e $CAIRN_HOME/pom.xml ]] || die "the tests are in the checkout, not in the distribution"
 command -v mvn >/dev/null || die "Maven 3.8 or newer is needed; install it (Debian: apt-get install maven)"
 find_java javac
 export JAVA_HOME
@@ -76,12 +75,12 @@ export MAVEN_OPTS="${MAVEN_FLAGS[*]} ${PEER_FLAGS[*]} ${MAVEN_OPTS:-}"
 [[ -z ${OLDER_ETCD:-} ]] || maven+=("-Dcairn.etcd.older=$(realpath -- "$OLDER_ETCD")")
 
 section "scripts: syntax"
-for script in "$CAIRN_HOME"/scripts/{*.sh,cairn,lib/*.sh,test/*.sh,test/{image,kubernetes}/*.sh,control/scripts/*.sh} "$CAIRN_HOME/ratis-app/src/image"/cairn* "$CAIRN_HOME/.ci/run"; do
+mapfile -t scripts < <(find "$CAIRN_HOME"/{scripts,.ci,ratis-app/src/image} -type f \( -name '*.sh' -o -name 'cairn*' -o -name run \))
+for script in "${scripts[@]}"; do
   bash -n "$script"
 done
 if command -v shellcheck >/dev/null; then
-  (cd "$CAIRN_HOME/scripts" && shellcheck -x -P SCRIPTDIR ./*.sh cairn lib/*.sh test/*.sh test/{image,kubernetes}/*.sh control/scripts/*.sh ../.ci/run)
-  (cd "$CAIRN_HOME/ratis-app/src/image" && shellcheck -x -P SCRIPTDIR place.sh cairn*)
+  shellcheck -x -P SCRIPTDIR "${scripts[@]}"
 fi
 
 section "build and tests with JDK $JAVA_MAJOR: ${maven[*]}"
@@ -93,25 +92,25 @@ touch -d "@$began" "$CAIRN_DIST/.built"
 if [[ $tier != --quick ]]; then
   section "a project that uses Cairn as a library; beside it the tour of the README"
   start_beside readme
-  "$CAIRN_HOME/scripts/test/embedded.sh"
+  "$CAIRN_HOME/scripts/dev/test/embedded.sh"
   "$CAIRN_HOME/scripts/prepare.sh"
   await_beside
   section "the scripts; beside them: ${scripts_beside[*]}"
   start_beside "${scripts_beside[@]}"
-  "$CAIRN_HOME/scripts/test/cluster.sh"
-  "$CAIRN_HOME/scripts/test/beside.sh" "${scripts_after[@]}"
+  "$CAIRN_HOME/scripts/dev/test/cluster.sh"
+  "$CAIRN_HOME/scripts/dev/test/beside.sh" "${scripts_after[@]}"
   await_beside
   if [[ $tier == --all ]]; then
     section "the chart on Kubernetes"
-    "$CAIRN_HOME/scripts/test/kubernetes.sh"
+    "$CAIRN_HOME/scripts/dev/test/kubernetes.sh"
   fi
   section "chaos"
   # Fresh seeds each time. However slow the machine is, what is answered must be right.
-  "$CAIRN_HOME/scripts/chaos.sh" --rate 30 "${chaos[@]}"
+  "$CAIRN_HOME/scripts/dev/chaos.sh" --rate 30 "${chaos[@]}"
   if [[ $tier == --all ]]; then
     # Disasters have many variants, and the campaign above draws only a few.
     section "disasters"
-    "$CAIRN_HOME/scripts/chaos.sh" --rate 30 --faults disaster --runs 15
+    "$CAIRN_HOME/scripts/dev/chaos.sh" --rate 30 --faults disaster --runs 15
   fi
 fi
 

@@ -2,7 +2,7 @@
 replicas: 3
 
 image:
-  # Where you pushed what scripts/image.sh makes.
+  # Where you pushed what scripts/dev/image.sh makes.
   repository: cairn
   # By default the version of the chart's application.
   tag: ""

@@ -12,12 +12,8 @@
       <outputDirectory>scripts</outputDirectory>
       <fileMode>0755</fileMode>
       <excludes>
-        <exclude>chaos.sh</exclude>
-        <exclude>control/**</exclude>
-        <exclude>image.sh</exclude>
-        <exclude>lib/oci.sh</exclude>
+        <exclude>dev/**</exclude>
         <exclude>test.sh</exclude>
-        <exclude>test/**</exclude>
       </excludes>
     </fileSet>
     <fileSet>

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-# Where things are in the image, which has no program but bash and Java. Sourced; scripts/image.sh uses it outside of the image, too.
+# Where things are in the image, which has no program but bash and Java. Sourced; scripts/dev/image.sh uses it outside of the image, too.
 
 ROOT=${BASH_SOURCE[0]%/usr/share/cairn/*}
 HOME_FOLDER=$ROOT/usr/share/cairn

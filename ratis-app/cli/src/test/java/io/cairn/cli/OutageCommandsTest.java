@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the commands say about a cluster in trouble. scripts/test/outage.sh follows their advice with real peers. */
+/** What the commands say about a cluster in trouble. scripts/dev/test/outage.sh follows their advice with real peers. */
 class OutageCommandsTest {
     private final List<FakeCairn> clusters = new ArrayList<>();
 

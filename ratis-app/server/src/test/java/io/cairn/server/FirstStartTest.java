@@ -20,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** scripts/test/outage.sh runs the import command on a real etcd's directory. */
+/** scripts/dev/test/outage.sh runs the import command on a real etcd's directory. */
 class FirstStartTest {
     private final Place place = Place.onLoopback();
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The findings derived from a report. scripts/test/secure.sh covers real directories. */
+/** The findings derived from a report. scripts/dev/test/secure.sh covers real directories. */
 class DirectoryCheckupTest {
     private static Finding finding(Map<String, String> directory, long freeBytes) {
         List<Finding> findings =

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Cases that need no cluster. scripts/test/secure.sh runs the commands against one. */
+/** Cases that need no cluster. scripts/dev/test/secure.sh runs the commands against one. */
 class TrafficCommandsTest {
     private static final ByteSequence NAME = ByteSequence.of("a");
 

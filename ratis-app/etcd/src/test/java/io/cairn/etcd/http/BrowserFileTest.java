@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a browser receives before it runs any script. scripts/test/page.sh uses a real browser. */
+/** What a browser receives before it runs any script. scripts/dev/test/page.sh uses a real browser. */
 class BrowserFileTest {
     /** Matches a link, image, script or module reference to this peer. */
     private static final Pattern NAMED = Pattern.compile("(?:href|src)=\"([\\w.]+)\"|from \"\\./([\\w.]+)\"");

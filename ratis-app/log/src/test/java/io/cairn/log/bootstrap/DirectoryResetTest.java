@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** scripts/test/outage.sh follows the same advice with real peers, on a mount point. */
+/** scripts/dev/test/outage.sh follows the same advice with real peers, on a mount point. */
 class DirectoryResetTest {
     private static final long CLUSTER = 9;
 

@@ -17,7 +17,7 @@ public final class RealEtcd implements AutoCloseable {
     /** The system property that names the directory of etcd and etcdctl; tests that need them are skipped without it. */
     public static final String BIN = "cairn.etcd.bin";
 
-    /** The system property that names the directory of scripts/test/older-etcd.sh. Only the long tier sets it. */
+    /** The system property that names the directory of scripts/dev/test/older-etcd.sh. Only the long tier sets it. */
     private static final String OLDER = "cairn.etcd.older";
 
     private static final int TAIL_CHARS = 6000;

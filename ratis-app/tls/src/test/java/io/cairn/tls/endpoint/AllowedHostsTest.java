@@ -57,7 +57,7 @@ class AllowedHostsTest {
         assertTrue(why.contains("CN=n1"), why);
     }
 
-    /** Peers compare such names themselves, and scripts/test/host-names.sh runs a cluster with them. */
+    /** Peers compare such names themselves, and scripts/dev/test/host-names.sh runs a cluster with them. */
     @Test
     void shouldVerifyAPeerWhoseNameHasAnUnderscore(@TempDir Path directory) throws Exception {
         TestCertificates files = new TestCertificates(directory);

@@ -125,7 +125,7 @@ record Options(
         String pace = rate == RATE ? "" : " --rate " + rate;
         String control = system == Subject.CAIRN ? "" : " --system etcd";
         String tls = secure ? " --secure" : "";
-        return "scripts/chaos.sh --runs " + (which - first + 1) + " --seed " + first + chosen + size + tls + pace
+        return "scripts/dev/chaos.sh --runs " + (which - first + 1) + " --seed " + first + chosen + size + tls + pace
                 + control;
     }
 }

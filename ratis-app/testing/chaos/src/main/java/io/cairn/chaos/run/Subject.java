@@ -47,6 +47,6 @@ enum Subject {
 
     /** The base directory of the scripts that start this system's processes. */
     Path home(Path checkout) {
-        return this == CAIRN ? checkout : checkout.resolve("scripts/control");
+        return this == CAIRN ? checkout : checkout.resolve("scripts/dev/control");
     }
 }

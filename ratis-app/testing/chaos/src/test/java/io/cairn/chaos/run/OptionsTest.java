@@ -51,7 +51,7 @@ class OptionsTest {
         assertEquals(Subject.ETCD, options.system());
         options.faults().forEach(name -> Faults.make(name, new Random(0)));
         assertFalse(options.faults().contains("wipe"));
-        assertEquals("scripts/chaos.sh --runs 1 --seed 1 --system etcd", options.again(1, 1));
+        assertEquals("scripts/dev/chaos.sh --runs 1 --seed 1 --system etcd", options.again(1, 1));
         assertTrue(wrong("--system", "etcd", "--faults", "wipe").contains("pause-leader"));
         assertEquals("no system redis; there are cairn, etcd", wrong("--system", "redis"));
     }
@@ -74,26 +74,26 @@ class OptionsTest {
     @Test
     void shouldPrintTheLineThatRepeatsARun() {
         assertEquals(
-                "scripts/chaos.sh --runs 1 --seed 44",
+                "scripts/dev/chaos.sh --runs 1 --seed 44",
                 Options.of(HOME, DIRECTORY, "--seed", "42").again(44, 44));
         assertEquals(
-                "scripts/chaos.sh --runs 1 --seed 42 --secure",
+                "scripts/dev/chaos.sh --runs 1 --seed 42 --secure",
                 Options.of(HOME, DIRECTORY, "--secure").again(42, 42));
         assertEquals(
-                "scripts/chaos.sh --runs 1 --seed 42 --peers 3",
+                "scripts/dev/chaos.sh --runs 1 --seed 42 --peers 3",
                 Options.of(HOME, DIRECTORY, "--peers", "3").again(42, 42));
         assertEquals(
-                "scripts/chaos.sh --runs 1 --seed 42 --rate 30",
+                "scripts/dev/chaos.sh --runs 1 --seed 42 --rate 30",
                 Options.of(HOME, DIRECTORY, "--rate", "30").again(42, 42));
         assertEquals(
-                "scripts/chaos.sh --runs 1 --seed 42 --faults wipe,loss",
+                "scripts/dev/chaos.sh --runs 1 --seed 42 --faults wipe,loss",
                 Options.of(HOME, DIRECTORY, "--faults", "wipe,loss").again(42, 42));
     }
 
     @Test
     void shouldRepeatWithARunThoseThatItsPeersHadBeenThrough() {
         assertEquals(
-                "scripts/chaos.sh --runs 4 --seed 41",
+                "scripts/dev/chaos.sh --runs 4 --seed 41",
                 Options.of(HOME, DIRECTORY, "--seed", "40").again(41, 44));
     }
 }

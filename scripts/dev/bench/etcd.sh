@@ -1,0 +1,61 @@
+# shellcheck shell=bash
+# A three-member etcd on loopback to compare with. Sourced after common.sh; needs the directory of its programs in CAIRN_ETCD_BIN.
+
+readonly ETCD_ENDPOINTS=127.0.0.1:24379,127.0.0.1:25379,127.0.0.1:26379
+readonly ETCD_READY_SECONDS=30
+declare -A etcd_pids=()
+# For TLS on all ports, set these to https and the certificate flags.
+etcd_scheme=http
+etcd_flags=()
+
+# require_etcd: sets CAIRN_ETCD_BIN, if it is not set, to the current release.
+require_etcd() {
+  [[ -n ${CAIRN_ETCD_BIN:-} ]] || CAIRN_ETCD_BIN=$("$CAIRN_HOME/scripts/dev/test/etcd.sh")
+  [[ -n $CAIRN_ETCD_BIN ]] || die "there is no etcd to compare with: set CAIRN_ETCD_BIN to the directory that has it, or install Go"
+}
+
+# etcdctl ARGUMENT...: against all members.
+etcdctl() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$ETCD_ENDPOINTS" "$@"; }
+
+# start_member DIR 4|5|6 new|existing
+start_member() {
+  local dir=$1 i=$2 host=$etcd_scheme://127.0.0.1
+  local client=$host:2${i}379 peer=$host:2${i}380
+  mkdir -p "$dir"
+  "$CAIRN_ETCD_BIN/etcd" --name "e$i" --data-dir "$dir/e$i" --listen-client-urls "$client" --advertise-client-urls "$client" \
+    --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" \
+    --initial-cluster "e4=$host:24380,e5=$host:25380,e6=$host:26380" "${etcd_flags[@]}" \
+    --initial-cluster-state "$3" --quota-backend-bytes 8589934592 --log-level error >>"$dir/e$i.out" 2>&1 &
+  etcd_pids[$i]=$!
+}
+
+# kill_member 4|5|6: kills it without a clean shutdown.
+kill_member() {
+  kill -KILL "${etcd_pids[$1]}" 2>/dev/null || true
+  wait "${etcd_pids[$1]}" 2>/dev/null || true
+  unset "etcd_pids[$1]"
+}
+
+# start_etcd DIR
+start_etcd() {
+  local dir=$1 i
+  for i in 4 5 6; do
+    start_member "$dir" "$i" new
+  done
+  local deadline=$((SECONDS + ETCD_READY_SECONDS))
+  until etcdctl endpoint health >/dev/null 2>&1; do
+    ((SECONDS < deadline)) || die "etcd is not healthy after $ETCD_READY_SECONDS s; see $dir"
+    sleep 0.5
+  done
+}
+
+stop_etcd() {
+  local pid
+  for pid in "${etcd_pids[@]}"; do
+    kill -TERM "$pid" 2>/dev/null || true
+  done
+  for pid in "${etcd_pids[@]}"; do
+    wait "$pid" 2>/dev/null || true
+  done
+  declare -gA etcd_pids=()
+}

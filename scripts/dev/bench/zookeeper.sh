@@ -1,0 +1,95 @@
+#!/usr/bin/env bash
+# Measures speed beside ZooKeeper: bench.sh zookeeper
+# Runs three peers and three ZooKeeper servers (fetched with Maven) on the same JDK, warms both with puts for 30 s, and runs each
+# workload on both in turns. Each system has its own client. Prints every figure and the medians. Takes about 4 minutes.
+# Stop your local cluster first: the peers use its ports.
+set -euo pipefail
+export LC_ALL=C
+# shellcheck source=../../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=figures.sh
+source "$CAIRN_HOME/scripts/dev/bench/figures.sh"
+
+case ${1:-} in
+  '') ;;
+  -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
+  *) die "unknown argument $1; usage: bench.sh zookeeper" 2 ;;
+esac
+
+readonly SOURCES=$CAIRN_HOME/scripts/dev/bench/zookeeper FOLDER=$CAIRN_HOME/data/bench
+readonly ROUNDS=3 ROUND_SECONDS=4 WARM_SECONDS=30
+# Words for the table, the workload and the number of clients.
+readonly WORKLOADS=("put, 1 client:put:1" "put, 64 clients:put:64" "linearizable get (sync and get), 64 clients:get:64" "local get, 64 clients:local:64")
+export CAIRN_DATA=$FOLDER/cairn
+declare -A figures=()
+servers=()
+
+clean_up() {
+  "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null || warn "could not stop every peer; see $CAIRN_DATA"
+  ((${#servers[@]} == 0)) || kill "${servers[@]}" 2>/dev/null || true
+  wait
+  rm -rf "$FOLDER"
+}
+
+start_zookeeper() {
+  local i
+  for i in 4 5 6; do
+    mkdir -p "$FOLDER/z$i"
+    say "$i" >"$FOLDER/z$i/myid"
+    printf '%s\n' "dataDir=$FOLDER/z$i" initLimit=10 syncLimit=5 admin.enableServer=false server.4='127.0.0.1:24380:24381;127.0.0.1:24379' \
+      server.5='127.0.0.1:25380:25381;127.0.0.1:25379' server.6='127.0.0.1:26380:26381;127.0.0.1:26379' >"$FOLDER/z$i.cfg"
+    "$JAVA_HOME/bin/java" -Xmx1000m -cp "$FOLDER/lib/*" org.apache.zookeeper.server.quorum.QuorumPeerMain "$FOLDER/z$i.cfg" >"$FOLDER/z$i.out" 2>&1 &
+    servers+=($!)
+  done
+}
+
+# zookeeper WORKLOAD CLIENTS SECONDS: prints requests a second. The client's JVM is set up as that of `cairn bench`.
+zookeeper() {
+  "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dslf4j.internal.verbosity=ERROR -cp "$FOLDER/lib/*:$FOLDER" ZooKeeperLoad \
+    127.0.0.1:24379,127.0.0.1:25379,127.0.0.1:26379 "$@"
+}
+
+# cairn WORKLOAD CLIENTS SECONDS: the same.
+cairn() {
+  local workload=("$1") report
+  [[ $1 != local ]] || workload=(get --consistency=s)
+  report=$("$CAIRN_HOME/scripts/cairn" --endpoints=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379 bench "${workload[@]}" --clients="$2" \
+    --duration="$3s" --warmup=0s -w json)
+  [[ $(field errors <<<"$report") == 0 ]] || die "cairn bench $1 saw errors: $report"
+  field requests_per_second <<<"$report"
+}
+
+[[ ! -e $CAIRN_DATA ]] || die "there is a cluster in $CAIRN_DATA; an earlier run was killed? scripts/stop-cluster.sh --purge with CAIRN_DATA=$CAIRN_DATA"
+command -v mvn >/dev/null || die "Maven is needed to fetch ZooKeeper"
+find_java javac
+mkdir -p "$FOLDER"
+trap clean_up EXIT
+# Without a logging backend, ZooKeeper logs nothing.
+mvn -B -q -f "$SOURCES/pom.xml" dependency:copy-dependencies -DexcludeGroupIds=ch.qos.logback -DoutputDirectory="$FOLDER/lib"
+"$JAVA_HOME/bin/javac" -proc:none -cp "$FOLDER/lib/*" -d "$FOLDER" "$SOURCES/ZooKeeperLoad.java"
+"$CAIRN_HOME/scripts/start-cluster.sh" 3 >/dev/null
+cairn put 64 "$WARM_SECONDS" >/dev/null
+start_zookeeper
+zookeeper put 64 "$WARM_SECONDS" >/dev/null
+
+systems=(cairn zookeeper)
+for ((round = 1; round <= ROUNDS; round++)); do
+  for entry in "${WORKLOADS[@]}"; do
+    IFS=: read -r words workload clients <<<"$entry"
+    for system in "${systems[@]}"; do
+      rate=$("$system" "$workload" "$clients" "$ROUND_SECONDS")
+      figures[$words/$system]+="$rate "
+      say "$words: $system: $rate requests/s"
+    done
+  done
+  systems=("${systems[1]}" "${systems[0]}")
+done
+
+say
+say "| Cairn : ZooKeeper, medians | requests a second | ratio |"
+say "|---|---|---|"
+for entry in "${WORKLOADS[@]}"; do
+  words=${entry%%:*}
+  awk -v words="$words" -v a="$(median "${figures[$words/cairn]}")" -v b="$(median "${figures[$words/zookeeper]}")" \
+    'BEGIN { printf "| %s | %d : %d | **%.2f** |\n", words, a, b, a / b }'
+done

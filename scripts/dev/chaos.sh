@@ -1,0 +1,75 @@
+#!/usr/bin/env bash
+# Injects faults and checks what clients observed: chaos.sh [--runs N] [--seed S] [--faults LIST] [--minutes M]
+# Each run creates a three-peer cluster in network namespaces (as root; otherwise on loopback, without network faults),
+# sends traffic, injects a fault, heals it, and checks every response. 10 runs by default; with --minutes, as many as
+# fit.
+#   --faults kill-leader,wipe   only these faults; --faults help lists all
+#   --faults disaster           only backups under load, the loss of all peers, and restores
+#   --mutant NAME               run peers with this deliberate bug, under the faults that expose it or under --faults;
+#                               all: each mutant in turn. Exits with 0 if each was caught at least once
+#   --peers 5                   always five peers; by default three, or five if the fault needs it and in a few others
+#   --secure                    enable TLS and authentication in every run; by default only in some
+#   --rate R                    a run below R operations per second before the fault is void (default 300)
+#   --system etcd               test a three-member etcd from CAIRN_ETCD_BIN instead, to show what the checks detect
+#   --restarts N                instead, N rounds of routine restarts of Cairn and the etcd in CAIRN_ETCD_BIN in turn;
+#                               reports how long clients wait, as in the table in docs/reliability.md
+# CHAOS_BUILD=DIR takes the peers from another built checkout, such as one of an older version.
+# A failed run leaves its data, logs, history and a timeline in data/chaos/, and prints the command to repeat it.
+set -euo pipefail
+# shellcheck source=../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
+
+readonly CHAOS_LIB=$CAIRN_HOME/ratis-app/testing/chaos/target/cairn-chaos/lib
+readonly MAIN_CLASS=io.cairn.chaos.run.ChaosMain
+
+case ${1:-} in
+  -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
+esac
+build_if_needed
+[[ -d $CHAOS_LIB ]] || build
+find_java java
+quiet_jvm_flags
+peer_archive
+# Every run starts at least three peers. Mutants run without the class archive: the JVM cannot use it with the agent.
+# Another build brings its own.
+[[ " $* " == *" --mutant "* || -n ${CHAOS_BUILD:-} ]] || fits "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
+
+# Removes what a killed harness leaves behind: peers, network namespaces (named after its pid), and disks.
+clean_up() {
+  local space
+  [[ -n $child ]] || return 0
+  kill -TERM "$child" 2>/dev/null || true
+  wait "$child" 2>/dev/null || true
+  for space in $(ip netns list 2>/dev/null | sed -n "s/^\(cc$child-n[0-9]*\).*/\1/p"); do
+    ip netns pids "$space" | xargs -r kill -KILL 2>/dev/null || true
+    ip netns del "$space"
+  done
+  ip link del "cc$child" 2>/dev/null || true
+  # A frozen file system must be thawed first, or it is never released.
+  awk -v folder="$CAIRN_DATA/chaos/" '$1 ~ "^/dev/loop" && index($2, folder) == 1 { print $2 }' /proc/mounts \
+    | while read -r disk; do
+      fsfreeze -u "$disk" 2>/dev/null || true
+      umount "$disk" 2>/dev/null || umount -l "$disk" 2>/dev/null || true
+    done
+}
+
+# The only variable of ours that a run's processes inherit.
+export CONTROL_BIN=${CAIRN_ETCD_BIN:-/usr/bin}
+if [[ " $* " =~ " --system etcd "|" --restarts " && ! -x $CONTROL_BIN/etcd ]]; then
+  die "no etcd in $CONTROL_BIN: set CAIRN_ETCD_BIN to the directory that has it"
+fi
+
+# Without the lock, clean_up would unmount the disks of a concurrent run.
+mkdir -p "$CAIRN_DATA/chaos"
+exec {lock}>"$CAIRN_DATA/chaos/.lock"
+flock -n "$lock" || die "another chaos.sh runs here, in $CAIRN_DATA/chaos; wait for it, or set CAIRN_DATA to another directory"
+
+child=
+trap clean_up EXIT
+trap 'exit 130' INT
+trap 'exit 143' TERM
+"$JAVA_HOME/bin/java" -Xmx1g -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.05 -XX:+UseSerialGC \
+  "${QUIET_FLAGS[@]}" -cp "$CHAOS_LIB/*" "$MAIN_CLASS" \
+  "${CHAOS_BUILD:-$CAIRN_HOME}" "$CAIRN_DATA/chaos" "$@" {lock}>&- &
+child=$!
+wait "$child"

@@ -1,0 +1,58 @@
+#!/usr/bin/env bash
+# Checks the Helm chart without Kubernetes: lints it, renders it with different values, and compares every object with its schema.
+set -euo pipefail
+# shellcheck source=../../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=expect.sh
+source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+
+readonly CHART=$CAIRN_HOME/conf/helm/cairn
+
+tools=$("$CAIRN_HOME/scripts/dev/test/chart-tools.sh")
+if [[ -z $tools ]]; then
+  say "NOT RUN: the Helm chart"
+  exit 0
+fi
+helm() { "$tools/helm/bin/helm" "$@"; }
+
+# check KIND VALUE...: renders and validates the chart, which must contain an object of KIND.
+check() {
+  local kind=$1
+  shift
+  helm template shop "$CHART" --namespace=store "${@/#/--set=}" | PYTHONPATH=$tools/python python3 "$CAIRN_HOME/scripts/dev/test/image/schemas.py" "$tools/modules" "$kind"
+}
+
+# notes VALUE...: prints what an installation would.
+notes() { helm install shop "$CHART" --dry-run=client "${@/#/--set=}" | sed -n '/^NOTES:/,$p'; }
+
+step "the chart is well-formed, and what it renders is valid"
+helm lint --strict "$CHART" >/dev/null
+expect "by default" 'valid: 5 objects' check StatefulSet
+expect "with a secret" 'valid: 5 objects' check StatefulSet tls.secret=mine replicas=5 antiAffinity=required storage.className=fast \
+  'image.pullSecrets[0].name=mine' 'env[0].name=CAIRN_LOG_MAX_BYTES' 'env[0].value=256MiB'
+expect "with a certificate" 'valid: 6 objects' check Certificate tls.issuer.name=ca tls.issuer.kind=ClusterIssuer
+expect "with metrics" 'valid: 6 objects' check ServiceMonitor metrics.serviceMonitor=true
+expect "with backups" 'valid: 6 objects' check StatefulSet backup.enabled=true backup.target=s3://backups/shop backup.secret=s3 \
+  backup.storage.className=cheap tls.secret=mine 'env[0].name=CAIRN_USER' 'env[0].value=root'
+expect "to restore" 'valid: 7 objects' check Job bootstrap.method=restore bootstrap.from=s3://backups/shop backup.secret=s3
+expect "to recover" 'valid: 7 objects' check Job bootstrap.method=recover 'bootstrap.from=data-old-3/old-3 data-old-4/old-4'
+expect "with the values of an older chart" 'valid: 5 objects' check StatefulSet bootstrap=null storage.claimPrefix=null
+expect_failure "nonsense" 'StatefulSet.*many' check StatefulSet resources.limits=many
+expect_failure "nonsense for cert-manager" 'Certificate.*colour' check Certificate tls.issuer.name=ca tls.issuer.colour=red
+
+step "a restore with a mistake is refused, and does not become an empty cluster"
+expect_failure "a misspelled value" 'boostrap' notes boostrap.method=restore
+expect_failure "a misspelled method" 'bootstrap/method' notes bootstrap.method=backup bootstrap.from=s3://backups/shop
+expect_failure "no method" 'needs bootstrap.method' notes bootstrap.from=s3://backups/shop
+expect_failure "no source" 'needs bootstrap.from' notes bootstrap.method=restore
+
+step "it warns of what is unsafe, and of nothing else"
+for warning in 'no TLS' 'no CAIRN_USER' 'no backups' 'share a node'; do
+  expect "by default" "^WARNING: .*$warning" notes
+done
+expect "one peer" '^WARNING: With replicas=1' notes replicas=1
+expect "backups on a claim" '^WARNING: Backups are kept on a claim' notes backup.enabled=true
+safe=$(notes tls.secret=mine 'env[0].name=CAIRN_USER' backup.enabled=true backup.target=s3://backups/shop antiAffinity=required)
+[[ $safe != *WARNING* ]] || die "a safe release gets a warning: $safe"
+
+say "passed: the Helm chart"

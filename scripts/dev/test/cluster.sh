@@ -1,0 +1,222 @@
+#!/usr/bin/env bash
+# Runs operator commands against three peers in a private data directory and checks the output. Needs the ports of n1 to
+# n3. If etcdctl is in CAIRN_ETCD_BIN or PATH, also tests every endpoint with it.
+set -euo pipefail
+# shellcheck source=../../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=expect.sh
+source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+
+readonly SCRIPTS=$CAIRN_HOME/scripts
+find_java java
+
+CAIRN_DATA=$(realpath "$(mktemp -d)")
+export CAIRN_DATA
+unset CAIRN_ENDPOINTS
+cluster_runs=
+
+clean_up() {
+  local code=$?
+  if ((code != 0)); then
+    warn "failed; the last lines of each log:"
+    tail -n 20 "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out 2>/dev/null >&2 || true
+  fi
+  [[ -z $cluster_runs ]] || "$SCRIPTS/stop-cluster.sh" --purge >/dev/null || true
+  rm -rf "$CAIRN_DATA"
+  exit "$code"
+}
+trap clean_up EXIT
+
+cairn() { "$SCRIPTS/cairn" "$@"; }
+
+endpoint() { say "127.0.0.1:$(client_port "$1")"; }
+
+# cairn hash fails unless every member answered and all are equal.
+hashes_equal() {
+  local table
+  table=$(cairn hash -w table) && (($(grep -cE '\bn[123]\b' <<<"$table") == 3))
+}
+
+# On a busy machine the leader may be presumed dead, so allow time for an election.
+who_leads() { calmly cairn leader; }
+
+member_names() { cairn member list | cut -d, -f3 | sort | xargs; }
+
+has_voter() { cairn member list | grep -E ", $1, .*, false\$" >/dev/null; }
+
+announced() { cairn member list | grep -F ":$1" >/dev/null; }
+
+# three_stop: checks that stop-cluster.sh finds and stops all three peers.
+three_stop() {
+  local said
+  said=$("$SCRIPTS/stop-cluster.sh" 2>&1) || die "stop-cluster.sh failed: $said"
+  (($(grep -cx 'n[123] stopped' <<<"$said") == 3)) || die "stop-cluster.sh should stop three: $said"
+}
+
+# ended NAME: true if the peer was removed and is not being restarted.
+ended() { ! peer_pid "$1" >/dev/null && was_removed "$1"; }
+
+find_etcdctl() {
+  local folder=${CAIRN_ETCD_BIN:-}
+  if [[ -n $folder ]]; then
+    etcdctl=$folder/etcdctl
+  else
+    etcdctl=$(command -v etcdctl) || say "(no etcdctl here: trying endpoints with cairn only)"
+  fi
+}
+
+# Java 25 would run the archived classes even if the jars have changed.
+archive_ends_with_its_jars() {
+  local archive=$CAIRN_DATA/archive jars=$CAIRN_DATA/jars
+  mkdir "$jars"
+  touch "$jars/cairn.jar"
+  touch -d '1 minute' "$archive"
+  fits "$archive" "$jars" || die "an archive that is younger than the jars should be used"
+  touch -d '1 minute ago' "$archive"
+  ! fits "$archive" "$jars" || die "an archive that is older than a jar must not be used"
+  rm -r "$archive" "$jars"
+}
+
+step "no archive of classes outlives its jars"
+archive_ends_with_its_jars
+
+step "mistakes are one clear line"
+expect_failure "unknown flag" '^cairn: unknown flag: --nam; did you mean --name\?$' "$SCRIPTS/start-peer.sh" --nam=x
+expect_failure "unknown peer" 'unknown peer' "$SCRIPTS/start-cluster.sh" n9
+expect_failure "too many peers" 'how many peers' "$SCRIPTS/start-cluster.sh" 6
+expect_failure "no such Java" 'JAVA_HOME is /nowhere' env JAVA_HOME=/nowhere "$SCRIPTS/start-peer.sh"
+
+step "a purge deletes nothing that is not Cairn's"
+shared=$CAIRN_DATA/shared
+mkdir -p "$shared"/{n1,tls,cluster}
+touch "$shared"/{n1/thesis,tls/ca.pem,cluster/notes}
+expect_failure "a foreign n1" 'n1 stays' env CAIRN_DATA="$shared" "$SCRIPTS/stop-cluster.sh" --purge
+mv "$shared/n1" "$shared/elsewhere"
+expect "foreign certificates" 'tls stays' env CAIRN_DATA="$shared" "$SCRIPTS/stop-cluster.sh" --purge
+ls "$shared"/{elsewhere/thesis,tls/ca.pem,cluster/notes} >/dev/null
+
+step "three peers start, and starting them again changes nothing"
+cluster_runs=yes
+"$SCRIPTS/start-cluster.sh"
+pids=$(cat "$CAIRN_DATA"/n?.pid)
+"$SCRIPTS/start-cluster.sh" >/dev/null
+[[ $(cat "$CAIRN_DATA"/n?.pid) == "$pids" ]] || die "a second start-cluster.sh must not restart anything"
+expect "doctor" '^nothing is wrong: 3 members, n[123] leads, 1 may fail; equal data on n1, n2, n3$' cairn doctor
+expect_failure "a fourth peer" 'member add n4 --peer-urls=http://127.0.0.1:12380 && scripts/start-cluster.sh n4$' "$SCRIPTS/start-cluster.sh" n4
+expect_failure "busy port" 'port 2379, which n1 needs, is taken by pid [0-9]+' env CAIRN_DATA="$CAIRN_DATA/other" "$SCRIPTS/start-cluster.sh" n1
+
+step "no other user can read the data"
+expect "files open to others" '^0$' wc -l < <(find "$CAIRN_DATA"/n[123] -perm /077)
+
+step "every endpoint takes put, get and txn"
+etcdctl=
+find_etcdctl
+for name in n1 n2 n3; do
+  expect "put through $name" '^OK$' cairn --endpoints="$(endpoint "$name")" put "from-$name" "value of $name"
+  expect "get through $name" "^value of $name\$" cairn --endpoints="$(endpoint "$name")" get "from-$name"
+  if [[ -n $etcdctl ]]; then
+    expect "etcdctl put through $name" '^OK$' "$etcdctl" --endpoints="$(endpoint "$name")" put "etcdctl-$name" 1
+    expect "etcdctl get through $name" "^etcdctl-$name\$" "$etcdctl" --endpoints="$(endpoint "$name")" get --prefix etcdctl-
+    expect "etcdctl txn through $name" '^SUCCESS$' "$etcdctl" --endpoints="$(endpoint "$name")" txn \
+      <<<"value(\"etcdctl-$name\") = \"1\""$'\n\n'"put etcdctl-$name 2"$'\n\n\n'
+  fi
+done
+
+step "the README's Java example runs"
+examples=$CAIRN_HOME/ratis-app/client/target/test-classes
+if [[ -d $examples ]]; then
+  expect "the example" '^became the guide: true$' "$JAVA_HOME/bin/java" -cp "$examples:$CAIRN_DIST/lib/*" \
+    io.cairn.client.examples.Example "$(endpoint n1)" "$(endpoint n2)" "$(endpoint n3)"
+else
+  say "(not built from a checkout: left out)"
+fi
+
+step "the leader is killed, and writing goes on"
+leader=$(who_leads)
+known_peer "$leader" || die "cairn leader printed '$leader'"
+kill -9 "$(<"$CAIRN_DATA/$leader.pid")"
+for name in n1 n2 n3; do
+  [[ $name == "$leader" ]] || survivor=$name
+done
+expect "put after the leader died" '^OK$' cairn --endpoints="$(endpoint "$survivor")" put after-failover yes
+"$SCRIPTS/start-cluster.sh" "$leader" >/dev/null
+expect "get on the returned peer" '^yes$' cairn --endpoints="$(endpoint "$leader")" get after-failover
+
+step "a snapshot, then a follower loses its data and returns equal"
+cairn snapshot create
+leader=$(who_leads)
+for name in n1 n2 n3; do
+  [[ $name == "$leader" ]] || follower=$name
+done
+"$SCRIPTS/stop-cluster.sh" "$follower" --purge >/dev/null
+"$SCRIPTS/start-cluster.sh" "$follower" >/dev/null
+expect "get on the wiped peer" '^yes$' cairn --endpoints="$(endpoint "$follower")" get after-failover
+calmly hashes_equal
+
+step "a stop is clean, however the directory is spelled"
+CAIRN_DATA=$(realpath --relative-to=. "$CAIRN_DATA")/ three_stop
+[[ -z $(compgen -G "$CAIRN_DATA/n?.pid") ]] || die "a stopped cluster leaves no pid behind"
+
+step "two of three start well while the third is down, and what was written is there"
+expect "a start of two" '^Try:$' "$SCRIPTS/start-cluster.sh" n1 n2
+expect_failure "doctor" '^n3 does not answer: ' cairn doctor
+"$SCRIPTS/start-cluster.sh" >/dev/null
+expect "get after a restart" '^value of n2$' cairn get from-n2
+
+step "a snapshot of every peer, the leader's last"
+leader=$(who_leads)
+snapshots=$(cairn snapshot create --cluster | grep -v "gaps between applies")
+[[ $(tail -n 1 <<<"$snapshots") == "$leader "* ]] || die "the leader $leader should be last: $snapshots"
+(($(wc -l <<<"$snapshots") == 4)) || die "one line for each of three peers: $snapshots"
+
+step "a backup that proves itself, and one that shares its files"
+expect "backup save" . cairn backup save "$CAIRN_DATA/backups"
+cairn put after-backup yes
+expect "second backup" . cairn backup save "$CAIRN_DATA/backups"
+[[ $(cairn backup list "$CAIRN_DATA/backups" -w json | grep -o '"verified"' | wc -l) == 2 ]] || die "two verified backups"
+expect "backup verify" . cairn backup verify "$CAIRN_DATA/backups"
+
+step "a fourth peer joins in two commands"
+expect "member add" 'added to cluster' cairn member add n4 --peer-urls=http://127.0.0.1:12380
+"$SCRIPTS/start-cluster.sh" n4 >/dev/null
+calmly has_voter n4
+expect "get on the joined peer" '^yes$' cairn --endpoints="$(endpoint n4)" get after-backup
+
+expect "bounded staleness" '^yes$' cairn --endpoints="$(endpoint n4)" get after-backup --consistency=s --max-staleness=1s
+expect_failure "staleness of a linearizable read" 'is for --consistency=s' cairn get after-backup --max-staleness=1s
+
+step "a fifth takes the place of another in one, and the other ends"
+expect "plan" 'joint step puts n5 in the place of n3' cairn member replace n3 --with n5=http://127.0.0.1:13380 --plan
+cairn member replace n3 --with n5=http://127.0.0.1:13380 >"$CAIRN_DATA/replace.txt" 2>&1 &
+replacing=$!
+calmly announced 13380
+"$SCRIPTS/start-cluster.sh" n5 >/dev/null
+wait "$replacing" || die "member replace: $(<"$CAIRN_DATA/replace.txt")"
+calmly ended n3
+"$SCRIPTS/start-cluster.sh" n5 >/dev/null
+expect "member remove" 'removed from cluster' cairn member remove n4
+calmly ended n4
+"$SCRIPTS/start-cluster.sh" >/dev/null
+[[ $(member_names) == "n1 n2 n5" ]] || die "the members are $(member_names)"
+
+step "the last backup becomes a new cluster"
+"$SCRIPTS/stop-cluster.sh" >/dev/null
+expect "backup restore" . cairn backup restore "$CAIRN_DATA/backups" --all "$CAIRN_DATA/restored" \
+  --initial-cluster n1=http://127.0.0.1:2380,n2=http://127.0.0.1:22380,n3=http://127.0.0.1:32380
+"$SCRIPTS/stop-cluster.sh" --purge >/dev/null
+mv "$CAIRN_DATA"/restored/n? "$CAIRN_DATA"
+
+step "two starts at once are as good as one, and no peer escapes a stop"
+"$SCRIPTS/start-cluster.sh" >"$CAIRN_DATA/start.txt" 2>&1 &
+starting=$!
+expect "the second start" '^Try:$' "$SCRIPTS/start-cluster.sh"
+wait "$starting" || die "the first start: $(<"$CAIRN_DATA/start.txt")"
+expect "get after a restore" '^yes$' cairn get after-backup
+expect_failure "the old members" 'no place for n5' "$SCRIPTS/start-cluster.sh" n5
+(($(compgen -G "$CAIRN_DATA/n?.pid" | wc -l) == 3)) || die "three pids should be on record: $(ls "$CAIRN_DATA")"
+rm "$CAIRN_DATA/n2.pid"
+three_stop
+for name in n1 n2 n3; do
+  ! any_pid "$name" >/dev/null || die "a process of $name is left"
+done
+say "passed"

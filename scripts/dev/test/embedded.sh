@@ -1,0 +1,125 @@
+#!/usr/bin/env bash
+# Tests Maven projects outside this tree: one with the dependency from docs/embedded.md and the test from the README,
+# and a Spring Boot application based on docs/client.md. Installs Cairn's artifacts for them.
+set -euo pipefail
+# shellcheck source=../../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=expect.sh
+source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+
+find_java javac
+export JAVA_HOME
+peer_jvm_flags
+export MAVEN_OPTS="${MAVEN_FLAGS[*]} ${PEER_FLAGS[*]} ${MAVEN_OPTS:-}"
+project=$(mktemp -d)
+trap 'rm -rf "$project"' EXIT
+
+# element NAME FILE: extracts that XML element from a documentation page.
+element() { sed -n "/^<$1>/,/^<\\/$1>/p" "$CAIRN_HOME/$2"; }
+
+# test_class FILE: extracts the @CairnTest class.
+test_class() { sed -n '/^@CairnTest/,/^}/p' "$CAIRN_HOME/$1"; }
+
+[[ -n $(test_class README.md) && $(test_class README.md) == "$(test_class docs/embedded.md)" ]] \
+  || die "README.md and docs/embedded.md show different tests"
+
+step "install Cairn's artifacts"
+(cd "$CAIRN_HOME" && mvn -B -q -DskipTests install -am -pl ratis-app/junit,ratis-app/spring,ratis-app/bom)
+
+step "each jar says what it is called as a module"
+for module in statemachine ratis-app/{api,client,embedded,junit,spring}; do
+  jar=("$CAIRN_HOME/$module"/target/cairn-*.jar)
+  expect "${jar[0]}" "^io\.cairn\.$(basename "$module")(@.*)? automatic" "$JAVA_HOME/bin/jar" --describe-module --file "${jar[0]}"
+done
+
+step "a project of its own"
+mkdir -p "$project/src/test/java"
+cat >"$project/pom.xml" <<XML
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>org.example</groupId>
+  <artifactId>greeting</artifactId>
+  <version>1</version>
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+  </properties>
+  <dependencies>
+$(element dependency docs/embedded.md)
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.6.1</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+      </plugin>
+    </plugins>
+  </build>
+</project>
+XML
+{
+  printf 'import static org.junit.jupiter.api.Assertions.assertEquals;\n'
+  printf 'import %s;\n' io.cairn.client.CairnClient io.cairn.embedded.CairnCluster io.cairn.junit.CairnTest org.junit.jupiter.api.Test
+  test_class README.md
+} >"$project/src/test/java/GreetingTest.java"
+expect "its test" 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' mvn -B -f "$project/pom.xml" test
+
+step "an application of Spring Boot, which chooses the versions of much that Cairn needs, too"
+rm -rf "$project/src"
+mkdir -p "$project/src/test/java"
+cat >"$project/pom.xml" <<XML
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>$(sed -n 's/.*<spring-boot.version>\(.*\)<.*/\1/p' "$CAIRN_HOME/pom.xml")</version>
+  </parent>
+  <groupId>org.example</groupId>
+  <artifactId>application</artifactId>
+  <version>1</version>
+$(element dependencyManagement docs/client.md)
+  <dependencies>
+$(element dependency docs/client.md)
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
+XML
+cat >"$project/src/test/java/ApplicationTest.java" <<'JAVA'
+import io.cairn.client.CairnClient;
+import io.cairn.embedded.CairnCluster;
+import io.cairn.junit.CairnTest;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+
+@CairnTest
+class ApplicationTest {
+    @EnableAutoConfiguration
+    static class Application {}
+
+    @Test
+    void shouldReachItsCluster(CairnCluster cluster) {
+        String endpoint = "--cairn.endpoints=" + cluster.endpoints().get(0);
+        try (var spring = SpringApplication.run(Application.class, endpoint)) {
+            spring.getBean(CairnClient.class).kv().put("greeting", "hello");
+        }
+    }
+}
+JAVA
+expect "its test" 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' mvn -B -f "$project/pom.xml" test
+
+say "passed: Cairn as a library"

@@ -1,0 +1,106 @@
+#!/usr/bin/env bash
+# Runs three peers, each in a cgroup of 256 MiB and told nothing else, through small and large writes, snapshots and a catch-up.
+# Needs root, the memory controller of cgroup version 1 or 2, and the ports of n1 to n3.
+set -euo pipefail
+# shellcheck source=../../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=expect.sh
+source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+
+readonly NAMES=(n1 n2 n3) LIMIT_MIB=256 LOAD_SECONDS=${LOAD_SECONDS:-15}
+unset CAIRN_ENDPOINTS CAIRN_MEMORY_LIMIT
+
+if [[ -d /sys/fs/cgroup/memory ]]; then
+  parent=/sys/fs/cgroup/memory$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup) limit_file=memory.limit_in_bytes
+else
+  # In version 2, a cgroup that has processes cannot limit its children, unless it is the root.
+  parent=/sys/fs/cgroup limit_file=memory.max
+fi
+groups=$parent/cairn-test-$$
+directory=$(mktemp -d)
+declare -A pids=()
+
+stop() {
+  kill -KILL "${pids[$1]}" 2>/dev/null || true
+  wait "${pids[$1]}" 2>/dev/null || true
+}
+
+clean_up() {
+  local name
+  for name in "${!pids[@]}"; do
+    stop "$name"
+  done
+  rmdir "$groups"-* 2>/dev/null || true
+  rm -rf "$directory"
+}
+trap clean_up EXIT
+
+# peer NAME MIB: becomes that peer, in a cgroup of its own.
+peer() {
+  local url=http://127.0.0.1 name cluster=()
+  for name in "${NAMES[@]}"; do
+    cluster+=("$name=$url:$(peer_port "$name")")
+  done
+  mkdir -p "$groups-$1"
+  say $(($2 << 20)) >"$groups-$1/$limit_file"
+  say "$BASHPID" >"$groups-$1/cgroup.procs"
+  CAIRN_LOG_FILE=$directory/$1.log exec "$CAIRN_HOME/scripts/start-peer.sh" --name="$1" --data-dir="$directory/$1" \
+    --listen-client-urls="$url:$(client_port "$1")" --listen-peer-urls="$url:$(peer_port "$1")" \
+    --listen-metrics-urls="$url:$(http_port "$1")" --initial-cluster="$(IFS=, && say "${cluster[*]}")"
+}
+
+start() {
+  peer "$1" "$LIMIT_MIB" >"$directory/$1.out" 2>&1 &
+  pids[$1]=$!
+}
+
+running() {
+  local name
+  for name in "$@"; do
+    kill -0 "${pids[$name]}" 2>/dev/null || die "$name has stopped: $(tail -n 3 "$directory/$name".{out,log})"
+  done
+}
+
+ready() {
+  running "$1"
+  "$CAIRN_HOME/scripts/cairn" --endpoints="127.0.0.1:$(client_port "$1")" get key >/dev/null 2>&1
+}
+
+cairn() { "$CAIRN_HOME/scripts/cairn" --endpoints="127.0.0.1:$(client_port n1),127.0.0.1:$(client_port n2)" "$@"; }
+
+load() { cairn bench put --duration="${LOAD_SECONDS}s" --warmup=0s "$@" >/dev/null; }
+
+if ! mkdir "$groups-n1" 2>/dev/null || [[ ! -w $groups-n1/$limit_file ]]; then
+  say "skipped: no memory cgroup can be made here"
+  exit 0
+fi
+require_build
+
+step "a cgroup that is too small is refused"
+expect_failure "200 MiB" "the cgroup allows 200MiB, but a peer needs at least 256MiB" peer n1 200
+
+step "small writes"
+for name in "${NAMES[@]}"; do
+  start "$name"
+done
+calmly ready n1
+load --clients=1 --val-size=8
+load --clients=200
+running "${NAMES[@]}"
+
+step "values of 1 MB, while n3 is down"
+stop n3
+calmly ready n1
+for _ in 1 2; do
+  load --clients=32 --val-size=1100000 --key-space=300
+  running n1 n2
+  cairn snapshot create >/dev/null
+done
+
+step "n3 catches up from a snapshot, while the writes go on"
+start n3
+load --clients=8 --val-size=1100000 --key-space=300
+calmly ready n3
+expect "the catch-up" "installed the snapshot" cat "$directory/n3.log"
+running "${NAMES[@]}"
+say "passed: three peers in $LIMIT_MIB MiB each"

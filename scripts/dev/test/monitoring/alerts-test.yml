@@ -1,0 +1,158 @@
+# For promtool: each alert fires for the job "bad", but not at once, and never for the job "good". One value a minute.
+rule_files: [../../../../conf/monitoring/alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="bad",instance="a"}', values: 1 0+0x60}
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1 stale}
+      - {series: 'up{job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnPeerDown, eval_time: 4m, exp_alerts: []}
+      - alertname: CairnPeerDown
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a does not answer.
+              runbook: docs/operations.md#cairnpeerdown
+
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_has_leader{job="bad",instance="a"}', values: 0+0x60}
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 0+0x60}
+      - {series: 'etcd_server_has_leader{job="good",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x60}
+    alert_rule_test:
+      - {alertname: CairnNoLeader, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnNoLeader
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: critical}
+            exp_annotations:
+              summary: a knows no leader.
+              runbook: docs/operations.md#cairnnoleader
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_tolerated_failures{job="bad",instance="a"}', values: 0+0x60}
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_ready{job="bad",instance="b"}', values: 1+0x60}
+      - {series: 'cairn_tolerated_failures{job="good",instance="a"}', values: 0+0x60}
+      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x60}
+    alert_rule_test:
+      - {alertname: CairnNoFailureTolerated, eval_time: 9m, exp_alerts: []}
+      - alertname: CairnNoFailureTolerated
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: critical}
+            exp_annotations:
+              summary: Writes to bad stop when one more peer fails.
+              runbook: docs/operations.md#cairnnofailuretolerated
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_lag_entries{job="bad",instance="a"}', values: 1001+0x60}
+      - {series: 'cairn_lag_entries{job="good",instance="a"}', values: 1000+0x60}
+    alert_rule_test:
+      - {alertname: CairnPeerLagging, eval_time: 4m, exp_alerts: []}
+      - alertname: CairnPeerLagging
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a is far behind the leader.
+              runbook: docs/operations.md#cairnpeerlagging
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_log_bytes{job="bad",instance="a"}', values: 76+0x60}
+      - {series: 'cairn_log_max_bytes{job="bad",instance="a"}', values: 100+0x60}
+      - {series: 'cairn_log_bytes{job="good",instance="a"}', values: 75+0x60}
+      - {series: 'cairn_log_max_bytes{job="good",instance="a"}', values: 100+0x60}
+    alert_rule_test:
+      - {alertname: CairnLogAlmostFull, eval_time: 9m, exp_alerts: []}
+      - alertname: CairnLogAlmostFull
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: The log of a stays close to its bound.
+              runbook: docs/operations.md#cairnlogalmostfull
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_snapshot_age_seconds{job="bad",instance="a"}', values: 7201+60x60}
+      - {series: 'etcd_debugging_mvcc_current_revision{job="bad",instance="a"}', values: 1+1x60}
+      - {series: 'cairn_snapshot_age_seconds{job="good",instance="a"}', values: 7201+60x60}
+      - {series: 'etcd_debugging_mvcc_current_revision{job="good",instance="a"}', values: 1+0x60}
+    alert_rule_test:
+      - {alertname: CairnSnapshotOverdue, eval_time: 44m, exp_alerts: []}
+      - alertname: CairnSnapshotOverdue
+        eval_time: 47m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has changes, but takes no snapshot.
+              runbook: docs/operations.md#cairnsnapshotoverdue
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_disk_level{job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_disk_level{job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnDiskLow, eval_time: 4m, exp_alerts: []}
+      - alertname: CairnDiskLow
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: The disk of a is filling up.
+              runbook: docs/operations.md#cairndisklow
+
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="bad",instance="a"}', values: 81+0x60}
+      - {series: 'etcd_server_quota_backend_bytes{job="bad",instance="a"}', values: 100+0x60}
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="good",instance="a"}', values: 80+0x60}
+      - {series: 'etcd_server_quota_backend_bytes{job="good",instance="a"}', values: 100+0x60}
+      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x60}
+    alert_rule_test:
+      - {alertname: CairnQuotaAlmostUsed, eval_time: 9m, exp_alerts: []}
+      - alertname: CairnQuotaAlmostUsed
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: The store of a is close to its quota.
+              runbook: docs/operations.md#cairnquotaalmostused
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_backup_age_seconds{job="bad",instance="a"}', values: 7201+0x60}
+      - {series: 'cairn_backup_interval_seconds{job="bad",instance="a"}', values: 3600+0x60}
+      - {series: 'cairn_backup_age_seconds{job="good",instance="a"}', values: 7201+0x60}
+      - {series: 'cairn_backup_interval_seconds{job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnBackupOverdue, eval_time: 9m, exp_alerts: []}
+      - alertname: CairnBackupOverdue
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: Two backups of bad were missed.
+              runbook: docs/operations.md#cairnbackupoverdue
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_certificate_days_left{job="bad",instance="a"}', values: 13+0x60}
+      - {series: 'cairn_certificate_days_left{job="good",instance="a"}', values: 14+0x60}
+    alert_rule_test:
+      - {alertname: CairnCertificateExpiring, eval_time: 9m, exp_alerts: []}
+      - alertname: CairnCertificateExpiring
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: A certificate of a ends in less than 14 days.
+              runbook: docs/operations.md#cairncertificateexpiring

@@ -1,0 +1,204 @@
+#!/usr/bin/env bash
+# Breaks a cluster with users in the ways that docs/operations.md describes, and follows the advice of the peers and of
+# cairn doctor word for word. Needs root, for private mounts, and the ports 2379 to 2381 on loopback addresses.
+set -euo pipefail
+# shellcheck source=../../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=expect.sh
+source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+
+[[ ${1:-} == --unshared ]] || exec unshare --mount --propagation private -- "${BASH_SOURCE[0]}" --unshared
+
+readonly SCRIPTS=$CAIRN_HOME/scripts
+readonly EXIT_REFUSED=2
+readonly START_SECONDS=180
+work=$(realpath "$(mktemp -d)")
+cd "$work"
+declare -A pid
+export CAIRN_USER=root:secret
+unset CAIRN_CACERT CAIRN_CERT CAIRN_KEY
+
+clean_up() {
+  local code=$?
+  ((code == 0)) || { warn "failed; the last lines of each log:"; tail -n 20 ./*.log said >&2 || true; }
+  stop "${!pid[@]}"
+  umount "$work/n3" 2>/dev/null || true
+  rm -rf "$work"
+  exit "$code"
+}
+trap clean_up EXIT
+
+cairn() { "$SCRIPTS/cairn" --command-timeout=15s --dial-timeout=15s "$@"; }
+
+# on_network N: from now on, peer nI runs at 127.0.N.I.
+on_network() {
+  network=127.0.$1
+  members=n1=http://$network.1:2380,n2=http://$network.2:2380,n3=http://$network.3:2380
+  export CAIRN_ENDPOINTS=$network.1:2379,$network.2:2379,$network.3:2379
+}
+
+# start NAME [FLAG...]: on the data directory of that name, unless root names another parent.
+start() {
+  local host=${host:-$network.${1#n}}
+  rm -f "$1.log"
+  "$SCRIPTS/start-peer.sh" --name="$1" --data-dir="${root:-$work}/$1" --initial-cluster="$members" \
+    --listen-client-urls="http://$host:2379" --advertise-client-urls="http://$host:2379" \
+    --listen-peer-urls="http://$host:2380" --initial-advertise-peer-urls="http://$host:2380" \
+    --listen-metrics-urls="http://$host:2381" "${@:2}" >"$1.log" 2>&1 &
+  pid[$1]=$!
+}
+
+# serving NAME...: waits until these peers have opened their client ports.
+serving() {
+  local name deadline=$((SECONDS + START_SECONDS))
+  for name in "$@"; do
+    until grep -qs 'serves clients on' "$name.log"; do
+      ((SECONDS < deadline)) || die "$name does not serve clients after $START_SECONDS s"
+      sleep 0.5
+    done
+  done
+}
+
+start_all() {
+  local name
+  for name in n1 n2 n3; do start $name; done
+  serving n1 n2 n3
+}
+
+stop() {
+  local name
+  for name in "$@"; do
+    kill -"${signal:-KILL}" "${pid[$name]}" || true
+    wait "${pid[$name]}" || true
+    unset "pid[$name]"
+  done 2>/dev/null
+}
+
+# refused NAME [FLAG...]: leaves the reason in NAME.log.
+refused() {
+  local code=0
+  start "$@"
+  wait "${pid[$1]}" || code=$?
+  unset "pid[$1]"
+  ((code == EXIT_REFUSED)) || die "$1 should refuse to start, but ended with $code"
+}
+
+# follow FILE VERB [SED-SCRIPT]: runs the first command "cairn VERB ..." that the file advises, with its placeholders filled in.
+follow() {
+  local command
+  command=$(grep -oE "\`cairn $2[^\`]*\`" "$1" | sed -n "1{s/\`//g; ${3:-}; p}") || die "$1 does not advise cairn $2: $(<"$1")"
+  eval "$command"
+}
+
+# diagnoses PATTERN: true if the doctor says so; leaves its words in the file "said".
+diagnoses() {
+  cairn doctor >said 2>&1 || true
+  grep -qE -- "$1" said
+}
+
+is_well() { diagnoses '^nothing is wrong: 3 members, .*equal data on n1, n2, n3$'; }
+
+step "three peers with users; the data directory of n3 is a mount point"
+on_network 1
+mkdir n3
+mount -t tmpfs -o size=4g cairn-test n3
+start_all
+calmly cairn put kept yes >/dev/null 2>&1
+{ cairn user add root:secret && cairn user grant-role root root && cairn auth enable; } >/dev/null
+
+for damage in 'rm -r n3/raft' 'rm n3/identity'; do
+  step "after $damage, the peer's advice brings it back"
+  calmly is_well
+  expect_failure "a reset of a running peer" 'another process uses' cairn member reset n3
+  stop n3
+  $damage
+  refused n3
+  follow n3.log 'member reset'
+  start n3
+  serving n3
+done
+calmly is_well
+[[ -e n3/before-reset-1/identity && -d n3/before-reset-2/raft ]] || die "the old files are not kept"
+
+step "one peer moves without notice, and says how to announce it"
+stop n3
+host=127.0.9.3 start n3 --initial-cluster-state=existing --initial-cluster="${members%,*}"
+calmly grep -q 'but the cluster calls it at 127.0.1.3:2380' n3.log
+follow n3.log 'member update'
+calmly is_well
+
+step "without a majority, the tools work for those who know the password"
+stop n1 n3
+calmly diagnoses '^nobody leads, so nothing can be written; 1 of 3 members answer'
+grep -q '^n1 does not answer' said || die "the doctor does not miss n1: $(<said)"
+calmly grep -q 'no leader; this peer cannot reach .*127.0.1.1:2380' n2.log
+expect_failure "status" '^n2 .* (follower|candidate) ' cairn status
+expect_failure "endpoint status" '^http://127.0.1.2:2379, .*no leader' cairn endpoint status --cluster
+expect_failure "member list" ', started, n3, ' "$SCRIPTS/cairn" member list
+expect "log explain" '^n2 ' cairn log explain
+expect "a backup from the last peer" '^verified' cairn backup save backups
+if [[ -x ${CAIRN_ETCD_BIN:-}/etcdctl ]]; then
+  expect "a snapshot from the last peer" '^Snapshot saved' \
+    "$CAIRN_ETCD_BIN/etcdctl" --endpoints=127.0.1.2:2379 --user="$CAIRN_USER" --dial-timeout=30s snapshot save last.db
+fi
+expect_failure "a wrong password" 'password is invalid' cairn --user=root:wrong doctor
+expect_failure "no user" 'log in with --user' env CAIRN_USER= "$SCRIPTS/cairn" doctor
+expect_failure "a reset" 'nothing was changed' "$SCRIPTS/cairn" member reset n3
+stop n2
+
+step "all addresses change"
+on_network 2
+start_all
+calmly diagnoses '3 of 3 members answer'
+grep -q '^n1 runs at http://127.0.2.1:2380, but the cluster calls it at 127.0.1.1:2380' said || die "wrong cause: $(<said)"
+calmly grep -q 'Addresses have changed' n1.log
+stop n1 n2 n3
+follow said 'recover commit' "s#DATA-DIR\.\.\.#n1 n2 n3#; s#NEW-ROOT#new#; s#NAME=PEER-URL,\.\.\.#$members#" >/dev/null
+root=$work/new
+start_all
+calmly is_well
+expect "the data" '^yes$' cairn get kept
+
+step "two of three move, and one of them is elected"
+stop n1
+calmly cairn put n1 "is behind" >/dev/null 2>&1
+stop n2 n3
+start n1
+on_network 3
+for name in n2 n3; do start $name; done
+serving n1
+calmly diagnoses '^    run .cairn member update'
+leader=$(cairn leader)
+export CAIRN_ENDPOINTS=$network.${leader#n}:2379
+follower=n$((5 - ${leader#n}))
+calmly grep -q 'but the cluster calls it at' $follower.log
+follow $follower.log 'member update'
+if ! follow said 'member update'; then
+  CAIRN_ENDPOINTS=$network.${follower#n}:2379
+  calmly follow said 'member update'
+fi
+calmly is_well
+stop n1 n2 n3
+
+if [[ -x ${CAIRN_ETCD_BIN:-}/etcd ]]; then
+  step "on etcd's data directory, the peer's advice imports it"
+  root=$work/etcd
+  members=n1=http://$network.1:2380
+  export CAIRN_USER='' CAIRN_ENDPOINTS=$network.1:2379
+  "$CAIRN_ETCD_BIN/etcd" --data-dir="$root/n1" --listen-client-urls="http://$CAIRN_ENDPOINTS" \
+    --advertise-client-urls="http://$CAIRN_ENDPOINTS" >etcd.log 2>&1 &
+  pid[etcd]=$!
+  calmly cairn put from etcd >/dev/null 2>&1
+  signal=TERM stop etcd
+  before=$(find "$root" -printf '%p %m %s %C@\n')
+  refused n1 --initial-cluster-token='our cluster'
+  follow n1.log 'import etcd' 's#NEW-DIR#imported/n1#' >/dev/null
+  root=$work/imported start n1 --initial-cluster-token='our cluster'
+  serving n1
+  expect "etcd's data" '^etcd$' cairn get from
+  [[ $(find "$root" -printf '%p %m %s %C@\n') == "$before" ]] || die "etcd's directory was changed"
+else
+  say "(no etcd here: its data directory was not tried)"
+fi
+
+say "passed: outages"

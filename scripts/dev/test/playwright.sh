@@ -1,0 +1,21 @@
+#!/usr/bin/env bash
+# Fetches Playwright, which drives the browser for page.sh, from the npm registry and prints its directory. On failure it
+# warns and prints nothing, and the page test is skipped.
+set -euo pipefail
+# shellcheck source=../../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+
+# No bundled browsers: it drives the installed one.
+readonly PACKAGE=playwright-core@1.66.1
+
+readonly folder=$CAIRN_HOME/target/$PACKAGE
+if [[ ! -d $folder ]]; then
+  rm -rf "$folder.new"
+  mkdir -p "$folder.new"
+  if ! npm install --prefix "$folder.new" --no-save --no-audit --no-fund --ignore-scripts "$PACKAGE" >&2; then
+    warn "NOT TRIED in a browser: npm cannot fetch $PACKAGE"
+    exit 0
+  fi
+  mv "$folder.new" "$folder"
+fi
+say "$folder"
