@@ -1,12 +1,12 @@
 package io.cairn.embedded;
 
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +65,7 @@ final class ClusterAddresses {
         try (Writer writer = Files.newBufferedWriter(unfinished)) {
             chosen.store(writer, null);
         }
-        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(unfinished, file);
         return addresses;
     }
 }

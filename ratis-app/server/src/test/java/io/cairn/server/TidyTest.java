@@ -75,6 +75,16 @@ class TidyTest {
         assertEquals(List.of(), without);
     }
 
+    /** BackupWriter syncs a channel that it has appended to; the test kit cannot depend on cairn-common. */
+    @Test
+    void shouldSyncRenameAndDeleteTreesOnlyInDurableFiles() throws IOException {
+        Pattern byHand = Pattern.compile("\\.force\\(|getFD\\(|ATOMIC_MOVE|sorted\\(Comparator.reverseOrder");
+        assertEquals(
+                Set.of("DurableFiles.java", "BackupWriter.java", "Directories.java"),
+                Set.copyOf(
+                        having(sources("src/main/java"), f -> lines(f).stream().anyMatch(byHand.asPredicate()))));
+    }
+
     private interface Rule {
         boolean isBrokenBy(Path file);
     }

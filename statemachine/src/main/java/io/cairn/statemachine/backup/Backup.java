@@ -1,16 +1,14 @@
 package io.cairn.statemachine.backup;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import io.cairn.statemachine.snapshot.Manifest;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Verification;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
@@ -79,15 +77,8 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
         Path next = directory.resolveSibling("." + directory.getFileName() + "." + VERIFIED);
         Files.deleteIfExists(next);
         Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.write(next, CheckedText.encode(List.of(AT + nowMillis)));
-        sync(next);
-        Files.move(next, directory.resolve(VERIFIED), StandardCopyOption.ATOMIC_MOVE);
-        sync(directory);
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFiles.write(next, CheckedText.encode(List.of(AT + nowMillis)));
+        DurableFiles.rename(next, directory.resolve(VERIFIED));
+        DurableFiles.sync(directory);
     }
 }

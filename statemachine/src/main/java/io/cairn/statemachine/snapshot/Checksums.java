@@ -1,5 +1,6 @@
 package io.cairn.statemachine.snapshot;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,16 +39,16 @@ final class Checksums {
 
     private void learn(Snapshot snapshot) throws IOException {
         Path manifestFile = snapshot.directory().resolve(Manifest.NAME);
-        if (!DurableDirectories.exists(manifestFile)) {
+        if (!DurableFiles.exists(manifestFile)) {
             return; // corrupt: nothing to reuse, but a new snapshot can still be created
         }
-        BasicFileAttributes manifest = DurableDirectories.attributes(manifestFile);
+        BasicFileAttributes manifest = DurableFiles.attributes(manifestFile);
         for (FileSum file : snapshot.manifest().files()) {
             Path path = snapshot.files().resolve(file.name());
-            if (!DurableDirectories.exists(path)) {
+            if (!DurableFiles.exists(path)) {
                 continue;
             }
-            BasicFileAttributes now = DurableDirectories.attributes(path);
+            BasicFileAttributes now = DurableFiles.attributes(path);
             // The checksum is stale if the file was modified after it was computed.
             boolean unchanged = now.lastModifiedTime().compareTo(manifest.lastModifiedTime()) < 0;
             if (now.fileKey() != null && now.size() == file.size() && unchanged) {
@@ -59,15 +60,15 @@ final class Checksums {
     /** Returns the checksums of a directory's files, sorted by name. New files are fsynced first. */
     List<FileSum> syncAndSum(Path folder) throws IOException {
         List<FileSum> files = new ArrayList<>();
-        for (String name : DurableDirectories.names(folder)) {
+        for (String name : DurableFiles.names(folder)) {
             Path path = folder.resolve(name);
-            BasicFileAttributes attributes = DurableDirectories.attributes(path);
+            BasicFileAttributes attributes = DurableFiles.attributes(path);
             if (!attributes.isRegularFile()) {
                 throw new IOException(path + " is not a plain file");
             }
             FileSum same = known(attributes);
             if (same == null) {
-                DurableDirectories.sync(path);
+                DurableFiles.sync(path);
                 files.add(new FileSum(name, attributes.size(), crc32c(path)));
             } else {
                 files.add(new FileSum(name, same.size(), same.crc32c()));

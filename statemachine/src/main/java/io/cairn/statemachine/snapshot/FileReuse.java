@@ -1,5 +1,6 @@
 package io.cairn.statemachine.snapshot;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,8 +35,7 @@ final class FileReuse {
 
     private boolean isComplete(FileSum file) throws IOException {
         Path path = files.resolve(file.name());
-        return DurableDirectories.exists(path)
-                && DurableDirectories.attributes(path).size() == file.size();
+        return DurableFiles.exists(path) && DurableFiles.attributes(path).size() == file.size();
     }
 
     private void link(Path from, FileSum file) throws IOException {
@@ -45,7 +45,7 @@ final class FileReuse {
         } catch (CorruptSnapshotException e) {
             return; // the local copy is corrupt, so fetch the file
         }
-        DurableDirectories.delete(files.resolve(file.name()));
+        DurableFiles.delete(files.resolve(file.name()));
         Files.createLink(files.resolve(file.name()), from.resolve(file.name()));
     }
 }

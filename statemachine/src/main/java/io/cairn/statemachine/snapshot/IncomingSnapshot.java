@@ -1,5 +1,6 @@
 package io.cairn.statemachine.snapshot;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
@@ -61,7 +62,7 @@ public final class IncomingSnapshot implements AutoCloseable {
      */
     public static IncomingSnapshot begin(Path directory, Manifest manifest) throws IOException {
         IncomingSnapshot incoming = new IncomingSnapshot(directory, manifest);
-        DurableDirectories.makeDirectory(directory);
+        DurableFiles.createDirectories(directory);
         incoming.refuseStrangers();
         if (!incoming.resumes()) {
             incoming.takeOver();
@@ -131,12 +132,12 @@ public final class IncomingSnapshot implements AutoCloseable {
             throw new IllegalStateException(manifest.files().get(current).name() + " is not complete");
         }
         deleteBad();
-        DurableDirectories.sync(files);
+        DurableFiles.sync(files);
         CrashPoint.INSTALL_VERIFIED.reached();
         Path verified = directory.resolve(Manifest.NAME);
-        DurableDirectories.rename(directory.resolve(UNVERIFIED), verified);
+        DurableFiles.rename(directory.resolve(UNVERIFIED), verified);
         CrashPoint.INSTALL_RENAMED.reached();
-        DurableDirectories.sync(directory);
+        DurableFiles.sync(directory);
         CrashPoint.INSTALL_FINISHED.reached();
         return directory;
     }
@@ -155,10 +156,10 @@ public final class IncomingSnapshot implements AutoCloseable {
         for (FileSum file : manifest.files()) {
             try {
                 Verification.size(files, file);
-                DurableDirectories.sync(files.resolve(file.name()));
+                DurableFiles.sync(files.resolve(file.name()));
                 Verification.content(files, file);
             } catch (CorruptSnapshotException e) {
-                DurableDirectories.delete(files.resolve(file.name()));
+                DurableFiles.delete(files.resolve(file.name()));
                 if (bad == null) {
                     bad = e;
                 } else {
@@ -173,7 +174,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
 
     private void refuseStrangers() throws IOException {
-        for (String name : DurableDirectories.names(directory)) {
+        for (String name : DurableFiles.names(directory)) {
             if (!OURS.contains(name)) {
                 throw new IOException(directory + " is not a directory of an incoming snapshot: it has " + name);
             }
@@ -184,7 +185,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     private boolean resumes() throws IOException {
         Path unverified = directory.resolve(UNVERIFIED);
         if (isOurs(directory.resolve(Manifest.NAME))) {
-            DurableDirectories.rename(directory.resolve(Manifest.NAME), unverified);
+            DurableFiles.rename(directory.resolve(Manifest.NAME), unverified);
             return true;
         }
         return isOurs(unverified);
@@ -202,21 +203,21 @@ public final class IncomingSnapshot implements AutoCloseable {
     private void takeOver() throws IOException {
         Manifest earlier = earlier(directory);
         // Delete manifests first: a crash must not leave one next to another snapshot's files.
-        DurableDirectories.delete(directory.resolve(Manifest.NAME));
-        DurableDirectories.delete(directory.resolve(UNVERIFIED));
-        DurableDirectories.sync(directory);
-        if (DurableDirectories.exists(files)) {
-            for (String name : DurableDirectories.names(files)) {
+        DurableFiles.delete(directory.resolve(Manifest.NAME));
+        DurableFiles.delete(directory.resolve(UNVERIFIED));
+        DurableFiles.sync(directory);
+        if (DurableFiles.exists(files)) {
+            for (String name : DurableFiles.names(files)) {
                 FileSum known = earlier == null ? null : earlier.file(name);
                 if (known == null || !known.equals(manifest.file(name))) {
-                    DurableDirectories.delete(files.resolve(name));
+                    DurableFiles.delete(files.resolve(name));
                 }
             }
         } else {
             Files.createDirectory(files);
         }
         manifest.write(directory.resolve(UNVERIFIED));
-        DurableDirectories.sync(directory);
+        DurableFiles.sync(directory);
         CrashPoint.INSTALL_BEGUN.reached();
     }
 
@@ -247,14 +248,14 @@ public final class IncomingSnapshot implements AutoCloseable {
 
     /** Deletes files that are unlisted or longer than the manifest says; {@link #write} cannot have produced them. */
     private void removeExtra() throws IOException {
-        if (!DurableDirectories.exists(files)) {
+        if (!DurableFiles.exists(files)) {
             Files.createDirectory(files);
         }
-        for (String name : DurableDirectories.names(files)) {
+        for (String name : DurableFiles.names(files)) {
             FileSum file = manifest.file(name);
-            BasicFileAttributes found = DurableDirectories.attributes(files.resolve(name));
+            BasicFileAttributes found = DurableFiles.attributes(files.resolve(name));
             if (file == null || !found.isRegularFile() || found.size() > file.size()) {
-                DurableDirectories.delete(files.resolve(name));
+                DurableFiles.delete(files.resolve(name));
             }
         }
     }
@@ -262,8 +263,8 @@ public final class IncomingSnapshot implements AutoCloseable {
     /** Rescans the directory and resumes at the first incomplete file. */
     private void restart() throws IOException {
         received = 0;
-        for (String name : DurableDirectories.names(files)) {
-            received += DurableDirectories.attributes(files.resolve(name)).size();
+        for (String name : DurableFiles.names(files)) {
+            received += DurableFiles.attributes(files.resolve(name)).size();
         }
         seek(0);
     }
@@ -274,10 +275,10 @@ public final class IncomingSnapshot implements AutoCloseable {
         for (current = from, offset = 0; current < manifest.files().size(); current++) {
             FileSum file = manifest.files().get(current);
             Path path = files.resolve(file.name());
-            if (!DurableDirectories.exists(path)) {
+            if (!DurableFiles.exists(path)) {
                 Files.createFile(path);
             }
-            offset = DurableDirectories.attributes(path).size();
+            offset = DurableFiles.attributes(path).size();
             if (offset < file.size()) {
                 return;
             }

@@ -1,5 +1,6 @@
 package io.cairn.statemachine.snapshot;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
@@ -44,11 +45,11 @@ final class SnapshotDirectory {
     }
 
     Found open() throws IOException {
-        DurableDirectories.makeDirectory(dir);
+        DurableFiles.createDirectories(dir);
         removeHalfMade();
         List<Snapshot> snapshots = new ArrayList<>();
         List<CorruptSnapshotException> problems = new ArrayList<>();
-        for (String name : DurableDirectories.names(dir)) {
+        for (String name : DurableFiles.names(dir)) {
             Path directory = dir.resolve(name);
             if (SNAPSHOT.matcher(name).matches() && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
                 try {
@@ -76,7 +77,7 @@ final class SnapshotDirectory {
     Snapshot create(SnapshotInfo info, SnapshotSource source, Checksums sums, BooleanSupplier abort)
             throws IOException {
         try (HalfMade tmp = new HalfMade(dir.resolve(name(info.position()) + TMP))) {
-            DurableDirectories.delete(tmp.path);
+            DurableFiles.delete(tmp.path);
             Files.createDirectory(tmp.path);
             CrashPoint.SNAPSHOT_BEGUN.reached();
             Manifest manifest = fill(tmp.path, info, source, sums);
@@ -88,7 +89,7 @@ final class SnapshotDirectory {
     private record HalfMade(Path path) implements Closeable {
         @Override
         public void close() throws IOException {
-            DurableDirectories.delete(path);
+            DurableFiles.delete(path);
         }
     }
 
@@ -99,10 +100,10 @@ final class SnapshotDirectory {
         source.writeTo(files);
         CrashPoint.SNAPSHOT_LINKED.reached();
         Manifest manifest = manifest(info, files, sums);
-        DurableDirectories.sync(files);
+        DurableFiles.sync(files);
         CrashPoint.SNAPSHOT_SYNCED.reached();
         manifest.write(tmp.resolve(Manifest.NAME));
-        DurableDirectories.sync(tmp);
+        DurableFiles.sync(tmp);
         CrashPoint.SNAPSHOT_LISTED.reached();
         return manifest;
     }
@@ -118,10 +119,10 @@ final class SnapshotDirectory {
     /** Renames a complete, durable directory after its position. Rolls back if the rename cannot be fsynced. */
     Snapshot publish(Path complete, Manifest manifest) throws IOException {
         Path directory = dir.resolve(name(manifest.info().position()));
-        DurableDirectories.rename(complete, directory);
+        DurableFiles.rename(complete, directory);
         CrashPoint.SNAPSHOT_RENAMED.reached();
         try {
-            DurableDirectories.sync(dir);
+            DurableFiles.sync(dir);
         } catch (IOException e) {
             takeBack(directory, complete, e);
             throw e;
@@ -132,7 +133,7 @@ final class SnapshotDirectory {
 
     private static void takeBack(Path directory, Path complete, IOException cause) {
         try {
-            DurableDirectories.rename(directory, complete);
+            DurableFiles.rename(directory, complete);
         } catch (IOException e) {
             cause.addSuppressed(e);
         }
@@ -142,31 +143,31 @@ final class SnapshotDirectory {
     void delete(List<Snapshot> snapshots) throws IOException {
         for (Snapshot snapshot : snapshots) {
             Path directory = snapshot.directory();
-            DurableDirectories.rename(directory, dir.resolve(directory.getFileName() + TMP));
+            DurableFiles.rename(directory, dir.resolve(directory.getFileName() + TMP));
         }
         CrashPoint.RETIRE_RENAMED.reached();
-        DurableDirectories.sync(dir);
+        DurableFiles.sync(dir);
         removeHalfMade();
         CrashPoint.RETIRED.reached();
     }
 
     void setAside(Path directory) throws IOException {
         Path aside = dir.resolve(directory.getFileName() + CORRUPT);
-        DurableDirectories.delete(aside);
-        DurableDirectories.rename(directory, aside);
-        DurableDirectories.sync(dir);
-        List<String> all = DurableDirectories.names(dir).stream()
+        DurableFiles.delete(aside);
+        DurableFiles.rename(directory, aside);
+        DurableFiles.sync(dir);
+        List<String> all = DurableFiles.names(dir).stream()
                 .filter(n -> n.endsWith(CORRUPT))
                 .toList();
         for (String oldest : all.subList(0, Math.max(0, all.size() - MAX_SET_ASIDE))) {
-            DurableDirectories.delete(dir.resolve(oldest));
+            DurableFiles.delete(dir.resolve(oldest));
         }
     }
 
     private void removeHalfMade() throws IOException {
-        for (String name : DurableDirectories.names(dir)) {
+        for (String name : DurableFiles.names(dir)) {
             if (name.endsWith(TMP)) {
-                DurableDirectories.delete(dir.resolve(name));
+                DurableFiles.delete(dir.resolve(name));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.cairn.statemachine.snapshot;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
 import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
@@ -101,7 +102,7 @@ public final class SnapshotStore {
         Verification.shape(finishedDirectory, manifest);
         Snapshot newest = notBelow(manifest.info().position());
         if (newest != null) {
-            DurableDirectories.delete(finishedDirectory);
+            DurableFiles.delete(finishedDirectory);
             return newest;
         }
         Snapshot adopted = folder.publish(finishedDirectory, manifest);
@@ -175,7 +176,7 @@ public final class SnapshotStore {
             folder.delete(old);
         } catch (IOException e) {
             // Snapshots not yet renamed are intact. Partly deleted ones are cleaned up by a later call.
-            old.stream().filter(c -> DurableDirectories.exists(c.directory())).forEach(snapshotIndex::add);
+            old.stream().filter(c -> DurableFiles.exists(c.directory())).forEach(snapshotIndex::add);
             throw e;
         }
     }

@@ -1,5 +1,6 @@
 package io.cairn.statemachine.snapshot;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -25,14 +26,14 @@ public final class Verification {
      * @throws CorruptSnapshotException names the first file that is missing, of another size, or not expected
      */
     public static void shape(Path directory, Manifest manifest, Set<String> beside) throws IOException {
-        noExtra(DurableDirectories.names(directory), beside);
+        noExtra(DurableFiles.names(directory), beside);
         Path folder = directory.resolve(Snapshot.FILES);
         for (FileSum file : manifest.files()) {
             size(folder, file);
         }
-        if (DurableDirectories.exists(folder)) {
+        if (DurableFiles.exists(folder)) {
             noExtra(
-                    DurableDirectories.names(folder),
+                    DurableFiles.names(folder),
                     manifest.files().stream().map(FileSum::name).collect(Collectors.toSet()));
         } else {
             throw new CorruptSnapshotException(Snapshot.FILES, "is missing");
@@ -63,7 +64,7 @@ public final class Verification {
     static void size(Path folder, FileSum file) throws IOException {
         BasicFileAttributes attributes;
         try {
-            attributes = DurableDirectories.attributes(folder.resolve(file.name()));
+            attributes = DurableFiles.attributes(folder.resolve(file.name()));
         } catch (NoSuchFileException e) {
             throw new CorruptSnapshotException(file.name(), "is missing", e);
         }

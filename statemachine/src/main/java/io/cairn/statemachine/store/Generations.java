@@ -1,5 +1,6 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.FaultException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +62,7 @@ final class Generations {
     /** Without the pointer the live generation is unknown, and starting an empty one would delete the others. */
     private static void refuseData(Path directory) throws IOException {
         for (Path entry : DurableFiles.list(directory)) {
-            if (entry.getFileName().toString().startsWith(PREFIX) && DurableFiles.hasTables(entry)) {
+            if (entry.getFileName().toString().startsWith(PREFIX) && hasTables(entry)) {
                 throw FaultException.damage(
                         "store in " + directory + " is corrupt: there is data, but no " + POINTER, null);
             }
@@ -97,7 +98,9 @@ final class Generations {
     }
 
     private void writePointer(long generation) throws IOException {
-        DurableFiles.replace(directory.resolve(POINTER), generation + "\n");
+        DurableFiles.replace(
+                directory.resolve(POINTER), ".partial", (generation + "\n").getBytes(StandardCharsets.US_ASCII));
+        DurableFiles.sync(directory);
     }
 
     /**
@@ -113,8 +116,31 @@ final class Generations {
             boolean other = entry.getFileName().toString().startsWith(PREFIX) && !entry.equals(live());
             if (other) {
                 LOG.info("removing {}, left behind by an install", entry);
-                DurableFiles.deleteTree(entry);
+                DurableFiles.delete(entry);
             }
         }
+    }
+
+    static boolean hasTables(Path database) throws IOException {
+        return DurableFiles.list(database).stream().anyMatch(Generations::isTable);
+    }
+
+    /** Tables never change, so they are linked; RocksDB rewrites the few small files, so those are copied. */
+    static void cloneDatabase(Path from, Path to) throws IOException {
+        Files.createDirectory(to);
+        for (Path file : DurableFiles.list(from)) {
+            Path target = to.resolve(file.getFileName());
+            if (isTable(file)) {
+                Files.createLink(target, file);
+            } else {
+                Files.copy(file, target);
+            }
+            DurableFiles.sync(target);
+        }
+        DurableFiles.sync(to);
+    }
+
+    private static boolean isTable(Path file) {
+        return file.toString().endsWith(".sst");
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.BackupNote;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Member;
@@ -28,7 +29,7 @@ public final class Seed {
     public static void link(Path files, Path directory) throws IOException {
         Path live = empty(directory);
         Files.delete(live);
-        DurableFiles.cloneDatabase(files, live);
+        Generations.cloneDatabase(files, live);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.CrashPoint;
@@ -74,7 +75,7 @@ public final class Store implements AutoCloseable {
     /** For tests: overrides {@link EntryLimit#UNPUBLISHED_BYTES}. */
     static Store open(Path directory, StoreOptions options, long entryBytesMax) throws IOException {
         Generations generations = Generations.open(directory);
-        boolean create = !DurableFiles.hasTables(generations.live());
+        boolean create = !Generations.hasTables(generations.live());
         Database database = Database.open(generations.live(), options, create);
         try {
             generations.settle();
@@ -298,10 +299,10 @@ public final class Store implements AutoCloseable {
             return false;
         }
         Path next = generations.next();
-        DurableFiles.deleteTree(next);
-        DurableFiles.cloneDatabase(files, next);
+        DurableFiles.delete(next);
+        Generations.cloneDatabase(files, next);
         CrashPoint.INSTALL_CLONED.reached();
-        DurableFiles.sync(next.toAbsolutePath().getParent());
+        DurableFiles.sync(DurableFiles.parent(next));
         Database replacement = Database.open(next, options, false);
         Path retired = generations.live();
         StoreMetadata read;
@@ -337,7 +338,7 @@ public final class Store implements AutoCloseable {
 
     private static void delete(Path directory) {
         try {
-            DurableFiles.deleteTree(directory);
+            DurableFiles.delete(directory);
         } catch (IOException e) {
             LOG.warn("cannot delete {}; the next start tries again", directory, e);
         }

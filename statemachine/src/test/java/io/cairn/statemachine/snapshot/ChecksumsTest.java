@@ -3,6 +3,7 @@ package io.cairn.statemachine.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +89,7 @@ final class ChecksumsTest {
         Snapshot damaged = Objects.requireNonNull(snapshots.newest());
         Files.delete(damaged.files().resolve(NAME));
         snapshots.verify(Samples.create(snapshots, 1, 2, this::link));
-        DurableDirectories.delete(damaged.directory());
+        DurableFiles.delete(damaged.directory());
         snapshots.verify(Samples.create(snapshots, 1, 3, this::link));
     }
 

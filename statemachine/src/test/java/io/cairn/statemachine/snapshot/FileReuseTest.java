@@ -3,6 +3,7 @@ package io.cairn.statemachine.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.snapshot.IncomingSnapshot.Missing;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,6 +100,6 @@ final class FileReuseTest {
     }
 
     private static Object key(Path file) throws IOException {
-        return Objects.requireNonNull(DurableDirectories.attributes(file).fileKey());
+        return Objects.requireNonNull(DurableFiles.attributes(file).fileKey());
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.snapshot.IncomingSnapshot.Missing;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
 import java.io.IOException;
@@ -111,7 +112,7 @@ final class IncomingSnapshotTest {
             assertThrows(IllegalArgumentException.class, () -> incoming.nextMissing(0));
             assertThrows(IllegalStateException.class, incoming::finish);
         }
-        assertEquals(Set.of("files", "manifest.incoming"), Set.copyOf(DurableDirectories.names(directory)));
+        assertEquals(Set.of("files", "manifest.incoming"), Set.copyOf(DurableFiles.names(directory)));
     }
 
     @Test

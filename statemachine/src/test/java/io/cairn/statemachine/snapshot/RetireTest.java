@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.snapshot.SnapshotStore.Pin;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ final class RetireTest {
         }
         snapshots.retire();
         assertEquals(all.subList(0, 2), snapshots.list());
-        assertEquals(2, DurableDirectories.names(dir).size());
+        assertEquals(2, DurableFiles.names(dir).size());
         snapshots.retire();
         assertEquals(all.subList(0, 2), snapshots.list());
         assertEquals(all.subList(0, 2), SnapshotStore.open(dir, 2).list());
@@ -61,10 +62,10 @@ final class RetireTest {
         assertEquals(List.of(5L, 4L, 1L), indexes());
         snapshots.verify(oldest);
 
-        DurableDirectories.delete(inTheWay);
+        DurableFiles.delete(inTheWay);
         snapshots.retire();
         assertEquals(List.of(5L, 4L), indexes());
-        assertEquals(2, DurableDirectories.names(dir).size());
+        assertEquals(2, DurableFiles.names(dir).size());
     }
 
     @Test
@@ -99,7 +100,7 @@ final class RetireTest {
         SnapshotStore again = SnapshotStore.open(dir, 2);
         assertEquals(List.of(), again.list());
         assertEquals(List.of(), again.problems());
-        assertEquals(List.of(), DurableDirectories.names(dir));
+        assertEquals(List.of(), DurableFiles.names(dir));
     }
 
     /** A granted pin holds even when it races with retire: the pinned files stay intact. */
@@ -129,7 +130,7 @@ final class RetireTest {
         }
         snapshots.retire();
         assertEquals(List.of(120L, 119L), indexes());
-        assertEquals(2, DurableDirectories.names(dir).size());
+        assertEquals(2, DurableFiles.names(dir).size());
     }
 
     private int pinAndVerify(AtomicBoolean done) throws IOException {

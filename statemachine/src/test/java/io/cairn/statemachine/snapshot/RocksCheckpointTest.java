@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.snapshot.IncomingSnapshot.Missing;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
 import java.io.IOException;
@@ -62,9 +63,8 @@ final class RocksCheckpointTest {
             FileSum table = tables(first).get(0);
             assertEquals(table, second.manifest().file(table.name()));
             assertEquals(
-                    DurableDirectories.attributes(first.files().resolve(table.name()))
-                            .fileKey(),
-                    DurableDirectories.attributes(second.files().resolve(table.name()))
+                    DurableFiles.attributes(first.files().resolve(table.name())).fileKey(),
+                    DurableFiles.attributes(second.files().resolve(table.name()))
                             .fileKey());
             assertTrue(tables(second).size() > tables(first).size());
             checkpoints.verify(first);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.statemachine.snapshot.SnapshotStore.SnapshotSource;
@@ -78,7 +79,7 @@ final class SnapshotStoreTest {
                     () -> snapshots.create(lower, Samples.source(Samples.FILES), () -> false),
                     lower.toString());
         }
-        assertEquals(2, DurableDirectories.names(dir).size());
+        assertEquals(2, DurableFiles.names(dir).size());
     }
 
     @Test
@@ -91,7 +92,7 @@ final class SnapshotStoreTest {
         assertNull(snapshots.create(Samples.info(3, 100), source, written::get));
         assertTrue(written.get());
         assertEquals(List.of(), snapshots.list());
-        assertEquals(List.of(), DurableDirectories.names(dir));
+        assertEquals(List.of(), DurableFiles.names(dir));
         snapshots.verify(Samples.create(snapshots, 3, 100));
     }
 
@@ -103,14 +104,14 @@ final class SnapshotStoreTest {
             throw full;
         };
         assertSame(full, assertThrows(IOException.class, () -> Samples.create(snapshots, 3, 100, source)));
-        assertEquals(List.of(), DurableDirectories.names(dir));
+        assertEquals(List.of(), DurableFiles.names(dir));
         assertEquals(List.of(), snapshots.list());
         SnapshotSource bug = path -> {
             Samples.source(Samples.FILES).writeTo(path);
             throw new IllegalStateException();
         };
         assertThrows(IllegalStateException.class, () -> Samples.create(snapshots, 3, 100, bug));
-        assertEquals(List.of(), DurableDirectories.names(dir));
+        assertEquals(List.of(), DurableFiles.names(dir));
     }
 
     @Test
@@ -125,7 +126,7 @@ final class SnapshotStoreTest {
                 });
         for (SnapshotSource source : sources) {
             assertThrows(IOException.class, () -> Samples.create(snapshots, 3, 100, source));
-            assertEquals(List.of(), DurableDirectories.names(dir));
+            assertEquals(List.of(), DurableFiles.names(dir));
         }
         assertTrue(Files.isDirectory(parent));
     }
@@ -137,7 +138,7 @@ final class SnapshotStoreTest {
         Path inTheWay = dir.resolve(name.replace("100", "200"));
         Files.createDirectories(inTheWay.resolve("x"));
         assertThrows(IOException.class, () -> Samples.create(snapshots, 3, 200));
-        assertEquals(List.of(name, inTheWay.getFileName().toString()), DurableDirectories.names(dir));
+        assertEquals(List.of(name, inTheWay.getFileName().toString()), DurableFiles.names(dir));
         assertEquals(1, snapshots.list().size());
     }
 
@@ -150,7 +151,7 @@ final class SnapshotStoreTest {
         Files.createDirectory(dir.resolve("lost+found"));
 
         assertEquals(List.of(whole), SnapshotStore.open(dir, 2).list());
-        assertEquals(List.of(whole.directory().getFileName().toString(), "lost+found"), DurableDirectories.names(dir));
+        assertEquals(List.of(whole.directory().getFileName().toString(), "lost+found"), DurableFiles.names(dir));
     }
 
     @Test
@@ -171,7 +172,7 @@ final class SnapshotStoreTest {
                 .getMessage()
                 .contains(flipped.directory().toString()));
         assertEquals(List.of(), SnapshotStore.open(dir, 2).problems());
-        assertEquals(3, DurableDirectories.names(dir).size(), "kept for whoever wants to look");
+        assertEquals(3, DurableFiles.names(dir).size(), "kept for whoever wants to look");
     }
 
     @Test
@@ -203,8 +204,8 @@ final class SnapshotStoreTest {
         for (int index = 100; index < 600; index += 100) {
             snapshots.setAside(Samples.create(snapshots, 3, index));
         }
-        assertEquals(2, DurableDirectories.names(dir).size());
-        assertTrue(DurableDirectories.names(dir).get(1).contains("500"));
+        assertEquals(2, DurableFiles.names(dir).size());
+        assertTrue(DurableFiles.names(dir).get(1).contains("500"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -31,7 +32,7 @@ final class VerifyTest {
     @Test
     void shouldAcceptWhatWasWritten() throws Exception {
         snapshots.verify(snapshot);
-        assertEquals(Samples.FILES.keySet().stream().sorted().toList(), DurableDirectories.names(snapshot.files()));
+        assertEquals(Samples.FILES.keySet().stream().sorted().toList(), DurableFiles.names(snapshot.files()));
         assertEquals(
                 Samples.FILES.values().stream().mapToLong(file -> file.length).sum(), snapshot.bytes());
     }
@@ -72,7 +73,7 @@ final class VerifyTest {
             assertBad(name);
             Files.write(snapshot.files().resolve(name), Samples.FILES.get(name));
         }
-        DurableDirectories.delete(snapshot.files());
+        DurableFiles.delete(snapshot.files());
         assertBad("000012.sst");
     }
 

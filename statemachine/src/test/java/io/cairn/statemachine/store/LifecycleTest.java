@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Position;
@@ -126,7 +127,7 @@ class LifecycleTest {
         Files.writeString(pointer, generation);
         Files.delete(directory.resolve("live-1").resolve("CURRENT"));
         assertThrows(IOException.class, () -> Store.open(directory, StoreOptions.DEFAULTS));
-        DurableFiles.deleteTree(directory.resolve("live-1"));
+        DurableFiles.delete(directory.resolve("live-1"));
         assertThrows(FaultException.class, () -> Store.open(directory, StoreOptions.DEFAULTS));
     }
 

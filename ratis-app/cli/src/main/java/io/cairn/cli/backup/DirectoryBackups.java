@@ -1,13 +1,13 @@
 package io.cairn.cli.backup;
 
 import io.cairn.client.admin.Backups;
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -48,19 +48,13 @@ final class DirectoryBackups implements BackupStore {
             throw new IOException("there is no directory " + root);
         }
         List<StoredBackup> backups = new ArrayList<>();
-        for (Path entry : entries(root)) {
+        for (Path entry : DurableFiles.list(root)) {
             if (isBackup(entry)) {
                 StoredBackup backup = StoredBackup.read(name(entry), new DirectoryParts(entry));
                 backups.add(backup.withProblem(foreignFile(backup).map(file -> file + ": is not in the manifest")));
             }
         }
         return backups;
-    }
-
-    static List<Path> entries(Path directory) throws IOException {
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.sorted().toList();
-        }
     }
 
     static String name(Path entry) {
@@ -162,7 +156,7 @@ final class DirectoryBackups implements BackupStore {
 
     private static void replace(Path file, Path next) throws IOException {
         try {
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(next, file);
         } catch (NoSuchFileException deletedMeanwhile) {
             return;
         } finally {
@@ -193,7 +187,7 @@ final class DirectoryBackups implements BackupStore {
         Path probe = Files.createFile(temporary());
         Instant limit = Files.getLastModifiedTime(probe).toInstant().minus(ABANDONED_AFTER);
         Files.delete(probe);
-        for (Path entry : entries(root)) {
+        for (Path entry : DurableFiles.list(root)) {
             if (TEMPORARY.matcher(name(entry)).matches() && isOlder(entry, limit)) {
                 Backups.delete(entry);
                 steps.accept("deleted " + entry + ", left by an interrupted backup command");

@@ -1,5 +1,6 @@
 package io.cairn.cli.backup;
 
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -39,8 +40,8 @@ record RestoreSource(Path path, long highestRevision) {
     }
 
     private static long highestBeside(Path backup) throws IOException {
-        try (Stream<Path> entries = Files.list(backup.resolve(".."))) {
-            return highest(entries.map(DirectoryBackups::name));
+        try {
+            return highest(DurableFiles.names(backup.resolve("..")).stream());
         } catch (AccessDeniedException e) {
             // The others matter only if the clocks are wrong, so they must not prevent a restore.
             return 0;

@@ -1,6 +1,7 @@
 package io.cairn.cli.backup;
 
 import io.cairn.client.admin.Backups;
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -89,7 +90,7 @@ final class StagingDirectory implements AutoCloseable {
     }
 
     private List<Path> backups() throws IOException {
-        return DirectoryBackups.entries(path).stream()
+        return DurableFiles.list(path).stream()
                 .filter(StagingDirectory::isBackup)
                 .toList();
     }
@@ -100,7 +101,7 @@ final class StagingDirectory implements AutoCloseable {
 
     /** Deletes only staged backups and their temporary files. */
     void deleteAllBut(Set<Path> kept) throws IOException {
-        for (Path entry : DirectoryBackups.entries(path)) {
+        for (Path entry : DurableFiles.list(path)) {
             boolean own = isBackup(entry)
                     || DirectoryBackups.TEMPORARY
                             .matcher(DirectoryBackups.name(entry))

@@ -4,6 +4,7 @@ import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.common.DurableFiles;
 import io.cairn.tls.Authority;
 import io.cairn.tls.Authority.Issued;
 import io.cairn.tls.Pem;
@@ -14,7 +15,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
@@ -105,7 +105,7 @@ public final class CertCommand extends CommandGroup {
             Files.deleteIfExists(next);
             Files.createFile(next, attributes);
             Files.writeString(next, text);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(next, file);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.CommandLineRun;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ class BackupDeleteCommandTest {
             assertTrue(run.out().startsWith("deleted " + directory), run.out());
         }
 
-        assertEquals(List.of(own, renamed), DirectoryBackups.entries(directory));
+        assertEquals(List.of(own, renamed), DurableFiles.list(directory));
         assertEquals(
                 Set.of(), BackupInventory.of(new DirectoryBackups(directory), 1).notices());
     }
@@ -62,6 +63,6 @@ class BackupDeleteCommandTest {
         assertEquals(ExitCode.BAD_ARGS, delete("--cluster-id=n1"));
         assertEquals(ExitCode.ERROR, delete(name, "photos"));
 
-        assertEquals(List.of(backup, photos), DirectoryBackups.entries(directory));
+        assertEquals(List.of(backup, photos), DurableFiles.list(directory));
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +86,7 @@ class BackupTargetTest {
 
         Files.move(notes, directory.resolve("notes.txt"));
         assertTrue(store.delete(store.list().get(0), steps::add));
-        assertEquals(List.of(directory.resolve("notes.txt")), DirectoryBackups.entries(directory));
+        assertEquals(List.of(directory.resolve("notes.txt")), DurableFiles.list(directory));
     }
 
     @Test
@@ -100,7 +101,7 @@ class BackupTargetTest {
 
         assertEquals(List.of("shared", "shared"), List.of(Files.readString(first), Files.readString(second)));
         assertEquals(2, steps.size(), steps.toString());
-        assertEquals(3, DirectoryBackups.entries(directory).size());
+        assertEquals(3, DurableFiles.list(directory).size());
     }
 
     @Test

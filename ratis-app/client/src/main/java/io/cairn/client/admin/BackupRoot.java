@@ -1,21 +1,16 @@
 package io.cairn.client.admin;
 
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /** A directory of backups. Names of unfinished ones begin with a dot. */
 record BackupRoot(Path path) {
@@ -43,8 +38,8 @@ record BackupRoot(Path path) {
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(target.toString());
         }
-        Files.move(complete, target, StandardCopyOption.ATOMIC_MOVE);
-        sync(path);
+        DurableFiles.rename(complete, target);
+        DurableFiles.sync(path);
         return target;
     }
 
@@ -62,25 +57,6 @@ record BackupRoot(Path path) {
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
                 }
                 : new FileAttribute<?>[0];
-    }
-
-    static void sync(Path fileOrDirectory) throws IOException {
-        try (FileChannel channel = FileChannel.open(fileOrDirectory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
-    }
-
-    static void delete(Path tree) throws IOException {
-        if (!Files.exists(tree)) {
-            return;
-        }
-        List<Path> all;
-        try (Stream<Path> below = Files.walk(tree)) {
-            all = below.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : all) {
-            Files.delete(file);
-        }
     }
 
     /** The directory of an unfinished backup. It is deleted on close and on process exit, unless it was published before. */
@@ -113,8 +89,8 @@ record BackupRoot(Path path) {
         private void abandon() {
             Path abandoned = folder.resolveSibling(folder.getFileName() + "-abandoned");
             try {
-                Files.move(folder, abandoned, StandardCopyOption.ATOMIC_MOVE);
-                delete(abandoned);
+                DurableFiles.rename(folder, abandoned);
+                DurableFiles.delete(abandoned);
             } catch (IOException complete) {
                 // Either it was published, or deletion failed and cannot be reported during shutdown.
                 return;
@@ -129,7 +105,7 @@ record BackupRoot(Path path) {
                 // The shutdown hook deletes it.
                 return;
             }
-            delete(folder);
+            DurableFiles.delete(folder);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.cairn.api.admin.BackupFile;
 import io.cairn.api.admin.BackupHead;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.client.admin.Backups.BackupSaved;
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -145,10 +146,10 @@ final class BackupWriter implements AutoCloseable {
         ReusableFiles.check(
                 folder.resolve(FILES),
                 begun.getFilesList().stream().filter(earlier::has).toList());
-        BackupRoot.sync(folder.resolve(FILES));
+        DurableFiles.sync(folder.resolve(FILES));
         write(STATE, state);
         write(MANIFEST, begun.getManifest());
-        BackupRoot.sync(folder);
+        DurableFiles.sync(folder);
         Path directory = root.publish(folder, begun.getRevision());
         long bytes =
                 begun.getFilesList().stream().mapToLong(BackupFile::getSize).sum();
@@ -165,7 +166,7 @@ final class BackupWriter implements AutoCloseable {
     private void write(String name, ByteString content) throws IOException {
         Path file = BackupRoot.createFile(folder.resolve(name));
         Files.write(file, content.toByteArray());
-        BackupRoot.sync(file);
+        DurableFiles.sync(file);
     }
 
     @Override

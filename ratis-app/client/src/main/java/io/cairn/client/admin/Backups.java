@@ -11,6 +11,7 @@ import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Connections;
 import io.cairn.client.internal.Endpoint;
 import io.cairn.client.internal.Errors;
+import io.cairn.common.DurableFiles;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -93,7 +93,8 @@ public final class Backups {
     public static void delete(Path path) throws IOException {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             Path gone = path.resolveSibling(".deleting-" + path.getFileName() + "-" + System.nanoTime());
-            BackupRoot.delete(Files.move(path, gone, StandardCopyOption.ATOMIC_MOVE));
+            DurableFiles.rename(path, gone);
+            DurableFiles.delete(gone);
         }
     }
 

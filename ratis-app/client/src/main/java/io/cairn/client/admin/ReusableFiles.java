@@ -1,6 +1,7 @@
 package io.cairn.client.admin;
 
 import io.cairn.api.admin.BackupFile;
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** Files of earlier backups in the same directory, which a new one can link instead of receiving them again. */
@@ -54,14 +54,11 @@ final class ReusableFiles {
     /** Lists files, newest backups first. Skips backups that cannot be read. */
     static ReusableFiles in(Path root) throws IOException {
         ReusableFiles files = new ReusableFiles();
-        List<Path> backups;
-        try (Stream<Path> entries = Files.list(root)) {
-            backups = entries.filter(p -> !String.valueOf(p.getFileName()).startsWith("."))
-                    .filter(p -> Files.isRegularFile(p.resolve(BackupWriter.MANIFEST)))
-                    .sorted((a, b) -> b.compareTo(a))
-                    .toList();
-        }
-        backups.forEach(files::learn);
+        DurableFiles.list(root).stream()
+                .filter(p -> !String.valueOf(p.getFileName()).startsWith("."))
+                .filter(p -> Files.isRegularFile(p.resolve(BackupWriter.MANIFEST)))
+                .sorted((a, b) -> b.compareTo(a))
+                .forEach(files::learn);
         return files;
     }
 

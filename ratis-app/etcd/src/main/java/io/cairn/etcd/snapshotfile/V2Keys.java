@@ -3,9 +3,9 @@ package io.cairn.etcd.snapshotfile;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Scanner;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Finds a key of etcd's v2 API. These are not in its database, but in its log and, as JSON, in its Raft snapshots. */
 final class V2Keys {
@@ -47,10 +46,9 @@ final class V2Keys {
 
     /** A key in the newest Raft snapshot of {@code member/snap}. */
     static Optional<String> in(Path directory) throws IOException {
-        Optional<Path> newest;
-        try (Stream<Path> files = Files.list(directory)) {
-            newest = files.filter(file -> file.toString().endsWith(".snap")).max(Comparator.naturalOrder());
-        }
+        Optional<Path> newest = DurableFiles.list(directory).stream()
+                .filter(file -> file.toString().endsWith(".snap"))
+                .max(Comparator.naturalOrder());
         if (newest.isEmpty()) {
             return Optional.empty();
         }

@@ -1,8 +1,8 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.Identity.Phase;
-import io.cairn.log.disk.FileTrees;
 import io.cairn.log.disk.OwnerOnly;
 import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;
@@ -16,7 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,13 +182,9 @@ public final class DataDirectory implements AutoCloseable {
 
     /** The names that keep a directory from counting as empty. */
     static List<String> contents(Path path) throws IOException {
-        return entries(path).stream().filter(name -> !isIgnoredWhenNew(name)).toList();
-    }
-
-    static List<String> entries(Path path) throws IOException {
-        try (Stream<Path> files = Files.list(path)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
-        }
+        return DurableFiles.names(path).stream()
+                .filter(name -> !isIgnoredWhenNew(name))
+                .toList();
     }
 
     /** Whether this entry of a data directory is part of what its peer knows. */
@@ -303,7 +298,7 @@ public final class DataDirectory implements AutoCloseable {
     /** After a crash in a founding: deletes its results if it had not taken effect, or else its input. */
     void discardInterruptedFounding() throws IOException {
         if (identity.phase() == Phase.SEEDED) {
-            FileTrees.delete(snapshots());
+            DurableFiles.delete(snapshots());
             Files.deleteIfExists(founding());
         } else if (identity.phase() == Phase.RESTORED) {
             restored().delete();

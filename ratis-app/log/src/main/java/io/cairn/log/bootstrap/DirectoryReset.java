@@ -1,12 +1,12 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.disk.OwnerOnly;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -45,7 +45,7 @@ public final class DirectoryReset {
 
     /** Whether a reset has left no state, so that any other files in the directory were there beside a peer's. */
     static boolean isComplete(Path directory) throws IOException {
-        List<String> names = DataDirectory.entries(directory);
+        List<String> names = DurableFiles.names(directory);
         return names.stream().anyMatch(DirectoryReset::isSetAside)
                 && names.stream().noneMatch(DataDirectory::isState);
     }
@@ -74,7 +74,7 @@ public final class DirectoryReset {
     }
 
     private static Path setAside(Path directory) throws IOException {
-        List<String> names = DataDirectory.entries(directory).stream()
+        List<String> names = DurableFiles.names(directory).stream()
                 .filter(DataDirectory::isState)
                 .toList();
         int number = 1;
@@ -83,7 +83,7 @@ public final class DirectoryReset {
         }
         Path aside = OwnerOnly.create(directory.resolve(PREFIX + number));
         for (String name : names) {
-            Files.move(directory.resolve(name), aside.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(directory.resolve(name), aside.resolve(name));
         }
         return aside;
     }

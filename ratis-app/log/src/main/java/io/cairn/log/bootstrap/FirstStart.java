@@ -1,5 +1,6 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.LogOptions;
 import io.cairn.log.StartRefusedException;
 import java.io.IOException;
@@ -38,7 +39,7 @@ public final class FirstStart {
 
     private static List<String> entries(Path path) throws StartRefusedException {
         try {
-            return DataDirectory.entries(path);
+            return DurableFiles.names(path);
         } catch (IOException e) {
             throw DataDirectory.unusable(path, e);
         }

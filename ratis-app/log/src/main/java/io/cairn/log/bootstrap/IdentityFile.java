@@ -1,5 +1,6 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.Identity.Phase;
 import io.cairn.statemachine.Configuration.Participant;
@@ -7,14 +8,10 @@ import io.cairn.statemachine.CrashPoint;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -122,19 +119,10 @@ final class IdentityFile {
         StringWriter text = new StringWriter();
         p.store(text, "Who this data directory is. Never edit or copy it.");
         Path next = file.resolveSibling("identity.tmp");
-        try (FileChannel channel = FileChannel.open(
-                next, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
+        DurableFiles.write(next, text.toString().getBytes(StandardCharsets.UTF_8));
         CrashPoint.IDENTITY_WRITTEN.reached();
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(next, file);
         CrashPoint.IDENTITY_RENAMED.reached();
-        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        DurableFiles.sync(DurableFiles.parent(file));
     }
 }

@@ -1,8 +1,8 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.Identity.Phase;
-import io.cairn.log.disk.FileTrees;
 import io.cairn.log.disk.OwnerOnly;
 import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;
@@ -62,7 +62,7 @@ public final class RestoreTarget implements AutoCloseable {
         boolean existed = Files.exists(path);
         if (!existed) {
             OwnerOnly.create(path);
-            FileTrees.sync(FileTrees.parent(path));
+            DurableFiles.sync(DurableFiles.parent(path.toAbsolutePath().normalize()));
         }
         FileChannel lock = DataDirectory.lock(path);
         try {
@@ -86,7 +86,7 @@ public final class RestoreTarget implements AutoCloseable {
     /** Makes this the directory of a founder. Durable. */
     public void finish(String name, String token, RestoredData data) throws IOException {
         restored.describe(data);
-        FileTrees.sync(path);
+        DurableFiles.sync(path);
         long id = Founding.randomId();
         Participant own = new Participant(id, data.options().members().get(name), true);
         new IdentityFile(path).write(new Identity(id, name, token, Phase.SEEDED, 0, List.of(own), 0, 0));

@@ -1,6 +1,6 @@
 package io.cairn.log.bootstrap;
 
-import io.cairn.log.disk.FileTrees;
+import io.cairn.common.DurableFiles;
 import io.cairn.log.proto.InitialMember;
 import io.cairn.log.proto.RestoredCluster;
 import io.cairn.statemachine.Configuration;
@@ -47,8 +47,8 @@ final class RestoredStore {
     void describe(RestoredData data) throws IOException {
         Files.write(
                 path.resolve(RestoredData.FILE), data.encode(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-        FileTrees.sync(store());
-        FileTrees.sync(path);
+        DurableFiles.sync(store());
+        DurableFiles.sync(path);
     }
 
     RestoredData description() throws IOException {
@@ -59,7 +59,7 @@ final class RestoredStore {
     Snapshot snapshot(RestoredCluster cluster, long clusterId, SnapshotStore snapshots, StoreOptions options)
             throws IOException {
         Path copy = path.resolve("copy");
-        FileTrees.delete(copy);
+        DurableFiles.delete(copy);
         Seed.link(Inspection.live(store()), copy);
         StoredState state = Seed.begin(copy, beginning(cluster));
         try (Store store = Store.open(copy, options)) {
@@ -87,6 +87,6 @@ final class RestoredStore {
     }
 
     void delete() throws IOException {
-        FileTrees.delete(path);
+        DurableFiles.delete(path);
     }
 }

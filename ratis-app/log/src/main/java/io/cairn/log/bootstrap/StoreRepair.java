@@ -1,7 +1,7 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
-import io.cairn.log.disk.FileTrees;
 import io.cairn.log.ratis.storage.LogFiles;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
@@ -13,12 +13,10 @@ import io.cairn.statemachine.store.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,8 +56,8 @@ final class StoreRepair {
                 LOG.error("the live store is damaged: {}", fault.getMessage());
             }
         }
-        FileTrees.delete(directory.damagedStore());
-        Files.move(directory.store(), directory.damagedStore(), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.delete(directory.damagedStore());
+        DurableFiles.rename(directory.store(), directory.damagedStore());
         return Store.open(directory.store(), options);
     }
 
@@ -101,7 +99,7 @@ final class StoreRepair {
                     "no snapshot can be used: replaying the log from entry {}",
                     store.position().index() + 1);
         }
-        FileTrees.delete(directory.damagedStore());
+        DurableFiles.delete(directory.damagedStore());
         directory.trust();
     }
 
@@ -115,11 +113,9 @@ final class StoreRepair {
             return logStart - 1;
         }
         long claimed = 0;
-        try (Stream<Path> all = Files.list(directory.snapshots())) {
-            for (Path path : (Iterable<Path>) all::iterator) {
-                Matcher name = CLAIMED.matcher(path.getFileName().toString());
-                claimed = name.matches() ? Math.max(claimed, Long.parseLong(name.group(1))) : claimed;
-            }
+        for (String entry : DurableFiles.names(directory.snapshots())) {
+            Matcher name = CLAIMED.matcher(entry);
+            claimed = name.matches() ? Math.max(claimed, Long.parseLong(name.group(1))) : claimed;
         }
         if (claimed == 0) {
             throw new StartRefusedException(

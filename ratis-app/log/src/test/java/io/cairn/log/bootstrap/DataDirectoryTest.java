@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.Identity.Phase;
 import io.cairn.statemachine.Configuration.Participant;
@@ -95,7 +96,7 @@ class DataDirectoryTest {
         Files.createDirectories(folder.resolve("n1/raft"));
         assertTrue(refusal("n1", "t").contains("has no identity but holds raft"));
         assertTrue(refusal("n1", "t").endsWith("Choose another --data-dir"));
-        assertEquals(List.of("raft"), DataDirectory.entries(folder.resolve("n1")), "not even a lock file");
+        assertEquals(List.of("raft"), DurableFiles.names(folder.resolve("n1")), "not even a lock file");
     }
 
     @Test

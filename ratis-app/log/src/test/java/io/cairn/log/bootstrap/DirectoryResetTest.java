@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
 import io.cairn.testkit.Shell;
 import java.nio.file.Files;
@@ -28,10 +29,10 @@ class DirectoryResetTest {
     }
 
     private String refusedReset(long cluster) throws Exception {
-        List<String> before = DataDirectory.entries(data);
+        List<String> before = DurableFiles.names(data);
         String why = assertThrows(StartRefusedException.class, () -> DirectoryReset.run(data, cluster))
                 .getMessage();
-        assertEquals(before, DataDirectory.entries(data));
+        assertEquals(before, DurableFiles.names(data));
         return why;
     }
 
@@ -48,7 +49,7 @@ class DirectoryResetTest {
         assertNotEquals(first.identity().id(), second.identity().id());
         assertEquals("first", Files.readString(firstAside.resolve("raft/log")));
         assertEquals("second", Files.readString(secondAside.resolve("raft/log")));
-        assertEquals(List.of("before-reset-1", "before-reset-2", "lock", "lost+found"), DataDirectory.entries(data));
+        assertEquals(List.of("before-reset-1", "before-reset-2", "lock", "lost+found"), DurableFiles.names(data));
     }
 
     @Test

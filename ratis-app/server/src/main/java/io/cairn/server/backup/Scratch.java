@@ -1,12 +1,10 @@
 package io.cairn.server.backup;
 
-import io.cairn.log.disk.FileTrees;
+import io.cairn.common.DurableFiles;
 import io.cairn.log.disk.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** A temporary directory next to a file, on the same file system. Deleted on close and on JVM shutdown. */
@@ -16,7 +14,7 @@ final class Scratch implements AutoCloseable {
 
     Scratch(Path beside) {
         // Not the process id: containers that share a volume have the same.
-        this.directory = FileTrees.parent(beside)
+        this.directory = DurableFiles.parent(beside.toAbsolutePath().normalize())
                 .resolve(".cairn-scratch-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE));
         Runtime.getRuntime().addShutdownHook(whenEnding);
     }
@@ -25,7 +23,7 @@ final class Scratch implements AutoCloseable {
     Path room(String name) throws IOException {
         try {
             Path room = OwnerOnly.create(directory).resolve(name);
-            FileTrees.delete(room);
+            DurableFiles.delete(room);
             return room;
         } catch (AccessDeniedException e) {
             throw new IOException("temporary files cannot be written to " + directory.getParent(), e);
@@ -36,8 +34,8 @@ final class Scratch implements AutoCloseable {
     private void abandon() {
         Path abandoned = directory.resolveSibling(directory.getFileName() + "-abandoned");
         try {
-            Files.move(directory, abandoned, StandardCopyOption.ATOMIC_MOVE);
-            FileTrees.delete(abandoned);
+            DurableFiles.rename(directory, abandoned);
+            DurableFiles.delete(abandoned);
         } catch (IOException nothingThere) {
             // Or deletion failed, which cannot be reported during shutdown.
             return;
@@ -52,6 +50,6 @@ final class Scratch implements AutoCloseable {
             // The shutdown hook deletes it.
             return;
         }
-        FileTrees.delete(directory);
+        DurableFiles.delete(directory);
     }
 }

@@ -1,10 +1,10 @@
 package io.cairn.server.offline;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.RestoreTarget;
 import io.cairn.log.bootstrap.RestoredData;
 import io.cairn.log.bootstrap.RestoredData.Contents;
-import io.cairn.log.disk.FileTrees;
 import io.cairn.statemachine.store.Seed;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
@@ -96,7 +96,7 @@ public final class NewMembers implements AutoCloseable {
 
     /** Copies the source into each directory, and reports them. */
     public void make(Source source) throws IOException {
-        long each = FileTrees.bytes(source.files());
+        long each = DurableFiles.totalSize(source.files());
         long done = 0;
         for (Map.Entry<String, RestoreTarget> member : targets.entrySet()) {
             report.progress("filling the directory of " + member.getKey(), done, each * targets.size());

@@ -1,6 +1,6 @@
 package io.cairn.server.recover;
 
-import io.cairn.log.disk.FileTrees;
+import io.cairn.common.DurableFiles;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.NewMembers;
 import io.cairn.server.offline.NewMembers.Wanted;
@@ -116,7 +116,7 @@ final class ForceNewCluster {
             Recovered recovered = Recovered.make(chosen, scratch, report);
             report.put("old_revision", recovered.revision());
             members.make(recovered);
-            FileTrees.delete(scratch);
+            DurableFiles.delete(scratch);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.cairn.server.recover;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.bootstrap.Identity;
 import io.cairn.log.bootstrap.SurvivingDirectory;
-import io.cairn.log.disk.FileTrees;
 import io.cairn.log.raft.EntryConsumer;
 import io.cairn.log.ratis.storage.LogContents;
 import io.cairn.log.ratis.storage.LogContents.LogDamage;
@@ -51,7 +51,7 @@ final class SurvivorReader {
         boolean logged = files.exists();
         total = logged ? files.bytes() : 0;
         for (Path snapshot : snapshots) {
-            total += FileTrees.bytes(snapshot.resolve(Snapshot.FILES));
+            total += DurableFiles.totalSize(snapshot.resolve(Snapshot.FILES));
         }
         live();
         for (Path snapshot : snapshots) {
@@ -81,7 +81,7 @@ final class SurvivorReader {
     private void live() {
         try {
             Path live = Inspection.live(directory.store());
-            long bytes = FileTrees.bytes(live);
+            long bytes = DurableFiles.totalSize(live);
             total += bytes;
             progress("the store");
             Inspection.verify(live);

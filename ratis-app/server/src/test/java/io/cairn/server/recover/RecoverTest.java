@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.Identity;
 import io.cairn.log.bootstrap.StartedDirectory;
-import io.cairn.log.disk.FileTrees;
 import io.cairn.server.offline.Failure;
 import io.cairn.server.offline.Report;
 import io.cairn.statemachine.KeyRange;
@@ -200,7 +200,7 @@ class RecoverTest {
         Path n2 = sample.make("n2", 5, 9, 1);
         for (Path directory : List.of(n1, n2)) {
             StartedDirectory.mark(directory, directory.getFileName().toString(), TOKEN);
-            FileTrees.delete(directory.resolve("raft"));
+            DurableFiles.delete(directory.resolve("raft"));
         }
         String report = inspect(n1, n2);
         assertTrue(report.contains("its log is gone"), report);

@@ -1,18 +1,15 @@
 package io.cairn.tls.endpoint;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.tls.Authority;
 import io.cairn.tls.Authority.Issued;
 import io.cairn.tls.Pem;
 import io.cairn.tls.Profile;
 import io.cairn.tls.endpoint.TlsFiles.AllowedCertificates;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -78,14 +75,8 @@ public final class AutoTls {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(next);
         Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)));
-        try (FileChannel out = FileChannel.open(next, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
+        DurableFiles.write(next, text.getBytes(StandardCharsets.UTF_8));
         Files.setPosixFilePermissions(next, PosixFilePermissions.fromString(permissions));
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(next, file);
     }
 }

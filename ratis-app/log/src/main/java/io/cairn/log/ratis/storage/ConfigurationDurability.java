@@ -1,5 +1,6 @@
 package io.cairn.log.ratis.storage;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.CrashPoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ public final class ConfigurationDurability {
             throw new IOException(ConfigurationFile.NAME + " holds the configuration of entry " + (written + 1)
                     + ", not that of " + (needed + 1) + ": the log is not purged");
         }
-        TermDurability.syncDirectory(directory);
+        DurableFiles.sync(directory);
         CrashPoint.PURGE_ASKED.reached();
     }
 }

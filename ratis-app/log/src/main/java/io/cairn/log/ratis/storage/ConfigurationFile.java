@@ -1,15 +1,13 @@
 package io.cairn.log.ratis.storage;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.ratis.model.RaftIds;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
@@ -76,7 +74,7 @@ final class ConfigurationFile {
             replace(file, entry(applied, index).toByteArray());
         }
         written();
-        TermDurability.syncDirectory(directory);
+        DurableFiles.sync(directory);
     }
 
     private boolean isRight(Configuration applied, long index) throws IOException {
@@ -121,11 +119,6 @@ final class ConfigurationFile {
     }
 
     private static void replace(Path path, byte[] bytes) throws IOException {
-        Path next = path.resolveSibling(path.getFileName() + ".new");
-        Files.write(next, bytes);
-        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-        Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(path, ".new", bytes);
     }
 }

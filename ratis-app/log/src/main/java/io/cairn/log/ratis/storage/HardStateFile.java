@@ -1,15 +1,12 @@
 package io.cairn.log.ratis.storage;
 
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
@@ -84,7 +81,7 @@ public final class HardStateFile {
     /** Replaces Ratis' file. Durable on return. Ratis must not be running. */
     public void write(HardState promise) throws IOException {
         replace(RATIS, promise(Long.toString(promise.term()), promise.vote()));
-        TermDurability.syncDirectory(directory);
+        DurableFiles.sync(directory);
     }
 
     private static String promise(String term, String vote) {
@@ -98,16 +95,7 @@ public final class HardStateFile {
     }
 
     private void replace(String name, String text) throws IOException {
-        Path next = directory.resolve(name + ".tmp");
-        try (FileChannel channel = FileChannel.open(
-                next, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(next, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(directory.resolve(name), ".tmp", text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.cairn.log.ratis.storage;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.ratis.storage.HardStateFile.DamagedPromiseException;
 import io.cairn.log.ratis.storage.HardStateFile.HardState;
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class HardStateRepair {
             throw damage;
         } else if (written != null) {
             files.copy(written);
-            TermDurability.syncDirectory(files.directory());
+            DurableFiles.sync(files.directory());
         }
     }
 

@@ -1,11 +1,10 @@
 package io.cairn.log.ratis.storage;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.ratis.storage.LogFiles.Segment;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -50,18 +49,12 @@ public final class LogFileDurability {
             if (segment.open()) {
                 open = files.file(segment);
             } else {
-                force(files.file(segment));
+                // Only the last closed segment can have been truncated.
+                DurableFiles.sync(files.file(segment));
             }
         }
         sync.of(files.directory());
         return open;
-    }
-
-    /** Only the last closed segment can have been truncated. */
-    private static void force(Path closed) throws IOException {
-        try (FileChannel channel = FileChannel.open(closed, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
     }
 
     /**

@@ -1,22 +1,19 @@
 package io.cairn.log.ratis.storage;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.SnapshotControl.LogExtent;
 import io.cairn.log.raft.EntryConsumer;
 import io.cairn.log.ratis.storage.LogContents.LogDamage;
 import io.cairn.statemachine.Configuration;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,12 +51,8 @@ public final class LogFiles {
     /** Oldest first. Skips files deleted by a concurrent purge. */
     public List<Segment> segments(long lastIndex) throws IOException {
         List<Segment> found = new ArrayList<>();
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : (Iterable<Path>) files::iterator) {
-                addSegment(file, lastIndex, found);
-            }
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+        for (Path file : DurableFiles.list(directory)) {
+            addSegment(file, lastIndex, found);
         }
         found.sort(Comparator.comparingLong(s -> s.extent().firstIndex()));
         return found;
@@ -137,7 +130,7 @@ public final class LogFiles {
             LOG.info("{} is left of a purge and removed", file(segment));
             Files.delete(file(segment));
         }
-        TermDurability.syncDirectory(directory);
+        DurableFiles.sync(directory);
     }
 
     /** The number of leading files that precede a gap and are obsolete because the state covers that gap. */
@@ -157,10 +150,7 @@ public final class LogFiles {
         if (!tail.torn()) {
             throw new IllegalArgumentException("that may have been acknowledged: " + tail);
         }
-        try (FileChannel channel = FileChannel.open(tail.file(), StandardOpenOption.WRITE)) {
-            channel.truncate(tail.offset());
-            channel.force(true);
-        }
+        DurableFiles.truncate(tail.file(), tail.offset());
     }
 
     /**
@@ -178,7 +168,7 @@ public final class LogFiles {
         for (Segment segment : segments) {
             Files.delete(file(segment));
         }
-        TermDurability.syncDirectory(directory);
+        DurableFiles.sync(directory);
     }
 
     /** Whether Ratis' metadata file exists. Without it, the directory has no record of its votes. */

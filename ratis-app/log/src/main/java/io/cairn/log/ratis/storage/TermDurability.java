@@ -1,13 +1,12 @@
 package io.cairn.log.ratis.storage;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.ratis.storage.HardStateFile.HardState;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.FaultException;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -42,7 +41,7 @@ public final class TermDurability {
 
     /** @param failed stops the process */
     public TermDurability(BiConsumer<String, Throwable> failed) {
-        this(failed, TermDurability::syncDirectory);
+        this(failed, DurableFiles::sync);
     }
 
     public TermDurability(BiConsumer<String, Throwable> failed, Sync sync) {
@@ -144,12 +143,6 @@ public final class TermDurability {
         } catch (IOException e) {
             failed.accept("write of the term", e);
             throw new FaultException("term " + term + " is not durable", e);
-        }
-    }
-
-    static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

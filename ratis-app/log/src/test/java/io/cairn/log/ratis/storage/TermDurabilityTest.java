@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.FaultException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,7 +87,7 @@ class TermDurabilityTest {
     /** So Ratis ends an election that another peer has won; a channel that a thread uses then is closed under it. */
     @Test
     void shouldOnlyHoldTheMessageBackWhenItsThreadIsInterrupted() throws IOException {
-        durability = new TermDurability((what, cause) -> failures.add(what), TermDurability::syncDirectory);
+        durability = new TermDurability((what, cause) -> failures.add(what), DurableFiles::sync);
         durability.watch(directory);
         durability.open();
         write(5);

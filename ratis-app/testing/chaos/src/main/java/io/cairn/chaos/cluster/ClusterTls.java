@@ -6,6 +6,7 @@ import io.cairn.api.etcd.AuthRoleAddRequest;
 import io.cairn.api.etcd.AuthUserAddRequest;
 import io.cairn.api.etcd.AuthUserGrantRoleRequest;
 import io.cairn.api.etcd.UserAddOptions;
+import io.cairn.common.DurableFiles;
 import io.cairn.testkit.Await;
 import io.cairn.tls.Authority;
 import io.cairn.tls.Authority.Issued;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -98,7 +98,7 @@ public final class ClusterTls {
     private void replace(String name, String text) {
         try {
             Path next = Files.writeString(directory.resolve(name + ".new"), text);
-            Files.move(next, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(next, directory.resolve(name));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

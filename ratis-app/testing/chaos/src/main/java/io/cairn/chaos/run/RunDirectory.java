@@ -3,6 +3,7 @@ package io.cairn.chaos.run;
 import io.cairn.chaos.history.Fact;
 import io.cairn.chaos.history.History;
 import io.cairn.chaos.history.HistoryWriter;
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -75,10 +75,6 @@ final class RunDirectory {
     }
 
     void remove() throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        DurableFiles.delete(directory);
     }
 }
