@@ -13,7 +13,7 @@
 
   <artifactId>cairn-api</artifactId>
   <name>Cairn API</name>
-  <description>The etcd v3 wire API, the admin API, the peer calls, and their stubs</description>
+  <description>The etcd v3 wire API, the admin API, their gRPC stubs, and channels for them</description>
 
   <properties>
     <java.module.name>io.cairn.api</java.module.name>
@@ -31,6 +31,14 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
     </dependency>
   </dependencies>
 

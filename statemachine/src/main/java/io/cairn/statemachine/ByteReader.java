@@ -58,7 +58,7 @@ public final class ByteReader {
     }
 
     public Bytes readBytes() {
-        return Bytes.wrap(readArray());
+        return Bytes.unsafeWrap(readArray());
     }
 
     public String readText() {

@@ -57,7 +57,7 @@ public final class ByteWriter {
 
     /** Length as a varint, then the bytes. */
     public ByteWriter writeBytes(Bytes bytes) {
-        return writeArray(bytes.array());
+        return writeArray(bytes.unsafeArray());
     }
 
     public ByteWriter writeText(String text) {

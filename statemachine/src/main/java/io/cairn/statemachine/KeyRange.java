@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param end exclusive; null if unbounded. The range is empty unless end is above start
  */
 public record KeyRange(Bytes start, @Nullable Bytes end) {
-    private static final Bytes OPEN_END = Bytes.wrap(new byte[] {0});
+    private static final Bytes OPEN_END = Bytes.unsafeWrap(new byte[] {0});
 
     /** {@code rangeEnd} empty: just {@code key}; one zero byte: all keys from {@code key} on; else half open. */
     public static KeyRange of(Bytes key, Bytes rangeEnd) {
@@ -31,10 +31,10 @@ public record KeyRange(Bytes start, @Nullable Bytes end) {
 
     /** All keys with the given prefix. */
     public static KeyRange prefix(Bytes prefix) {
-        byte[] end = prefix.array().clone();
+        byte[] end = prefix.unsafeArray().clone();
         for (int last = end.length - 1; last >= 0; last--) {
             if (++end[last] != 0) {
-                return new KeyRange(prefix, Bytes.wrap(Arrays.copyOf(end, last + 1)));
+                return new KeyRange(prefix, Bytes.unsafeWrap(Arrays.copyOf(end, last + 1)));
             }
         }
         return new KeyRange(prefix, null);
@@ -52,7 +52,7 @@ public record KeyRange(Bytes start, @Nullable Bytes end) {
     public boolean isSingle() {
         return end != null
                 && end.length() == start.length() + 1
-                && end.array()[start.length()] == 0
+                && end.unsafeArray()[start.length()] == 0
                 && end.startsWith(start);
     }
 }

@@ -17,7 +17,7 @@ public record PasswordHash(Bytes bytes) {
         int length = bytes.length();
         return length < Long.BYTES
                 ? 0
-                : ByteBuffer.wrap(bytes.array(), length - Long.BYTES, Long.BYTES)
+                : ByteBuffer.wrap(bytes.unsafeArray(), length - Long.BYTES, Long.BYTES)
                         .getLong();
     }
 

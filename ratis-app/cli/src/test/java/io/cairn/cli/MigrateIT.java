@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.text.ExitCode;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.DeleteOptions;
 import io.cairn.client.KeyRange;
@@ -13,6 +12,7 @@ import io.cairn.client.Leases.Lease;
 import io.cairn.client.Op;
 import io.cairn.client.PutOptions;
 import io.cairn.client.Txn;
+import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.RealEtcd;
 import java.io.IOException;
@@ -129,7 +129,7 @@ class MigrateIT {
                 source.kv().commit(Txn.when().then(Op.put(key, "in a txn"), Op.delete(other), Op.put("both", key)));
             default -> {
                 Lease lease = source.leases().grant(600);
-                source.kv().put(ByteSequence.of(other), ByteSequence.EMPTY, PutOptions.DEFAULTS.lease(lease.id()));
+                source.kv().put(Bytes.utf8(other), Bytes.EMPTY, PutOptions.DEFAULTS.lease(lease.id()));
                 if (random.nextBoolean()) {
                     source.leases().revoke(lease.id());
                 }
@@ -148,7 +148,7 @@ class MigrateIT {
     private void endALeaseOfMany() {
         Lease lease = source.leases().grant(600);
         for (int i = 0; i < MANY; i++) {
-            ByteSequence key = ByteSequence.of("leased-" + i);
+            Bytes key = Bytes.utf8("leased-" + i);
             source.kv().put(key, key, PutOptions.DEFAULTS.lease(i % 2 == 0 ? lease.id() : 0));
         }
         source.leases().revoke(lease.id());
@@ -159,7 +159,7 @@ class MigrateIT {
         Lease lease = source.leases().grant(STALL_SECONDS);
         LeaseKeeper keeper = source.leases().keep(lease);
         try {
-            source.kv().put(ByteSequence.of("alive"), ByteSequence.EMPTY, PutOptions.DEFAULTS.lease(lease.id()));
+            source.kv().put(Bytes.utf8("alive"), Bytes.EMPTY, PutOptions.DEFAULTS.lease(lease.id()));
             CommandLineRun done = migrate(STALL_SECONDS + 1);
             assertEquals(ExitCode.OK, done.exitCode(), done.err());
             assertSame();

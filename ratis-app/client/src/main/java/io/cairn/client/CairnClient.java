@@ -1,5 +1,7 @@
 package io.cairn.client;
 
+import io.cairn.api.channel.Endpoint;
+import io.cairn.api.channel.Tls;
 import io.cairn.client.admin.Auth;
 import io.cairn.client.admin.Backups;
 import io.cairn.client.admin.Maintenance;
@@ -11,9 +13,7 @@ import io.cairn.client.concurrency.LeaderElections;
 import io.cairn.client.concurrency.Locks;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Connections;
-import io.cairn.client.internal.Endpoint;
 import io.cairn.client.internal.Login;
-import io.cairn.client.internal.Tls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * try (CairnClient client = CairnClient.connect("127.0.0.1:2379", "127.0.0.1:22379")) {
  *     client.kv().put("greeting", "hello");
- *     client.kv().get("greeting").ifPresent(kv -> System.out.println(kv.value().utf8()));
+ *     client.kv().get("greeting").ifPresent(kv -> System.out.println(kv.value().text()));
  * }
  * }</pre>
  */

@@ -1,5 +1,6 @@
 package io.cairn.client;
 
+import io.cairn.common.Bytes;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -12,22 +13,22 @@ public interface Codec<V> {
     Codec<Long> LONG = text(String::valueOf, Long::valueOf);
 
     /** Encodes a value for storage. */
-    ByteSequence encode(V value);
+    Bytes encode(V value);
 
     /** Decodes a stored value. */
-    V decode(ByteSequence bytes);
+    V decode(Bytes bytes);
 
     /** For values with a text form, such as JSON; stored as UTF-8. */
     static <V> Codec<V> text(Function<V, String> format, Function<String, V> parse) {
         return new Codec<>() {
             @Override
-            public ByteSequence encode(V value) {
-                return ByteSequence.of(format.apply(Objects.requireNonNull(value, "value")));
+            public Bytes encode(V value) {
+                return Bytes.utf8(format.apply(Objects.requireNonNull(value, "value")));
             }
 
             @Override
-            public V decode(ByteSequence bytes) {
-                return parse.apply(bytes.utf8());
+            public V decode(Bytes bytes) {
+                return parse.apply(bytes.text());
             }
         };
     }

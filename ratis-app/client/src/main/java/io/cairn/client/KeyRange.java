@@ -1,54 +1,63 @@
 package io.cairn.client;
 
 import com.google.protobuf.ByteString;
+import io.cairn.client.internal.Wire;
+import io.cairn.common.Bytes;
+import java.util.Arrays;
 
 /**
  * A range of keys: a single key, all keys with a prefix, or an interval. Use the factory methods; the components are in
  * etcd's encoding.
  *
  * @param start the first key; a single zero byte if the range starts with the first key of the store
- * @param end the end, exclusive; {@link ByteSequence#EMPTY} for just {@code start}, a single zero byte for no end
+ * @param end the end, exclusive; {@link Bytes#EMPTY} for just {@code start}, a single zero byte for no end
  */
-public record KeyRange(ByteSequence start, ByteSequence end) {
-    private static final ByteSequence ZERO = ByteSequence.of((byte) 0);
+public record KeyRange(Bytes start, Bytes end) {
+    private static final Bytes ZERO = Bytes.copyOf((byte) 0);
 
     /** A single key. */
-    public static KeyRange key(ByteSequence key) {
-        return new KeyRange(key, ByteSequence.EMPTY);
+    public static KeyRange key(Bytes key) {
+        return new KeyRange(key, Bytes.EMPTY);
     }
 
     /** A single key. */
     public static KeyRange key(String key) {
-        return key(ByteSequence.of(key));
+        return key(Bytes.utf8(key));
     }
 
     /** Every key that starts with {@code prefix}; all keys if it is empty. */
-    public static KeyRange prefix(ByteSequence prefix) {
+    public static KeyRange prefix(Bytes prefix) {
         if (prefix.isEmpty()) {
             return all();
         }
-        ByteSequence end = prefix.afterPrefix();
-        return new KeyRange(prefix, end.isEmpty() ? ZERO : end);
+        byte[] end = prefix.toByteArray();
+        for (int i = end.length - 1; i >= 0; i--) {
+            if (end[i] != (byte) 0xff) {
+                end[i]++;
+                return new KeyRange(prefix, Bytes.unsafeWrap(Arrays.copyOf(end, i + 1)));
+            }
+        }
+        return from(prefix);
     }
 
     /** Every key that starts with {@code prefix}; all keys if it is empty. */
     public static KeyRange prefix(String prefix) {
-        return prefix(ByteSequence.of(prefix));
+        return prefix(Bytes.utf8(prefix));
     }
 
     /** Every key from {@code start} on; all keys if it is empty. */
-    public static KeyRange from(ByteSequence start) {
+    public static KeyRange from(Bytes start) {
         return new KeyRange(start.isEmpty() ? ZERO : start, ZERO);
     }
 
     /** The keys from {@code start} to {@code end}, exclusive; none if {@code end} is not greater than {@code start}. */
-    public static KeyRange between(ByteSequence start, ByteSequence end) {
+    public static KeyRange between(Bytes start, Bytes end) {
         return new KeyRange(start, end);
     }
 
     /** The keys from {@code start} to {@code end}, exclusive; none if {@code end} is not greater than {@code start}. */
     public static KeyRange between(String start, String end) {
-        return between(ByteSequence.of(start), ByteSequence.of(end));
+        return between(Bytes.utf8(start), Bytes.utf8(end));
     }
 
     /** All keys. */
@@ -57,10 +66,10 @@ public record KeyRange(ByteSequence start, ByteSequence end) {
     }
 
     ByteString wireStart() {
-        return start.wire();
+        return Wire.toWire(start);
     }
 
     ByteString wireEnd() {
-        return end.wire();
+        return Wire.toWire(end);
     }
 }

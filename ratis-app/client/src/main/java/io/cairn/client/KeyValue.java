@@ -1,5 +1,7 @@
 package io.cairn.client;
 
+import io.cairn.client.internal.Wire;
+import io.cairn.common.Bytes;
 import java.util.List;
 
 /**
@@ -11,12 +13,11 @@ import java.util.List;
  * @param version number of puts since the key was created, that one included
  * @param lease id of the lease that the key is attached to, 0 for none
  */
-public record KeyValue(
-        ByteSequence key, ByteSequence value, long createRevision, long modRevision, long version, long lease) {
+public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
     static KeyValue of(io.cairn.api.etcd.KeyValue wire) {
         return new KeyValue(
-                ByteSequence.of(wire.getKey()),
-                ByteSequence.of(wire.getValue()),
+                Wire.fromWire(wire.getKey()),
+                Wire.fromWire(wire.getValue()),
                 wire.getCreateRevision(),
                 wire.getModRevision(),
                 wire.getVersion(),

@@ -10,6 +10,7 @@ import io.cairn.api.etcd.TxnResponse;
 import io.cairn.api.session.SessionGrpc;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
+import io.cairn.common.Bytes;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -134,7 +135,7 @@ public final class Kv {
     }
 
     /** Reads one key. */
-    public Optional<KeyValue> get(ByteSequence key) {
+    public Optional<KeyValue> get(Bytes key) {
         return Calls.await(async.get(key));
     }
 
@@ -170,12 +171,12 @@ public final class Kv {
     }
 
     /** Writes one key. */
-    public PutResult put(ByteSequence key, ByteSequence value) {
+    public PutResult put(Bytes key, Bytes value) {
         return Calls.await(async.put(key, value));
     }
 
     /** Writes one key. */
-    public PutResult put(ByteSequence key, ByteSequence value, PutOptions options) {
+    public PutResult put(Bytes key, Bytes value, PutOptions options) {
         return Calls.await(async.put(key, value, options));
     }
 
@@ -235,11 +236,11 @@ public final class Kv {
 
         /** See {@link Kv#get(String)}. */
         public CompletableFuture<Optional<KeyValue>> get(String key) {
-            return get(ByteSequence.of(key));
+            return get(Bytes.utf8(key));
         }
 
-        /** See {@link Kv#get(ByteSequence)}. */
-        public CompletableFuture<Optional<KeyValue>> get(ByteSequence key) {
+        /** See {@link Kv#get(Bytes)}. */
+        public CompletableFuture<Optional<KeyValue>> get(Bytes key) {
             return Calls.mapped(range(KeyRange.key(key), GetOptions.DEFAULTS), GetResult::first);
         }
 
@@ -255,16 +256,16 @@ public final class Kv {
 
         /** See {@link Kv#put(String, String)}. */
         public CompletableFuture<PutResult> put(String key, String value) {
-            return put(ByteSequence.of(key), ByteSequence.of(value));
+            return put(Bytes.utf8(key), Bytes.utf8(value));
         }
 
-        /** See {@link Kv#put(ByteSequence, ByteSequence)}. */
-        public CompletableFuture<PutResult> put(ByteSequence key, ByteSequence value) {
+        /** See {@link Kv#put(Bytes, Bytes)}. */
+        public CompletableFuture<PutResult> put(Bytes key, Bytes value) {
             return put(key, value, PutOptions.DEFAULTS);
         }
 
-        /** See {@link Kv#put(ByteSequence, ByteSequence, PutOptions)}. */
-        public CompletableFuture<PutResult> put(ByteSequence key, ByteSequence value, PutOptions options) {
+        /** See {@link Kv#put(Bytes, Bytes, PutOptions)}. */
+        public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
             return Calls.mapped(
                     keys.write(KVGrpc.getPutMethod(), SessionGrpc.getPutMethod(), options.request(key, value)),
                     PutResult::of);

@@ -12,6 +12,7 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
+import io.cairn.common.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,7 +40,7 @@ public final class Leases {
      * @param grantedSeconds its full time to live
      * @param keys attached to it; empty unless asked for
      */
-    public record LeaseInfo(Header header, long id, long ttlSeconds, long grantedSeconds, List<ByteSequence> keys) {
+    public record LeaseInfo(Header header, long id, long ttlSeconds, long grantedSeconds, List<Bytes> keys) {
         public LeaseInfo {
             keys = List.copyOf(keys);
         }
@@ -189,7 +190,7 @@ public final class Leases {
                             r.getID(),
                             r.getTTL(),
                             r.getGrantedTTL(),
-                            r.getKeysList().stream().map(ByteSequence::of).toList()));
+                            r.getKeysList().stream().map(Wire::fromWire).toList()));
         }
 
         /** See {@link Leases#list()}. */

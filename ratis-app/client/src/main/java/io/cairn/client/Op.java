@@ -1,6 +1,7 @@
 package io.cairn.client;
 
 import io.cairn.api.etcd.RequestOp;
+import io.cairn.common.Bytes;
 
 /** An operation of a {@link Txn}. Operations run in order, and each sees the effects of those before it. */
 public final class Op {
@@ -28,13 +29,13 @@ public final class Op {
     }
 
     /** Writes; returns a {@link Kv.PutResult}. */
-    public static Op put(ByteSequence key, ByteSequence value, PutOptions options) {
+    public static Op put(Bytes key, Bytes value, PutOptions options) {
         return new Op(RequestOp.newBuilder().setRequestPut(options.request(key, value)));
     }
 
     /** Writes; returns a {@link Kv.PutResult}. */
     public static Op put(String key, String value) {
-        return put(ByteSequence.of(key), ByteSequence.of(value), PutOptions.DEFAULTS);
+        return put(Bytes.utf8(key), Bytes.utf8(value), PutOptions.DEFAULTS);
     }
 
     /** Deletes; returns a {@link Kv.DeleteResult}. */

@@ -1,6 +1,6 @@
 package io.cairn.client;
 
-import java.util.Arrays;
+import io.cairn.common.Bytes;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Spliterator;
@@ -34,8 +34,7 @@ final class Pages implements Iterator<KeyValue> {
     @Override
     public boolean hasNext() {
         if (next == page.kvs().size() && page.more()) {
-            byte[] last = page.kvs().get(next - 1).key().toByteArray();
-            ByteSequence after = ByteSequence.of(Arrays.copyOf(last, last.length + 1));
+            Bytes after = page.kvs().get(next - 1).key().next();
             page = kv.range(KeyRange.between(after, range.end()), options);
             next = 0;
         }

@@ -1,6 +1,8 @@
 package io.cairn.client;
 
 import io.cairn.api.etcd.PutRequest;
+import io.cairn.client.internal.Wire;
+import io.cairn.common.Bytes;
 
 /** Options of a put. Immutable: every method returns a changed copy. */
 public final class PutOptions {
@@ -33,8 +35,11 @@ public final class PutOptions {
         return with(template.toBuilder().setIgnoreLease(true));
     }
 
-    PutRequest request(ByteSequence key, ByteSequence value) {
-        return template.toBuilder().setKey(key.wire()).setValue(value.wire()).build();
+    PutRequest request(Bytes key, Bytes value) {
+        return template.toBuilder()
+                .setKey(Wire.toWire(key))
+                .setValue(Wire.toWire(value))
+                .build();
     }
 
     private static PutOptions with(PutRequest.Builder changed) {

@@ -5,8 +5,8 @@ import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Kv.DeleteResult;
 import io.cairn.client.Kv.GetResult;
 import io.cairn.client.internal.PendingCall;
+import io.cairn.common.Bytes;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -64,7 +64,7 @@ final class RangeDelete {
     private void deletePart(KeyRange rest, GetResult page, int keys) {
         int found = page.kvs().size();
         boolean last = !page.more();
-        ByteSequence end = last ? rest.end() : after(page.kvs().get(found - 1).key());
+        Bytes end = last ? rest.end() : page.kvs().get(found - 1).key().next();
         result.after(delete.apply(KeyRange.between(rest.start(), end)), (part, failure) -> {
             if (isTooLarge(failure) && found > 1) {
                 findPart(rest, found / 2);
@@ -80,11 +80,6 @@ final class RangeDelete {
                 }
             }
         });
-    }
-
-    private static ByteSequence after(ByteSequence key) {
-        byte[] bytes = key.toByteArray();
-        return ByteSequence.of(Arrays.copyOf(bytes, bytes.length + 1));
     }
 
     /** Once a part is deleted, neither "not applied" nor "applied" is true of the whole. */

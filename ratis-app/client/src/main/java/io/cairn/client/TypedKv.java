@@ -2,6 +2,7 @@ package io.cairn.client;
 
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.common.Bytes;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -27,12 +28,12 @@ public final class TypedKv<V> {
 
     /** Writes one key. */
     public Kv.PutResult put(String key, V value) {
-        return kv.put(ByteSequence.of(key), codec.encode(value));
+        return kv.put(Bytes.utf8(key), codec.encode(value));
     }
 
     /** Streams keys with their decoded values; see {@link Kv#scan}. */
     public Stream<Map.Entry<String, V>> scan(KeyRange range, int pageSize) {
-        return kv.scan(range, pageSize).map(found -> Map.entry(found.key().utf8(), decode(found)));
+        return kv.scan(range, pageSize).map(found -> Map.entry(found.key().text(), decode(found)));
     }
 
     /**
@@ -53,7 +54,7 @@ public final class TypedKv<V> {
                     before.map(KeyValue::modRevision).orElse(0L));
             PutOptions sameLease =
                     PutOptions.DEFAULTS.lease(before.map(KeyValue::lease).orElse(0L));
-            Op put = Op.put(ByteSequence.of(key), codec.encode(after), sameLease);
+            Op put = Op.put(Bytes.utf8(key), codec.encode(after), sameLease);
             if (kv.commit(Txn.when(unchanged).then(put)).succeeded()) {
                 return after;
             }

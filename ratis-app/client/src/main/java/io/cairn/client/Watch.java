@@ -1,5 +1,6 @@
 package io.cairn.client;
 
+import io.cairn.api.channel.Endpoint;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.WatchRequest;
@@ -10,7 +11,6 @@ import io.cairn.client.Watches.WatchEvents;
 import io.cairn.client.Watches.WatchListener;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Connections;
-import io.cairn.client.internal.Endpoint;
 import io.cairn.client.internal.Errors;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;

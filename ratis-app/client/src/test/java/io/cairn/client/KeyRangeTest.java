@@ -5,13 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.client.internal.Endpoint;
+import io.cairn.api.channel.Endpoint;
+import io.cairn.common.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyRangeTest {
-    private static final ByteSequence ZERO = ByteSequence.of((byte) 0);
+    private static final Bytes ZERO = Bytes.copyOf((byte) 0);
 
     @Test
     void shouldEndAPrefixAfterItsLastKey() {
@@ -20,22 +21,22 @@ class KeyRangeTest {
 
     @Test
     void shouldSkipBytesThatCannotGrowWhenEndingAPrefix() {
-        ByteSequence prefix = ByteSequence.of((byte) 'a', (byte) 0xff);
-        assertEquals(ByteSequence.of("b"), KeyRange.prefix(prefix).end());
-        assertEquals(ZERO, KeyRange.prefix(ByteSequence.of((byte) 0xff)).end());
+        Bytes prefix = Bytes.copyOf((byte) 'a', (byte) 0xff);
+        assertEquals(Bytes.utf8("b"), KeyRange.prefix(prefix).end());
+        assertEquals(ZERO, KeyRange.prefix(Bytes.copyOf((byte) 0xff)).end());
     }
 
     @Test
     void shouldMeanEveryKeyByAnEmptyPrefix() {
         assertEquals(KeyRange.all(), KeyRange.prefix(""));
-        assertEquals(KeyRange.all(), KeyRange.from(ByteSequence.EMPTY));
+        assertEquals(KeyRange.all(), KeyRange.from(Bytes.EMPTY));
     }
 
     @Test
     void shouldOrderKeysByUnsignedByte() {
-        assertTrue(ByteSequence.of((byte) 0x80).compareTo(ByteSequence.of((byte) 0x7f)) > 0);
-        assertTrue(ByteSequence.of("ab").startsWith(ByteSequence.of("a")));
-        assertFalse(ByteSequence.of("a").startsWith(ByteSequence.of("ab")));
+        assertTrue(Bytes.copyOf((byte) 0x80).compareTo(Bytes.copyOf((byte) 0x7f)) > 0);
+        assertTrue(Bytes.utf8("ab").startsWith(Bytes.utf8("a")));
+        assertFalse(Bytes.utf8("a").startsWith(Bytes.utf8("ab")));
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Kv.DeleteResult;
 import io.cairn.client.Kv.GetResult;
+import io.cairn.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,8 +40,7 @@ class RangeDeleteTest {
     }
 
     private static GetResult firstOfSeveral() {
-        return new GetResult(
-                HEADER, List.of(new KeyValue(ByteSequence.of("a"), ByteSequence.EMPTY, 1, 1, 1, 0)), true, 5);
+        return new GetResult(HEADER, List.of(new KeyValue(Bytes.utf8("a"), Bytes.EMPTY, 1, 1, 1, 0)), true, 5);
     }
 
     private static CairnException failureOf(CompletableFuture<DeleteResult> result) {

@@ -64,7 +64,7 @@ class WatchTest {
         public void events(WatchEvents events) {
             events.events()
                     .forEach(e ->
-                            told.add((e.deleted() ? "-" : "+") + e.kv().key().utf8() + "@" + e.kv().modRevision()));
+                            told.add((e.deleted() ? "-" : "+") + e.kv().key().text() + "@" + e.kv().modRevision()));
         }
 
         @Override

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CairnClusterTest {
     private static String value(CairnClient client, String key) {
-        return client.kv().get(key).map(KeyValue::value).orElseThrow().utf8();
+        return client.kv().get(key).map(KeyValue::value).orElseThrow().text();
     }
 
     @Test

@@ -60,7 +60,7 @@ class FaultsTest {
     }
 
     private static String value(Kv.GetResult result) {
-        return result.first().orElseThrow().value().utf8();
+        return result.first().orElseThrow().value().text();
     }
 
     /** The state machine blocks the apply path, so the peer goes silent with the write accepted but unanswered. */

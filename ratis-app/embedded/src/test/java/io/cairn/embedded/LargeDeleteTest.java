@@ -58,7 +58,7 @@ class LargeDeleteTest {
             assertEquals(KEYS.size(), result.deleted());
             assertEquals(
                     KEYS,
-                    result.previous().stream().map(one -> one.key().utf8()).toList());
+                    result.previous().stream().map(one -> one.key().text()).toList());
             assertEquals(
                     2, kv.range(KeyRange.all(), GetOptions.DEFAULTS.countOnly()).count());
         });

@@ -103,7 +103,7 @@ class OutageTest {
     private record Values(List<String> all) implements WatchListener {
         @Override
         public void events(WatchEvents events) {
-            events.events().forEach(event -> all.add(event.kv().value().utf8()));
+            events.events().forEach(event -> all.add(event.kv().value().text()));
         }
 
         @Override

@@ -118,8 +118,8 @@ class PoisonTest {
         };
         CairnPeer peer = start(members("n1").get(0).stateMachine(machine).setting("max-request-bytes", "2048"));
         peer.awaitReady(Await.LONG);
-        assertRefused("TOO_LARGE", peer.submit(Bytes.wrap(new byte[2049])));
-        result(peer.submit(Bytes.wrap(new byte[2048])));
+        assertRefused("TOO_LARGE", peer.submit(Bytes.unsafeWrap(new byte[2049])));
+        result(peer.submit(Bytes.unsafeWrap(new byte[2048])));
 
         try (CairnClient client = CairnClient.connect(peer.endpoints().get(0))) {
             peer.faults().fillDisk(true);

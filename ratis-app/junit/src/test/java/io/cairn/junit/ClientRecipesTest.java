@@ -171,7 +171,7 @@ class ClientRecipesTest {
     }
 
     private static boolean isOurs(GetResult seat, String booking) {
-        return seat.first().map(KeyValue::value).orElseThrow().utf8().equals(booking);
+        return seat.first().map(KeyValue::value).orElseThrow().text().equals(booking);
     }
 
     @Test
@@ -181,7 +181,7 @@ class ClientRecipesTest {
             client.kv().put("greeting", "hello");
             client.kv()
                     .get("greeting")
-                    .ifPresent(kv -> System.out.println(kv.value().utf8()));
+                    .ifPresent(kv -> System.out.println(kv.value().text()));
         }
     }
 

@@ -78,7 +78,7 @@ class LocksTest {
     @Test
     void shouldSayForEverThatItWasLost(CairnClient client) throws Exception {
         HeldLock lock = client.locks().ttl(TTL).acquire("lost");
-        client.kv().delete(lock.key().utf8());
+        client.kv().delete(lock.key().text());
         assertEquals(
                 Kind.NOT_FOUND,
                 lock.lost().get(WITHIN_SECONDS, TimeUnit.SECONDS).kind());

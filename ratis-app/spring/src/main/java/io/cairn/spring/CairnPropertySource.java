@@ -35,8 +35,8 @@ final class CairnPropertySource extends EnumerablePropertySource<String> {
         Map<String, String> after = new HashMap<>();
         read.kvs()
                 .forEach(kv -> after.put(
-                        kv.key().utf8().substring(getSource().length()).replace('/', '.'),
-                        kv.value().utf8()));
+                        kv.key().text().substring(getSource().length()).replace('/', '.'),
+                        kv.value().text()));
         properties = after;
         Set<String> changed = Stream.concat(before.keySet().stream(), after.keySet().stream())
                 .filter(key -> !Objects.equals(before.get(key), after.get(key)))

@@ -26,7 +26,7 @@ public final class EntryCodec {
             size += ByteWriter.sizeOf(batch.length);
         }
         ByteWriter out = new ByteWriter(size).writeByte(VERSION).writeVarint(batches.size());
-        batches.forEach(batch -> out.writeBytes(Bytes.wrap(batch)));
+        batches.forEach(batch -> out.writeBytes(Bytes.unsafeWrap(batch)));
         return out.toArray();
     }
 
@@ -46,7 +46,7 @@ public final class EntryCodec {
             int count = in.readCount();
             List<Batch> batches = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
-                batches.add(BatchCodec.decode(in.readBytes().array()));
+                batches.add(BatchCodec.decode(in.readBytes().unsafeArray()));
             }
             if (in.remaining() > 0) {
                 throw new MalformedBatchException("bytes after the last batch");

@@ -41,7 +41,7 @@ record AuthTable(MetaState state) implements AuthView {
     @Override
     public @Nullable TokenKey tokenKey() {
         byte[] row = state.row(TOKEN_KEY);
-        return row == null ? null : new TokenKey(Bytes.wrap(row));
+        return row == null ? null : new TokenKey(Bytes.unsafeWrap(row));
     }
 
     @Override
@@ -113,7 +113,7 @@ record AuthTable(MetaState state) implements AuthView {
         if (key == null) {
             to.delete(TOKEN_KEY);
         } else {
-            to.put(TOKEN_KEY, key.bytes().array());
+            to.put(TOKEN_KEY, key.bytes().unsafeArray());
         }
     }
 
@@ -125,7 +125,8 @@ record AuthTable(MetaState state) implements AuthView {
         List<String> names = new ArrayList<>();
         state.rows(
                 Bytes.utf8(prefix),
-                (key, row) -> names.add(new String(key.array(), StandardCharsets.UTF_8).substring(prefix.length())));
+                (key, row) ->
+                        names.add(new String(key.unsafeArray(), StandardCharsets.UTF_8).substring(prefix.length())));
         return names;
     }
 }

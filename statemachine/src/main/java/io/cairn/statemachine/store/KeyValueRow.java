@@ -85,7 +85,7 @@ final class KeyValueRow {
         byte[] bytes = new byte[(int) length];
         System.arraycopy(row, at, bytes, 0, bytes.length);
         at += bytes.length;
-        return Bytes.wrap(bytes);
+        return Bytes.unsafeWrap(bytes);
     }
 
     private long readVarint() {
@@ -104,7 +104,7 @@ final class KeyValueRow {
         if (!bytes.isEmpty()) {
             row[at++] = (byte) tag;
             writeVarint(bytes.length());
-            System.arraycopy(bytes.array(), 0, row, at, bytes.length());
+            System.arraycopy(bytes.unsafeArray(), 0, row, at, bytes.length());
             at += bytes.length();
         }
     }

@@ -26,11 +26,11 @@ final class LeaseKeys {
     private LeaseKeys() {}
 
     static Bytes lease(long id) {
-        return Bytes.wrap(row(LEASE, id, Bytes.EMPTY));
+        return Bytes.unsafeWrap(row(LEASE, id, Bytes.EMPTY));
     }
 
     static Bytes key(long id, Bytes key) {
-        return Bytes.wrap(row(KEY, id, key));
+        return Bytes.unsafeWrap(row(KEY, id, key));
     }
 
     static byte[] firstLease() {
@@ -57,7 +57,7 @@ final class LeaseKeys {
     }
 
     static Bytes attached(byte[] row) {
-        return Bytes.wrap(Arrays.copyOfRange(row, PREFIX_BYTES, row.length));
+        return Bytes.unsafeWrap(Arrays.copyOfRange(row, PREFIX_BYTES, row.length));
     }
 
     static byte[] value(Lease lease) {
@@ -75,7 +75,7 @@ final class LeaseKeys {
         return ByteBuffer.allocate(PREFIX_BYTES + key.length())
                 .put(kind)
                 .putLong(id)
-                .put(key.array())
+                .put(key.unsafeArray())
                 .array();
     }
 }

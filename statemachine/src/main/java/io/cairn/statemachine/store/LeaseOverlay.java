@@ -95,10 +95,10 @@ final class LeaseOverlay implements LeaseTable {
     public boolean keys(long id, Predicate<Bytes> wanted) {
         Set<Bytes> edited = new HashSet<>();
         NavigableSet<Bytes> attached = new TreeSet<>();
-        Bytes first = Bytes.wrap(LeaseKeys.firstKey(id));
+        Bytes first = Bytes.unsafeWrap(LeaseKeys.firstKey(id));
         for (Edit edit :
-                newest.subMap(first, Bytes.wrap(LeaseKeys.afterKeys(id))).values()) {
-            Bytes key = LeaseKeys.attached(edit.row().array());
+                newest.subMap(first, Bytes.unsafeWrap(LeaseKeys.afterKeys(id))).values()) {
+            Bytes key = LeaseKeys.attached(edit.row().unsafeArray());
             edited.add(key);
             if (edit.value() != null) {
                 attached.add(key);

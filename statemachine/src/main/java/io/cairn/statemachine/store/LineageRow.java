@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** The restores that led to this cluster, newest first: a varint count, then the fields of each as fixed64. */
 final class LineageRow {
-    static final byte[] KEY = Bytes.utf8("lineage").array();
+    static final byte[] KEY = Bytes.utf8("lineage").unsafeArray();
 
     /** Older ones are forgotten, so that the lineage fits into the small {@code state} file of a backup. */
     private static final int RESTORES_MAX = 32;

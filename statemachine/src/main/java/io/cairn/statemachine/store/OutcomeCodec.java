@@ -67,7 +67,7 @@ final class OutcomeCodec {
 
     private static void write(ByteWriter out, List<KeyValue> kvs) {
         out.writeVarint(kvs.size());
-        kvs.forEach(kv -> out.writeBytes(Bytes.wrap(KeyValueRow.encode(kv))));
+        kvs.forEach(kv -> out.writeBytes(Bytes.unsafeWrap(KeyValueRow.encode(kv))));
     }
 
     static Outcome read(ByteReader in) {
@@ -84,7 +84,7 @@ final class OutcomeCodec {
     }
 
     private static List<KeyValue> readKeys(ByteReader in) {
-        return readList(in, () -> KeyValueRow.decode(in.readBytes().array()));
+        return readList(in, () -> KeyValueRow.decode(in.readBytes().unsafeArray()));
     }
 
     private static <T> List<T> readList(ByteReader in, Supplier<T> element) {

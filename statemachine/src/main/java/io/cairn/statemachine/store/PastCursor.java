@@ -65,9 +65,9 @@ final class PastCursor implements State.Cursor {
     private KeyValue latestKeyValue() {
         if (latest == null) {
             Bytes end = range.end();
-            latest = rows.scan(Family.LATEST, end == null ? null : end.array());
+            latest = rows.scan(Family.LATEST, end == null ? null : end.unsafeArray());
         }
-        if (!latest.advance(key.array()) || !Arrays.equals(latest.key(), key.array())) {
+        if (!latest.advance(key.unsafeArray()) || !Arrays.equals(latest.key(), key.unsafeArray())) {
             throw missing(index.key());
         }
         return KeyValueRow.decode(latest.value());

@@ -71,7 +71,7 @@ final class RowKeys {
     }
 
     private static byte[] indexRow(Bytes key, int more) {
-        byte[] array = key.array();
+        byte[] array = key.unsafeArray();
         int zeros = 0;
         for (byte b : array) {
             if (b == 0) {
@@ -108,7 +108,7 @@ final class RowKeys {
                 i++;
             }
         }
-        return Bytes.wrap(length == end ? key : Arrays.copyOf(key, length));
+        return Bytes.unsafeWrap(length == end ? key : Arrays.copyOf(key, length));
     }
 
     static long indexMain(byte[] row) {

@@ -44,7 +44,7 @@ final class Rows implements State {
     @Override
     public @Nullable KeyValue get(Bytes key, long at) {
         if (at >= revision) {
-            byte[] row = read(Family.LATEST, key.array());
+            byte[] row = read(Family.LATEST, key.unsafeArray());
             return row == null ? null : KeyValueRow.decode(row);
         }
         try (PastCursor cursor = new PastCursor(this, KeyRange.single(key), at)) {
@@ -100,7 +100,7 @@ final class Rows implements State {
             this.range = range;
             this.ended = range.isEmpty();
             Bytes end = range.end();
-            this.scan = rows.scan(Family.LATEST, end == null ? null : end.array());
+            this.scan = rows.scan(Family.LATEST, end == null ? null : end.unsafeArray());
         }
 
         @Override
@@ -108,14 +108,14 @@ final class Rows implements State {
             if (ended) {
                 return false;
             }
-            ended = !(started ? scan.next() : scan.seek(range.start().array()));
+            ended = !(started ? scan.next() : scan.seek(range.start().unsafeArray()));
             started = true;
             return !ended;
         }
 
         @Override
         public Bytes key() {
-            return Bytes.wrap(scan.key());
+            return Bytes.unsafeWrap(scan.key());
         }
 
         @Override
@@ -133,7 +133,7 @@ final class Rows implements State {
     record LeaseRows(Rows rows) implements LeaseTable {
         @Override
         public @Nullable Lease get(long id) {
-            byte[] value = rows.read(Family.LEASE, LeaseKeys.lease(id).array());
+            byte[] value = rows.read(Family.LEASE, LeaseKeys.lease(id).unsafeArray());
             return value == null ? null : LeaseKeys.decode(id, value);
         }
 
@@ -163,14 +163,14 @@ final class Rows implements State {
     record StoredMeta(Rows rows) implements MetaState {
         @Override
         public byte @Nullable [] row(Bytes key) {
-            return rows.read(Family.META, key.array());
+            return rows.read(Family.META, key.unsafeArray());
         }
 
         @Override
         public void rows(Bytes prefix, BiConsumer<Bytes, byte[]> visitor) {
             try (Scan scan = rows.scan(Family.META, null)) {
-                for (boolean more = scan.seek(prefix.array()); more; more = scan.next()) {
-                    Bytes key = Bytes.wrap(scan.key());
+                for (boolean more = scan.seek(prefix.unsafeArray()); more; more = scan.next()) {
+                    Bytes key = Bytes.unsafeWrap(scan.key());
                     if (!key.startsWith(prefix)) {
                         return;
                     }

@@ -66,7 +66,7 @@ public final class StoreImport implements AutoCloseable {
      */
     public void change(byte[] row, byte[] keyValue) {
         if (!RowKeys.isHistory(row)) {
-            throw new IllegalArgumentException("not a revision: " + Bytes.wrap(row));
+            throw new IllegalArgumentException("not a revision: " + Bytes.unsafeWrap(row));
         }
         Bytes key = keyOf(keyValue);
         long main = RowKeys.historyMain(row);
@@ -74,9 +74,9 @@ public final class StoreImport implements AutoCloseable {
         put(Family.HISTORY, row, keyValue);
         put(Family.INDEX, RowKeys.index(key, main, RowKeys.historySub(row)), IndexValue.of(deleted));
         if (deleted) {
-            delete(Family.LATEST, key.array());
+            delete(Family.LATEST, key.unsafeArray());
         } else {
-            put(Family.LATEST, key.array(), keyValue);
+            put(Family.LATEST, key.unsafeArray(), keyValue);
         }
         revision = Math.max(revision, main);
     }
@@ -103,7 +103,7 @@ public final class StoreImport implements AutoCloseable {
 
     private void add(Lease lease) {
         leases.add(lease.id());
-        put(Family.LEASE, LeaseKeys.lease(lease.id()).array(), LeaseKeys.value(lease));
+        put(Family.LEASE, LeaseKeys.lease(lease.id()).unsafeArray(), LeaseKeys.value(lease));
     }
 
     public void user(String name, boolean noPassword, PasswordHash password, List<String> roles) {
@@ -130,7 +130,7 @@ public final class StoreImport implements AutoCloseable {
     public Path finish(long compactedRevision) {
         write();
         attachLeases();
-        auth.changes().forEach((key, row) -> row.ifPresent(value -> put(Family.META, key.array(), value)));
+        auth.changes().forEach((key, row) -> row.ifPresent(value -> put(Family.META, key.unsafeArray(), value)));
         long last = Math.max(revision, compactedRevision);
         StoreMetadata all = new StoreMetadata(POSITION, last, compactedRevision, Membership.NONE, DedupTable.NONE);
         try {
@@ -153,7 +153,7 @@ public final class StoreImport implements AutoCloseable {
             for (boolean more = latest.seek(FIRST_ROW); more; more = latest.next()) {
                 KeyValue kv = KeyValueRow.decode(latest.value());
                 if (leases.contains(kv.lease())) {
-                    put(Family.LEASE, LeaseKeys.key(kv.lease(), kv.key()).array(), LeaseKeys.ATTACHED);
+                    put(Family.LEASE, LeaseKeys.key(kv.lease(), kv.key()).unsafeArray(), LeaseKeys.ATTACHED);
                 }
             }
         }

@@ -62,9 +62,9 @@ final class Writer implements AutoCloseable {
     private void addLatest(ColumnFamilyHandle latest, Overlay state) throws RocksDBException {
         for (Change change : state.newest()) {
             if (change.isDelete()) {
-                batch.delete(latest, change.key().array());
+                batch.delete(latest, change.key().unsafeArray());
             } else {
-                batch.put(latest, change.key().array(), change.row());
+                batch.put(latest, change.key().unsafeArray(), change.row());
             }
         }
     }
@@ -72,9 +72,9 @@ final class Writer implements AutoCloseable {
     private void add(ColumnFamilyHandle meta, MetaOverlay rows) throws RocksDBException {
         for (Map.Entry<Bytes, Optional<byte[]>> row : rows.changes().entrySet()) {
             if (row.getValue().isPresent()) {
-                batch.put(meta, row.getKey().array(), row.getValue().get());
+                batch.put(meta, row.getKey().unsafeArray(), row.getValue().get());
             } else {
-                batch.delete(meta, row.getKey().array());
+                batch.delete(meta, row.getKey().unsafeArray());
             }
         }
     }
@@ -83,9 +83,9 @@ final class Writer implements AutoCloseable {
         for (Map.Entry<Bytes, LeaseOverlay.Edit> row : leases.newest().entrySet()) {
             byte[] value = row.getValue().value();
             if (value == null) {
-                batch.delete(family, row.getKey().array());
+                batch.delete(family, row.getKey().unsafeArray());
             } else {
-                batch.put(family, row.getKey().array(), value);
+                batch.put(family, row.getKey().unsafeArray(), value);
             }
         }
     }

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Test;
 
 class BatchCodecTest {
     private static final Bytes A = Bytes.utf8("a");
-    private static final Bytes ZERO = Bytes.wrap(new byte[] {0, -1, 0});
+    private static final Bytes ZERO = Bytes.unsafeWrap(new byte[] {0, -1, 0});
 
     private static final Txn INNER = new Txn(
             List.of(
@@ -74,7 +74,7 @@ class BatchCodecTest {
             1,
             List.of(
                     Put.of(A, Bytes.EMPTY),
-                    new Put(ZERO, Bytes.wrap(new byte[300]), -1, true, true, true),
+                    new Put(ZERO, Bytes.unsafeWrap(new byte[300]), -1, true, true, true),
                     new DeleteRange(new KeyRange(A, null), true),
                     new Txn(
                             List.of(),
@@ -382,7 +382,7 @@ class BatchCodecTest {
 
     @Test
     void shouldCountASingleKeyOnce() {
-        KeyRange large = KeyRange.single(Bytes.wrap(new byte[1 << 20]));
+        KeyRange large = KeyRange.single(Bytes.unsafeWrap(new byte[1 << 20]));
         assertTrue(BatchCodec.encodedSize(new DeleteRange(large, true)) < (1 << 20) + 1000);
         Compare compare = new Compare(large, Compare.Result.EQUAL, Compare.Target.VERSION, 0, Bytes.EMPTY);
         Txn txn = new Txn(List.of(compare), List.of(), List.of());

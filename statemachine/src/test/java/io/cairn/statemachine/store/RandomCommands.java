@@ -35,7 +35,7 @@ final class RandomCommands {
 
     Bytes key() {
         if (oneIn(20)) {
-            return Bytes.wrap(new byte[] {(byte) 0xFF, (byte) random.nextInt(2)});
+            return Bytes.unsafeWrap(new byte[] {(byte) 0xFF, (byte) random.nextInt(2)});
         }
         return Bytes.utf8(KEYS[random.nextInt(KEYS.length)]);
     }

@@ -137,7 +137,7 @@ class StateMachineTest {
     void shouldBoundWhatACommandKeepsOnTheHeap() {
         Outcome outcome = run((command, keys) -> {
             for (int i = 0; i < 1000; i++) {
-                keys.put(Bytes.utf8("k" + i), Bytes.wrap(new byte[100]));
+                keys.put(Bytes.utf8("k" + i), Bytes.unsafeWrap(new byte[100]));
             }
             return A;
         });
@@ -217,7 +217,7 @@ class StateMachineTest {
     void shouldRejectAllOfACommandThatCatchesItsRefusal() {
         StateMachine machine = catching(keys -> {
             keys.put(A, B);
-            keys.put(B, Bytes.wrap(new byte[(int) ENTRY_BYTES_MAX]));
+            keys.put(B, Bytes.unsafeWrap(new byte[(int) ENTRY_BYTES_MAX]));
         });
         assertEquals(new Outcome.Answered(2, B), run(machine), "as in logs of earlier builds");
 
@@ -231,7 +231,7 @@ class StateMachineTest {
     void shouldChargeTheResult() {
         StateMachine machine = (command, keys) -> {
             keys.put(A, B);
-            return Bytes.wrap(new byte[(int) ENTRY_BYTES_MAX]);
+            return Bytes.unsafeWrap(new byte[(int) ENTRY_BYTES_MAX]);
         };
         assertInstanceOf(Outcome.Answered.class, run(machine), "as in logs of earlier builds");
 

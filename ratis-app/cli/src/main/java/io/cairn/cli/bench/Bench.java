@@ -1,9 +1,9 @@
 package io.cairn.cli.bench;
 
+import io.cairn.api.channel.Endpoint;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.client.internal.Endpoint;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;

@@ -1,9 +1,9 @@
 package io.cairn.cli.command;
 
+import io.cairn.api.channel.Tls;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
-import io.cairn.client.internal.Tls;
 import io.netty.handler.ssl.SslContext;
 import java.io.Console;
 import java.nio.file.Path;

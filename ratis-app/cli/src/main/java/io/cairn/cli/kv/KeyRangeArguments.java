@@ -2,8 +2,8 @@ package io.cairn.cli.kv;
 
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.KeyRange;
+import io.cairn.common.Bytes;
 import java.util.List;
 
 /** Key arguments of get, del and watch: a key, an interval, a prefix, or all keys from one on. */
@@ -19,13 +19,13 @@ final class KeyRangeArguments {
         if (prefix && fromKey) {
             throw badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one");
         }
-        ByteSequence key = ByteSequence.of(args.get(0));
+        Bytes key = Bytes.utf8(args.get(0));
         if (args.size() == KEY_AND_END) {
             if (prefix || fromKey) {
                 throw badArguments(
                         "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
             }
-            return KeyRange.between(key, ByteSequence.of(args.get(1)));
+            return KeyRange.between(key, Bytes.utf8(args.get(1)));
         }
         if (prefix) {
             return KeyRange.prefix(key);

@@ -7,7 +7,6 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.GoQuoted;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.KvJson;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
@@ -15,6 +14,7 @@ import io.cairn.client.Header;
 import io.cairn.client.Leases.Lease;
 import io.cairn.client.Leases.LeaseInfo;
 import io.cairn.client.Leases.LeaseList;
+import io.cairn.common.Bytes;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -182,7 +182,7 @@ public final class LeaseCommand extends CommandGroup {
             if (lease.grantedSeconds() == 0 && lease.ttlSeconds() < 0) {
                 return "lease " + hex(lease.id()) + " already expired";
             }
-            String attached = lease.keys().stream().map(ByteSequence::utf8).collect(Collectors.joining(" ", "[", "]"));
+            String attached = lease.keys().stream().map(Bytes::text).collect(Collectors.joining(" ", "[", "]"));
             return "lease " + hex(lease.id()) + " granted with TTL(" + lease.grantedSeconds() + "s), remaining("
                     + lease.ttlSeconds() + "s)" + (keys ? ", attached keys(" + attached + ")" : "");
         }

@@ -70,7 +70,7 @@ public final class LockCommand extends SessionCommand {
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment()
                 .putAll(Map.of(
-                        "ETCD_LOCK_KEY", lock.key().utf8(),
+                        "ETCD_LOCK_KEY", lock.key().text(),
                         "ETCD_LOCK_REV", Long.toString(lock.fencingToken())));
         try {
             int code = command.run(builder, console().out());

@@ -5,11 +5,11 @@ import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Kv.PutResult;
 import io.cairn.client.Op;
 import io.cairn.client.PutOptions;
+import io.cairn.common.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
     @Option(names = "--ignore-lease", description = "keep the lease")
     private boolean ignoreLease;
 
-    private @Nullable ByteSequence fromInput;
+    private @Nullable Bytes fromInput;
 
     @Override
     public Op op() {
@@ -62,7 +62,7 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
         options();
         if (args.size() == 1 && !ignoreValue) {
             try {
-                fromInput = ByteSequence.of(console().in().readAllBytes());
+                fromInput = Bytes.unsafeWrap(console().in().readAllBytes());
             } catch (IOException e) {
                 throw new CliException(ExitCode.INVALID_INPUT, "cannot read the value: " + e.getMessage());
             }
@@ -93,15 +93,15 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
         }
     }
 
-    private ByteSequence key() {
-        return ByteSequence.of(args.get(0));
+    private Bytes key() {
+        return Bytes.utf8(args.get(0));
     }
 
-    private ByteSequence value() {
+    private Bytes value() {
         if (args.size() == KEY_AND_VALUE) {
-            return ByteSequence.of(args.get(1));
+            return Bytes.utf8(args.get(1));
         }
-        return fromInput == null ? ByteSequence.EMPTY : fromInput;
+        return fromInput == null ? Bytes.EMPTY : fromInput;
     }
 
     private PutOptions options() {

@@ -3,10 +3,10 @@ package io.cairn.cli.kv;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.GoQuoted;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.Compare;
 import io.cairn.client.Compare.Relation;
 import io.cairn.client.Op;
+import io.cairn.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -95,16 +95,16 @@ public final class TxnParser {
         } catch (IllegalArgumentException e) {
             throw malformed(line, "; got " + target + "(\"" + key + "\") " + relation + " \"" + value + "\"");
         }
-        return compare(line, target, ByteSequence.of(key), relation(line, relation), value);
+        return compare(line, target, Bytes.utf8(key), relation(line, relation), value);
     }
 
-    private static Compare compare(String line, String target, ByteSequence key, Relation relation, String value) {
+    private static Compare compare(String line, String target, Bytes key, Relation relation, String value) {
         try {
             return switch (target) {
                 case "ver", "version" -> Compare.version(key, relation, Long.parseLong(value));
                 case "c", "create" -> Compare.createRevision(key, relation, Long.parseLong(value));
                 case "m", "mod" -> Compare.modRevision(key, relation, Long.parseLong(value));
-                case "val", "value" -> Compare.value(key, relation, ByteSequence.of(value));
+                case "val", "value" -> Compare.value(key, relation, Bytes.utf8(value));
                 case "lease" -> Compare.lease(key, relation, Long.parseLong(value, HEX));
                 default -> throw malformed(line, " (unknown target " + target + ")");
             };

@@ -1,9 +1,9 @@
 package io.cairn.cli.migrate;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Leases.Lease;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -122,7 +122,7 @@ final class CopiedLeases implements AutoCloseable {
         retry.untilDone(Kind.NOT_FOUND, () -> target.leases().revoke(id));
     }
 
-    private List<ByteSequence> keys(long id) throws InterruptedException {
+    private List<Bytes> keys(long id) throws InterruptedException {
         return retry.untilAnswered(() -> target.leases().timeToLive(id, true)).keys();
     }
 

@@ -1,6 +1,5 @@
 package io.cairn.cli.migrate;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
@@ -9,6 +8,7 @@ import io.cairn.client.KeyRange;
 import io.cairn.client.KeyValue;
 import io.cairn.client.Kv.GetResult;
 import io.cairn.client.admin.Status.KvHash;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -32,12 +32,12 @@ final class CopyCheck {
      * The first key that differs in value, revisions, version or lease; empty if none does. Scans everything, which
      * blocks writes on etcd, so use it only when writes have stopped.
      */
-    Optional<ByteSequence> difference(long revision) throws InterruptedException {
+    Optional<Bytes> difference(long revision) throws InterruptedException {
         return sameHash(revision) ? Optional.empty() : differenceOfKeys(revision);
     }
 
     /** Compares the first page and the key count: cheap, and enough to tell two clusters apart. */
-    Optional<ByteSequence> differenceAtFirstSight(long revision) throws InterruptedException {
+    Optional<Bytes> differenceAtFirstSight(long revision) throws InterruptedException {
         GetResult wanted = page(clusters.source(), KeyRange.all(), revision);
         GetResult present = page(clusters.target(), KeyRange.all(), revision);
         if (!wanted.kvs().equals(present.kvs())) {
@@ -77,7 +77,7 @@ final class CopyCheck {
         throw Objects.requireNonNull(last, "a client has endpoints");
     }
 
-    private Optional<ByteSequence> differenceOfKeys(long revision) throws InterruptedException {
+    private Optional<Bytes> differenceOfKeys(long revision) throws InterruptedException {
         KeyRange rest = KeyRange.all();
         while (true) {
             GetResult wanted = page(clusters.source(), rest, revision);
@@ -88,8 +88,7 @@ final class CopyCheck {
             if (!wanted.more()) {
                 return Optional.empty();
             }
-            rest = KeyRange.from(DeletedRanges.after(
-                    wanted.kvs().get(wanted.kvs().size() - 1).key()));
+            rest = KeyRange.from(wanted.kvs().get(wanted.kvs().size() - 1).key().next());
         }
     }
 
@@ -99,7 +98,7 @@ final class CopyCheck {
     }
 
     /** The lists must differ and be sorted by key. */
-    private static ByteSequence firstDifference(List<KeyValue> wanted, List<KeyValue> present) {
+    private static Bytes firstDifference(List<KeyValue> wanted, List<KeyValue> present) {
         int i = 0;
         while (i < wanted.size() && i < present.size() && wanted.get(i).equals(present.get(i))) {
             i++;
@@ -110,8 +109,8 @@ final class CopyCheck {
         if (i == present.size()) {
             return wanted.get(i).key();
         }
-        ByteSequence one = wanted.get(i).key();
-        ByteSequence other = present.get(i).key();
+        Bytes one = wanted.get(i).key();
+        Bytes other = present.get(i).key();
         return one.compareTo(other) <= 0 ? one : other;
     }
 }

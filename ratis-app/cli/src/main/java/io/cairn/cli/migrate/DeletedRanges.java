@@ -1,13 +1,12 @@
 package io.cairn.cli.migrate;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.DeleteOptions;
 import io.cairn.client.GetOptions;
 import io.cairn.client.KeyRange;
 import io.cairn.client.Op;
 import io.cairn.client.Watches.WatchEvent;
+import io.cairn.common.Bytes;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -30,7 +29,7 @@ final class DeletedRanges {
      */
     List<Op> operations(Change change, Function<WatchEvent, Op> single) throws InterruptedException {
         List<WatchEvent> events = change.events();
-        NavigableSet<ByteSequence> puts = events.stream()
+        NavigableSet<Bytes> puts = events.stream()
                 .filter(event -> !event.deleted())
                 .map(event -> event.kv().key())
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -53,11 +52,11 @@ final class DeletedRanges {
     }
 
     /** Emits one range delete if it covers no other keys; otherwise recurses on both halves. */
-    private void merge(List<WatchEvent> deletes, NavigableSet<ByteSequence> puts, List<Op> ops)
-            throws InterruptedException {
+    private void merge(List<WatchEvent> deletes, NavigableSet<Bytes> puts, List<Op> ops) throws InterruptedException {
         KeyRange range = deletes.size() == 1
                 ? KeyRange.key(key(deletes, 0))
-                : KeyRange.between(key(deletes, 0), after(key(deletes, deletes.size() - 1)));
+                : KeyRange.between(
+                        key(deletes, 0), key(deletes, deletes.size() - 1).next());
         if (deletes.size() == 1 || isRun(deletes, puts) && count(range) == deletes.size()) {
             ops.add(Op.delete(range, DeleteOptions.DEFAULTS));
             return;
@@ -68,20 +67,15 @@ final class DeletedRanges {
     }
 
     /** Whether the keys ascend, and the change puts none between them. */
-    private static boolean isRun(List<WatchEvent> deletes, NavigableSet<ByteSequence> puts) {
+    private static boolean isRun(List<WatchEvent> deletes, NavigableSet<Bytes> puts) {
         return IntStream.range(1, deletes.size())
                         .allMatch(i -> key(deletes, i - 1).compareTo(key(deletes, i)) < 0)
                 && puts.subSet(key(deletes, 0), true, key(deletes, deletes.size() - 1), true)
                         .isEmpty();
     }
 
-    private static ByteSequence key(List<WatchEvent> events, int index) {
+    private static Bytes key(List<WatchEvent> events, int index) {
         return events.get(index).kv().key();
-    }
-
-    /** The smallest key greater than {@code key}. */
-    static ByteSequence after(ByteSequence key) {
-        return ByteSequence.of(Arrays.copyOf(key.toByteArray(), key.size() + 1));
     }
 
     private long count(KeyRange range) throws InterruptedException {

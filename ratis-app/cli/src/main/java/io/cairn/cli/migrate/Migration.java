@@ -2,10 +2,10 @@ package io.cairn.cli.migrate;
 
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -128,7 +128,7 @@ final class Migration {
 
     /** The first key that differs at a revision. */
     private interface Difference {
-        Optional<ByteSequence> at(long revision) throws InterruptedException;
+        Optional<Bytes> at(long revision) throws InterruptedException;
     }
 
     private void requireEqual(long revision, Difference difference, String advice) throws InterruptedException {
@@ -139,7 +139,7 @@ final class Migration {
                     "the new cluster is at revision " + revision + ", the old one only at " + old + "; " + advice);
         }
         try {
-            Optional<ByteSequence> key = difference.at(revision);
+            Optional<Bytes> key = difference.at(revision);
             if (key.isPresent()) {
                 throw new CliException(
                         ExitCode.ERROR,

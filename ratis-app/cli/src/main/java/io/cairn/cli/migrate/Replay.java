@@ -2,7 +2,6 @@ package io.cairn.cli.migrate;
 
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
@@ -17,6 +16,7 @@ import io.cairn.client.Op;
 import io.cairn.client.PutOptions;
 import io.cairn.client.Txn;
 import io.cairn.client.Watches.WatchEvent;
+import io.cairn.common.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -190,7 +190,8 @@ final class Replay {
 
     private static CliException beyondLimits(Change change, CairnException failure) {
         long bytes = change.events().stream()
-                .mapToLong(event -> event.kv().key().size() + event.kv().value().size())
+                .mapToLong(
+                        event -> event.kv().key().length() + event.kv().value().length())
                 .sum();
         return new CliException(
                 ExitCode.ERROR,
@@ -218,7 +219,7 @@ final class Replay {
      * applied twice if its response were lost.
      */
     private boolean hidesOneInFlight(Change change) {
-        Set<ByteSequence> deleted = new HashSet<>();
+        Set<Bytes> deleted = new HashSet<>();
         change.events().stream()
                 .filter(WatchEvent::deleted)
                 .forEach(event -> deleted.add(event.kv().key()));
@@ -267,7 +268,7 @@ final class Replay {
 
     /** The lease to which exactly these keys belong, if there is one. */
     private Optional<Long> endedLease(Change change) throws InterruptedException {
-        List<ByteSequence> keys =
+        List<Bytes> keys =
                 change.events().stream().map(event -> event.kv().key()).sorted().toList();
         long lease = clusters.retry()
                 .untilAnswered(() -> target.kv().get(keys.get(0)))

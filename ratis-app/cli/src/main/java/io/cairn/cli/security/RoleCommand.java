@@ -5,11 +5,11 @@ import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.KvJson;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.KeyRange;
 import io.cairn.client.admin.Auth.Permission;
 import io.cairn.client.admin.Auth.PermissionList;
+import io.cairn.common.Bytes;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -101,9 +101,9 @@ public final class RoleCommand extends CommandGroup {
             if (keys.size() > 1 && (prefix || fromKey)) {
                 throw badArguments("unexpected endkey argument with " + (prefix ? "--prefix" : "--from-key") + " flag");
             }
-            ByteSequence key = ByteSequence.of(keys.get(0));
+            Bytes key = Bytes.utf8(keys.get(0));
             if (keys.size() > 1) {
-                return KeyRange.between(key, ByteSequence.of(keys.get(1)));
+                return KeyRange.between(key, Bytes.utf8(keys.get(1)));
             }
             if (prefix) {
                 return KeyRange.prefix(key);
@@ -160,7 +160,7 @@ public final class RoleCommand extends CommandGroup {
         }
     }
 
-    private static final ByteSequence OPEN = ByteSequence.of((byte) 0);
+    private static final Bytes OPEN = Bytes.copyOf((byte) 0);
 
     static void print(Console console, String role, PermissionList list) {
         console.line("Role " + role);
@@ -181,16 +181,16 @@ public final class RoleCommand extends CommandGroup {
         boolean prefix = !range.start().isEmpty()
                 && !range.start().equals(OPEN)
                 && KeyRange.prefix(range.start()).equals(range);
-        return text(range) + (prefix ? " (prefix " + range.start().utf8() + ")" : "");
+        return text(range) + (prefix ? " (prefix " + range.start().text() + ")" : "");
     }
 
     /** For example {@code key} or {@code [start, end)}. */
     static String text(KeyRange range) {
         if (range.end().isEmpty()) {
-            return range.start().utf8();
+            return range.start().text();
         }
-        return "[" + range.start().utf8() + ", "
-                + (range.end().equals(OPEN) ? "<open ended>" : range.end().utf8() + ")");
+        return "[" + range.start().text() + ", "
+                + (range.end().equals(OPEN) ? "<open ended>" : range.end().text() + ")");
     }
 
     static Json json(PermissionList list) {

@@ -1,12 +1,12 @@
 package io.cairn.cli.text;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.KeyValue;
 import io.cairn.client.Kv.DeleteResult;
 import io.cairn.client.Kv.GetResult;
 import io.cairn.client.Kv.OpResult;
 import io.cairn.client.Kv.PutResult;
 import io.cairn.client.Kv.TxnResult;
+import io.cairn.common.Bytes;
 import java.nio.charset.StandardCharsets;
 
 /** Results of KV calls in etcdctl's simple format. */
@@ -60,7 +60,7 @@ public final class KvText {
         console.bytes(shown(kv.value()));
     }
 
-    private byte[] shown(ByteSequence bytes) {
+    private byte[] shown(Bytes bytes) {
         if (!hex) {
             return bytes.toByteArray();
         }

@@ -8,10 +8,10 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Printable;
 import io.cairn.cli.text.Table;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Traffic.Author;
 import io.cairn.client.admin.Traffic.Change;
+import io.cairn.common.Bytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ public final class HistoryCommand extends ClientCommand {
     }
 
     private List<Change> changes(CairnClient client) {
-        Response<List<Change>> answer = Response.of(client.traffic().history(ByteSequence.of(key), revision, limit));
+        Response<List<Change>> answer = Response.of(client.traffic().history(Bytes.utf8(key), revision, limit));
         if (answer instanceof Response.Success<List<Change>> given) {
             return given.value();
         }

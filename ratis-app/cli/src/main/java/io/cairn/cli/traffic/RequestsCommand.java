@@ -7,11 +7,11 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.GoDuration;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Printable;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Traffic.Recording;
 import io.cairn.client.admin.Traffic.Request;
 import io.cairn.client.admin.Traffic.RequestLog;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class RequestsCommand extends ClientCommand {
     @Override
     protected int run(CairnClient client) {
         PeerPoll peers = new PeerPoll(client, console());
-        Recording<RequestLog> recording = client.traffic().requests(ByteSequence.of(prefix), address, user);
+        Recording<RequestLog> recording = client.traffic().requests(Bytes.utf8(prefix), address, user);
         peers.ask(endpoint -> recording.poll(endpoint, false));
         long since = System.nanoTime();
         long left = limit;

@@ -10,12 +10,12 @@ import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Printable;
 import io.cairn.cli.text.Table;
 import io.cairn.cli.text.Terminal;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Traffic.Group;
 import io.cairn.client.admin.Traffic.Load;
 import io.cairn.client.admin.Traffic.LoadRow;
 import io.cairn.client.admin.Traffic.Recording;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
@@ -158,7 +158,7 @@ public final class TopCommand extends ClientCommand {
      * @param timed requests in {@code total}
      */
     record LoadRate(
-            ByteSequence name,
+            Bytes name,
             double requests,
             double errors,
             double received,
@@ -170,7 +170,7 @@ public final class TopCommand extends ClientCommand {
 
         /** One row per name, summed over all peers. */
         static Collection<LoadRate> merge(Collection<Load> peers) {
-            Map<ByteSequence, LoadRate> rates = new TreeMap<>();
+            Map<Bytes, LoadRate> rates = new TreeMap<>();
             for (Load load : peers) {
                 double seconds = load.period().toNanos() / NANOS_PER_SECOND;
                 load.rows().forEach(row -> rates.merge(row.name(), of(row, seconds), LoadRate::plus));

@@ -6,16 +6,16 @@ import io.cairn.cli.CommandLineRun;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Printable;
 import io.cairn.cli.traffic.TopCommand.LoadRate;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.admin.Traffic.Load;
 import io.cairn.client.admin.Traffic.LoadRow;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Cases that need no cluster. scripts/dev/test/secure.sh runs the commands against one. */
 class TrafficCommandsTest {
-    private static final ByteSequence NAME = ByteSequence.of("a");
+    private static final Bytes NAME = Bytes.utf8("a");
 
     @Test
     void shouldSumRatesOfPeersThatMeasuredDifferentPeriods() {

@@ -87,7 +87,7 @@ public final class Auth {
 
         /** Empty for a kind that this version does not know: it permits nothing. */
         static Optional<Permission> of(io.cairn.api.etcd.Permission wire) {
-            KeyRange range = new KeyRange(Wire.bytes(wire.getKey()), Wire.bytes(wire.getRangeEnd()));
+            KeyRange range = new KeyRange(Wire.fromWire(wire.getKey()), Wire.fromWire(wire.getRangeEnd()));
             return switch (wire.getPermType()) {
                 case READ -> Optional.of(new Permission(Kind.READ, range));
                 case WRITE -> Optional.of(new Permission(Kind.WRITE, range));
@@ -318,8 +318,8 @@ public final class Auth {
                     .setName(role)
                     .setPerm(io.cairn.api.etcd.Permission.newBuilder()
                             .setPermType(permission.kind().wire())
-                            .setKey(Wire.of(permission.range().start()))
-                            .setRangeEnd(Wire.of(permission.range().end())))
+                            .setKey(Wire.toWire(permission.range().start()))
+                            .setRangeEnd(Wire.toWire(permission.range().end())))
                     .build();
             return calls.write(AuthGrpc.getRoleGrantPermissionMethod(), request, r -> Wire.header(r.getHeader()));
         }
@@ -328,8 +328,8 @@ public final class Auth {
         public CompletableFuture<Header> revokePermission(String role, KeyRange range) {
             AuthRoleRevokePermissionRequest request = AuthRoleRevokePermissionRequest.newBuilder()
                     .setRole(role)
-                    .setKey(Wire.of(range.start()))
-                    .setRangeEnd(Wire.of(range.end()))
+                    .setKey(Wire.toWire(range.start()))
+                    .setRangeEnd(Wire.toWire(range.end()))
                     .build();
             return calls.write(AuthGrpc.getRoleRevokePermissionMethod(), request, r -> Wire.header(r.getHeader()));
         }

@@ -11,9 +11,9 @@ import io.cairn.api.admin.TopRequest;
 import io.cairn.api.admin.TopResponse;
 import io.cairn.api.admin.TopRow;
 import io.cairn.api.admin.TrafficGrpc;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -80,7 +80,7 @@ public final class Traffic {
      * @param timed number of requests included in {@code total} and {@code max}: all except stream messages
      */
     public record LoadRow(
-            ByteSequence name,
+            Bytes name,
             long requests,
             long errors,
             long receivedBytes,
@@ -90,7 +90,7 @@ public final class Traffic {
             Duration max) {
         private static LoadRow of(TopRow wire) {
             return new LoadRow(
-                    Wire.bytes(wire.getName()),
+                    Wire.fromWire(wire.getName()),
                     wire.getRequests(),
                     wire.getErrors(),
                     wire.getReceivedBytes(),
@@ -128,8 +128,8 @@ public final class Traffic {
     public record Request(
             Author author,
             String method,
-            ByteSequence key,
-            ByteSequence rangeEnd,
+            Bytes key,
+            Bytes rangeEnd,
             String code,
             long receivedBytes,
             long sentBytes,
@@ -138,8 +138,8 @@ public final class Traffic {
             return new Request(
                     new Author(Instant.ofEpochMilli(wire.getTimeMs()), wire.getUser(), wire.getClient()),
                     wire.getMethod(),
-                    Wire.bytes(wire.getKey()),
-                    Wire.bytes(wire.getRangeEnd()),
+                    Wire.fromWire(wire.getKey()),
+                    Wire.fromWire(wire.getRangeEnd()),
                     wire.getCode(),
                     wire.getReceivedBytes(),
                     wire.getSentBytes(),
@@ -194,10 +194,10 @@ public final class Traffic {
      *
      * @param client an IP address, with or without a port
      */
-    public Recording<RequestLog> requests(ByteSequence prefix, String client, String user) {
+    public Recording<RequestLog> requests(Bytes prefix, String client, String user) {
         RequestLogRequest request = RequestLogRequest.newBuilder()
                 .setId(ThreadLocalRandom.current().nextLong())
-                .setPrefix(Wire.of(prefix))
+                .setPrefix(Wire.toWire(prefix))
                 .setClient(client)
                 .setUser(user)
                 .build();
@@ -214,9 +214,9 @@ public final class Traffic {
      * @param revision the newest revision to include, which must not be compacted; 0 for the current one
      * @param limit 1 to 1000
      */
-    public CompletableFuture<List<Change>> history(ByteSequence key, long revision, int limit) {
+    public CompletableFuture<List<Change>> history(Bytes key, long revision, int limit) {
         HistoryRequest request = HistoryRequest.newBuilder()
-                .setKey(Wire.of(key))
+                .setKey(Wire.toWire(key))
                 .setRevision(revision)
                 .setLimit(limit)
                 .build();

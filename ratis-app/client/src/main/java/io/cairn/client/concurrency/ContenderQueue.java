@@ -1,6 +1,5 @@
 package io.cairn.client.concurrency;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
@@ -14,6 +13,7 @@ import io.cairn.client.Kv.TxnResult;
 import io.cairn.client.Op;
 import io.cairn.client.Txn;
 import io.cairn.client.internal.Errors;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +66,7 @@ final class ContenderQueue {
      *
      * @param timeout how long to wait for other contenders; calls to the cluster may add to it
      */
-    Optional<LeasedKey> enter(ByteSequence value, Duration ttl, Duration timeout) throws InterruptedException {
+    Optional<LeasedKey> enter(Bytes value, Duration ttl, Duration timeout) throws InterruptedException {
         long began = System.nanoTime();
         while (true) {
             try {
@@ -84,7 +84,7 @@ final class ContenderQueue {
         return TimeUnit.NANOSECONDS.convert(timeout) - (System.nanoTime() - began);
     }
 
-    private Optional<LeasedKey> queue(ByteSequence value, Duration ttl, long began, Duration timeout)
+    private Optional<LeasedKey> queue(Bytes value, Duration ttl, long began, Duration timeout)
             throws InterruptedException {
         LeasedKey own = LeasedKey.create(client, name + "/", value, ttl);
         boolean first = false;
@@ -133,8 +133,7 @@ final class ContenderQueue {
     }
 
     /** Returns whether the predecessor's key or our own disappeared within the timeout. */
-    private boolean awaitEnd(ByteSequence before, long fromRevision, LeasedKey own, long nanos)
-            throws InterruptedException {
+    private boolean awaitEnd(Bytes before, long fromRevision, LeasedKey own, long nanos) throws InterruptedException {
         KeyDeletion other = KeyDeletion.of(client, before, fromRevision);
         try {
             CompletableFuture.anyOf(other.seen(), own.over()).get(nanos, TimeUnit.NANOSECONDS);

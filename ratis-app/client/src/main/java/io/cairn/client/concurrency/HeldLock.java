@@ -1,8 +1,8 @@
 package io.cairn.client.concurrency;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnException;
 import io.cairn.client.Compare;
+import io.cairn.common.Bytes;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -17,7 +17,7 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /** The key that represents this lock in the store. */
-    public ByteSequence key() {
+    public Bytes key() {
         return own.key();
     }
 

@@ -1,6 +1,5 @@
 package io.cairn.client.concurrency;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.KeyRange;
@@ -9,6 +8,7 @@ import io.cairn.client.WatchOptions;
 import io.cairn.client.Watches.WatchEvent;
 import io.cairn.client.Watches.WatchEvents;
 import io.cairn.client.Watches.WatchListener;
+import io.cairn.common.Bytes;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  */
 record KeyDeletion(Watch watch, CompletableFuture<Boolean> seen) {
     /** @param fromRevision first revision to watch; the key existed at the previous one */
-    static KeyDeletion of(CairnClient client, ByteSequence key, long fromRevision) {
+    static KeyDeletion of(CairnClient client, Bytes key, long fromRevision) {
         CompletableFuture<Boolean> seen = new CompletableFuture<>();
         WatchOptions options = WatchOptions.DEFAULTS.fromRevision(fromRevision);
         return new KeyDeletion(client.watches().start(KeyRange.key(key), options, new Listener(seen)), seen);

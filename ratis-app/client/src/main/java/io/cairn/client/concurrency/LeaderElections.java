@@ -1,9 +1,9 @@
 package io.cairn.client.concurrency;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Kv.GetResult;
 import io.cairn.client.internal.Calls;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 
 /**
@@ -50,7 +50,7 @@ public final class LeaderElections {
      */
     public Leadership campaign(String name, String value) throws InterruptedException {
         LeasedKey own = queue(name)
-                .enter(ByteSequence.of(value), ttl, ContenderQueue.FOREVER)
+                .enter(Bytes.utf8(value), ttl, ContenderQueue.FOREVER)
                 .orElseThrow();
         return new Leadership(client, new HeldLock(own));
     }

@@ -1,6 +1,5 @@
 package io.cairn.client.concurrency;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
@@ -10,6 +9,7 @@ import io.cairn.client.Kv;
 import io.cairn.client.Op;
 import io.cairn.client.PutOptions;
 import io.cairn.client.Txn;
+import io.cairn.common.Bytes;
 
 /** One term as leader of an election, until it is closed or lost. Thread-safe; any thread may close it. */
 public final class Leadership implements AutoCloseable {
@@ -40,7 +40,7 @@ public final class Leadership implements AutoCloseable {
      * otherwise like {@link Kv#put(String, String)}.
      */
     public Header proclaim(String value) {
-        Op put = Op.put(lock.key(), ByteSequence.of(value), PutOptions.DEFAULTS.ignoreLease());
+        Op put = Op.put(lock.key(), Bytes.utf8(value), PutOptions.DEFAULTS.ignoreLease());
         Kv.TxnResult result = client.kv().commit(Txn.when(lock.guard()).then(put));
         if (!result.succeeded()) {
             throw new CairnException(

@@ -1,6 +1,5 @@
 package io.cairn.client.concurrency;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
@@ -19,6 +18,7 @@ import io.cairn.client.Txn;
 import io.cairn.client.Watch;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Errors;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,7 @@ final class LeasedKey implements AutoCloseable {
 
     private final CairnClient client;
     private final LeaseKeeper keeper;
-    private final ByteSequence key;
+    private final Bytes key;
     private final CompletableFuture<Optional<CairnException>> over = new CompletableFuture<>();
     private final CompletableFuture<CairnException> lost = new CompletableFuture<>();
     private volatile long revision;
@@ -45,12 +45,11 @@ final class LeasedKey implements AutoCloseable {
     private LeasedKey(CairnClient client, String prefix, LeaseKeeper keeper) {
         this.client = client;
         this.keeper = keeper;
-        this.key = ByteSequence.of(prefix + Long.toHexString(keeper.id()));
+        this.key = Bytes.utf8(prefix + Long.toHexString(keeper.id()));
     }
 
     /** Creates a key named {@code prefix} plus its lease id in hexadecimal. */
-    static LeasedKey create(CairnClient client, String prefix, ByteSequence value, Duration ttl)
-            throws InterruptedException {
+    static LeasedKey create(CairnClient client, String prefix, Bytes value, Duration ttl) throws InterruptedException {
         long asked = System.nanoTime();
         Lease lease = grant(client, ttl);
         LeasedKey created = new LeasedKey(client, prefix, client.leases().keep(lease, asked));
@@ -82,7 +81,7 @@ final class LeasedKey implements AutoCloseable {
     }
 
     /** The key has no other writer, so retrying after an unknown outcome is safe. */
-    private long write(ByteSequence value) throws InterruptedException {
+    private long write(Bytes value) throws InterruptedException {
         Txn txn = Txn.when(Compare.missing(key))
                 .then(Op.put(key, value, PutOptions.DEFAULTS.lease(keeper.id())))
                 .otherwise(Op.get(KeyRange.key(key), GetOptions.DEFAULTS));
@@ -102,7 +101,7 @@ final class LeasedKey implements AutoCloseable {
         }
     }
 
-    ByteSequence key() {
+    Bytes key() {
         return key;
     }
 

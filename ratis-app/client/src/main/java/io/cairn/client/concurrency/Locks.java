@@ -1,7 +1,7 @@
 package io.cairn.client.concurrency;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
+import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -65,8 +65,6 @@ public final class Locks {
      * @return empty if the lock is still held by someone else
      */
     public Optional<HeldLock> tryAcquire(String name, Duration timeout) throws InterruptedException {
-        return new ContenderQueue(client, name)
-                .enter(ByteSequence.EMPTY, ttl, timeout)
-                .map(HeldLock::new);
+        return new ContenderQueue(client, name).enter(Bytes.EMPTY, ttl, timeout).map(HeldLock::new);
     }
 }

@@ -1,6 +1,7 @@
 package io.cairn.client.internal;
 
 import com.google.protobuf.MessageLite;
+import io.cairn.api.channel.Endpoint;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;

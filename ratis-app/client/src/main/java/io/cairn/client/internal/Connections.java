@@ -1,5 +1,7 @@
 package io.cairn.client.internal;
 
+import io.cairn.api.channel.Endpoint;
+import io.cairn.api.channel.Tls;
 import io.cairn.client.CallObserver;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;

@@ -1,5 +1,6 @@
 package io.cairn.client.internal;
 
+import io.cairn.api.channel.Endpoint;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.grpc.Metadata;

@@ -2,11 +2,12 @@ package io.cairn.client.internal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.cairn.api.ByteStrings;
 import io.cairn.api.etcd.ResponseHeader;
-import io.cairn.client.ByteSequence;
 import io.cairn.client.Header;
+import io.cairn.common.Bytes;
 
-/** Converts values from and to protobuf, which the client's API does not show. */
+/** Converts values from and to protobuf, which the client's API hides. Keys and values are not copied. */
 public final class Wire {
     private Wire() {}
 
@@ -14,11 +15,11 @@ public final class Wire {
         return new Header(wire.getClusterId(), wire.getMemberId(), wire.getRevision(), wire.getRaftTerm());
     }
 
-    public static ByteSequence bytes(ByteString wire) {
-        return ByteSequence.of(wire.toByteArray());
+    public static Bytes fromWire(ByteString wire) {
+        return Bytes.unsafeWrap(ByteStrings.unsafeArray(wire));
     }
 
-    public static ByteString of(ByteSequence bytes) {
-        return UnsafeByteOperations.unsafeWrap(bytes.toByteArray());
+    public static ByteString toWire(Bytes bytes) {
+        return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
     }
 }

@@ -20,7 +20,7 @@ public final class Example {
         try (CairnClient client = CairnClient.connect(endpoints)) {
             long revision = client.kv().put("trail/length", "12 km").header().revision();
             KeyValue length = client.kv().get("trail/length").orElseThrow();
-            System.out.println(length.key().utf8() + " is " + length.value().utf8() + " at revision " + revision);
+            System.out.println(length.key().text() + " is " + length.value().text() + " at revision " + revision);
 
             Txn claim = Txn.when(Compare.missing("trail/guide"))
                     .then(Op.put("trail/guide", "ana"))

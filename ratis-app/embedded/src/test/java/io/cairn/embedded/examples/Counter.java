@@ -32,7 +32,7 @@ public final class Counter implements StateMachine {
                     .kv()
                     .get("count")
                     .ifPresent(kv ->
-                            System.out.println("any client reads " + kv.value().utf8()));
+                            System.out.println("any client reads " + kv.value().text()));
         }
     }
 }

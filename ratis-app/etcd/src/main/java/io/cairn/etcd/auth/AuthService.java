@@ -107,7 +107,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         byte[] key = new byte[TOKEN_KEY_BYTES];
         random.nextBytes(key);
         write(
-                new EnableAuth(new TokenKey(Bytes.wrap(key))),
+                new EnableAuth(new TokenKey(Bytes.unsafeWrap(key))),
                 call,
                 header -> AuthEnableResponse.newBuilder().setHeader(header).build());
     }

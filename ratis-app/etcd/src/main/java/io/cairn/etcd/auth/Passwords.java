@@ -93,7 +93,7 @@ public final class Passwords implements AutoCloseable {
 
     private static boolean verify(byte[] password, PasswordHash hash) {
         return BCrypt.verifyer(BCrypt.Version.VERSION_2A, LongPasswordStrategies.none())
-                .verify(password, hash.bytes().array())
+                .verify(password, hash.bytes().unsafeArray())
                 .verified;
     }
 
@@ -133,7 +133,7 @@ public final class Passwords implements AutoCloseable {
     private PasswordHash hash(byte[] password) {
         // The length was checked above; the library's own strategies would cut or refuse the 72nd byte.
         BCrypt.Hasher hasher = BCrypt.with(LongPasswordStrategies.none());
-        return new PasswordHash(Bytes.wrap(hasher.hash(cost, password)));
+        return new PasswordHash(Bytes.unsafeWrap(hasher.hash(cost, password)));
     }
 
     @Override

@@ -125,10 +125,10 @@ public final class SimpleTokens implements Tokens {
     private static byte[] signature(TokenKey key, byte[] claims, PasswordHash password) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key.bytes().array(), ALGORITHM));
+            mac.init(new SecretKeySpec(key.bytes().unsafeArray(), ALGORITHM));
             mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, claims.length));
             mac.update(claims);
-            return mac.doFinal(password.bytes().array());
+            return mac.doFinal(password.bytes().unsafeArray());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has " + ALGORITHM, e);
         }

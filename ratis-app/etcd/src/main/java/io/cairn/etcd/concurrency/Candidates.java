@@ -23,18 +23,18 @@ record Candidates(Bytes prefix, KeyRange range) {
     record Found(long revision, @Nullable KeyValue kv) {}
 
     static Candidates of(Bytes name) {
-        byte[] prefix = Arrays.copyOf(name.array(), name.length() + 1);
+        byte[] prefix = Arrays.copyOf(name.unsafeArray(), name.length() + 1);
         prefix[name.length()] = SLASH;
         byte[] end = prefix.clone();
         end[name.length()]++;
-        return new Candidates(Bytes.wrap(prefix), new KeyRange(Bytes.wrap(prefix), Bytes.wrap(end)));
+        return new Candidates(Bytes.unsafeWrap(prefix), new KeyRange(Bytes.unsafeWrap(prefix), Bytes.unsafeWrap(end)));
     }
 
     Bytes key(long lease) {
-        byte[] id = Bytes.utf8(Long.toString(lease, 16)).array();
-        byte[] key = Arrays.copyOf(prefix.array(), prefix.length() + id.length);
+        byte[] id = Bytes.utf8(Long.toString(lease, 16)).unsafeArray();
+        byte[] key = Arrays.copyOf(prefix.unsafeArray(), prefix.length() + id.length);
         System.arraycopy(id, 0, key, prefix.length(), id.length);
-        return Bytes.wrap(key);
+        return Bytes.unsafeWrap(key);
     }
 
     Range oldest() {

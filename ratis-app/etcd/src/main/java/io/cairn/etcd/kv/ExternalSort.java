@@ -130,7 +130,7 @@ final class ExternalSort implements AutoCloseable {
         try {
             for (Bytes bytes : List.of(kv.key(), kv.value())) {
                 out.writeInt(bytes.length());
-                out.write(bytes.array());
+                out.write(bytes.unsafeArray());
             }
             for (long number : new long[] {kv.createRevision(), kv.modRevision(), kv.version(), kv.lease()}) {
                 out.writeLong(number);
@@ -174,7 +174,7 @@ final class ExternalSort implements AutoCloseable {
         private Bytes readBytes() throws IOException {
             byte[] bytes = new byte[in.readInt()];
             in.readFully(bytes);
-            return Bytes.wrap(bytes);
+            return Bytes.unsafeWrap(bytes);
         }
     }
 }

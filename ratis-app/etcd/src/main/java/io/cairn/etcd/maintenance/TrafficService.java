@@ -61,7 +61,7 @@ public final class TrafficService extends TrafficGrpc.TrafficImplBase {
         }
         HistoryResponse.Builder history = HistoryResponse.newBuilder();
         for (KeyChange change :
-                view.changes(Bytes.wrap(request.getKey().toByteArray()), revision, request.getLimit())) {
+                view.changes(Bytes.unsafeWrap(request.getKey().toByteArray()), revision, request.getLimit())) {
             history.addChangesBuilder()
                     .setRevision(change.revision())
                     .setDeleted(change.deleted())

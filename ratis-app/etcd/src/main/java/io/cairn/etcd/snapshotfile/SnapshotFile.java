@@ -119,7 +119,7 @@ public final class SnapshotFile implements Backup {
                     .setID(lease.id())
                     .setTTL(lease.ttlSeconds())
                     .build();
-            leases.with(Bytes.wrap(Schema.number(lease.id())), row.toByteArray());
+            leases.with(Bytes.unsafeWrap(Schema.number(lease.id())), row.toByteArray());
         }
         return leases;
     }
@@ -128,7 +128,7 @@ public final class SnapshotFile implements Backup {
         SmallBucket meta = new SmallBucket(Schema.META)
                 .with(Schema.CONSISTENT_INDEX, Schema.number(view.position().index()))
                 .with(Schema.TERM, Schema.number(view.position().term()))
-                .with(Schema.STORAGE_VERSION, Bytes.utf8(STORAGE_VERSION).array());
+                .with(Schema.STORAGE_VERSION, Bytes.utf8(STORAGE_VERSION).unsafeArray());
         if (view.compactedRevision() > 0) {
             // Also mark it finished: etcd before 3.7 relies on that when the last change is older.
             meta.with(Schema.SCHEDULED_COMPACTION, Schema.revision(view.compactedRevision()))
@@ -138,7 +138,7 @@ public final class SnapshotFile implements Backup {
     }
 
     private static ByteString bytes(Bytes bytes) {
-        return ByteString.copyFrom(bytes.array());
+        return ByteString.copyFrom(bytes.unsafeArray());
     }
 
     @Override
@@ -181,7 +181,7 @@ public final class SnapshotFile implements Backup {
 
                 @Override
                 public byte[] key() {
-                    return row.getKey().array();
+                    return row.getKey().unsafeArray();
                 }
 
                 @Override

@@ -195,7 +195,7 @@ public final class SnapshotReader {
             secret.update(value);
             User user = User.parseFrom(value);
             PasswordHash password =
-                    new PasswordHash(Bytes.wrap(user.getPassword().toByteArray()));
+                    new PasswordHash(Bytes.unsafeWrap(user.getPassword().toByteArray()));
             store.user(text(name), user.getOptions().getNoPassword(), password, user.getRolesList());
         });
         database.forEach(
@@ -210,14 +210,14 @@ public final class SnapshotReader {
         byte[] revision = auth.get(Schema.AUTH_REVISION);
         store.authentication(
                 revision == null ? 1 : Schema.number(revision),
-                enabled.length == 1 && enabled[0] == 1 ? new TokenKey(Bytes.wrap(secret.digest())) : null);
+                enabled.length == 1 && enabled[0] == 1 ? new TokenKey(Bytes.unsafeWrap(secret.digest())) : null);
     }
 
     private static Permission permission(io.cairn.api.etcd.Permission permission) {
         return new Permission(
                 Permission.Type.valueOf(permission.getPermType().name()),
-                Bytes.wrap(permission.getKey().toByteArray()),
-                Bytes.wrap(permission.getRangeEnd().toByteArray()));
+                Bytes.unsafeWrap(permission.getKey().toByteArray()),
+                Bytes.unsafeWrap(permission.getRangeEnd().toByteArray()));
     }
 
     static Map<String, byte[]> table(BoltFile database, String bucket) throws IOException {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
     /** What an empty key stands for. */
-    private static final Bytes FIRST_KEY = Bytes.wrap(new byte[1]);
+    private static final Bytes FIRST_KEY = Bytes.unsafeWrap(new byte[1]);
 
     private final ServerCallStreamObserver<WatchResponse> call;
     private final WatchMessages messages;

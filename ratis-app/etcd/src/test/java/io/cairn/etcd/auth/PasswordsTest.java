@@ -151,7 +151,7 @@ class PasswordsTest {
 
     private static boolean verifies(String password, PasswordHash hash) {
         return BCrypt.verifyer(BCrypt.Version.VERSION_2A, LongPasswordStrategies.none())
-                .verify(password.getBytes(StandardCharsets.UTF_8), hash.bytes().array())
+                .verify(password.getBytes(StandardCharsets.UTF_8), hash.bytes().unsafeArray())
                 .verified;
     }
 

@@ -60,13 +60,13 @@ class KvRequestsTest {
         PutRequest parsed = PutRequest.parseFrom(sent.toByteArray());
         assertEquals(Bytes.utf8("value"), WireBytes.fromWire(parsed.getValue()));
         assertSame(
-                WireBytes.fromWire(parsed.getValue()).array(),
-                WireBytes.fromWire(parsed.getValue()).array());
+                WireBytes.fromWire(parsed.getValue()).unsafeArray(),
+                WireBytes.fromWire(parsed.getValue()).unsafeArray());
         assertSame(Bytes.EMPTY, WireBytes.fromWire(ByteString.EMPTY));
         ByteString part = ByteString.copyFromUtf8("a long enough text").substring(2, 6);
         assertEquals(Bytes.utf8("long"), WireBytes.fromWire(part));
         ByteString pieces = ByteString.copyFrom(new byte[200]).concat(ByteString.copyFrom(new byte[300]));
-        assertEquals(Bytes.wrap(new byte[500]), WireBytes.fromWire(pieces));
+        assertEquals(Bytes.unsafeWrap(new byte[500]), WireBytes.fromWire(pieces));
     }
 
     private static void assertCompare(Target target, long number, io.cairn.api.etcd.Compare.Builder compare) {

@@ -82,7 +82,7 @@ class LargeResponsesTest {
             byte[] value = new byte[VALUE_BYTES];
             new Random(i % 7).nextBytes(value);
             ByteString key = ByteString.copyFromUtf8("k%03d".formatted(i * 37 % KEYS));
-            run.apply(new Operation.Put(WireBytes.fromWire(key), Bytes.wrap(value), LEASE, false, false, false));
+            run.apply(new Operation.Put(WireBytes.fromWire(key), Bytes.unsafeWrap(value), LEASE, false, false, false));
             written.add(KeyValue.newBuilder()
                     .setKey(key)
                     .setValue(ByteString.copyFrom(value))

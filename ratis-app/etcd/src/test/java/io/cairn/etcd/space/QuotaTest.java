@@ -149,7 +149,7 @@ class QuotaTest {
     @Test
     void shouldRaiseTheAlarmForWhatDidNotFit() throws Exception {
         quota.start();
-        Put large = Put.of(Bytes.utf8("k"), Bytes.wrap(new byte[(int) QUOTA]));
+        Put large = Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[(int) QUOTA]));
         usedAfterDefragmentation = 9_500;
         used = 9_500;
         assertFalse(takes(large));
@@ -261,7 +261,7 @@ class QuotaTest {
                 (command, requester) -> CompletableFuture.failedFuture(
                         new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)),
                 (what, cause) -> stops.add(what));
-        Put tenth = Put.of(Bytes.utf8("k"), Bytes.wrap(new byte[Math.toIntExact(QUOTA / 10)]));
+        Put tenth = Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[Math.toIntExact(QUOTA / 10)]));
         for (int i = 0; i < 20; i++) {
             Throwable refusal = assertThrows(CompletionException.class, flooded.propose(tenth)::join)
                     .getCause();

@@ -66,7 +66,7 @@ class CursorIndexTest {
         for (int i = 0; i < key.length; i++) {
             key[i] = (byte) random.nextInt(8);
         }
-        return Bytes.wrap(key);
+        return Bytes.unsafeWrap(key);
     }
 
     /** Neither an unlucky watch order nor nested ranges may slow down event delivery. */

@@ -127,11 +127,11 @@ final class RecordingReceiver implements Receiver {
 
     private static KeyValue keyValue(io.cairn.statemachine.KeyValue kv) {
         return KeyValue.newBuilder()
-                .setKey(ByteString.copyFrom(kv.key().array()))
+                .setKey(ByteString.copyFrom(kv.key().unsafeArray()))
                 .setCreateRevision(kv.createRevision())
                 .setModRevision(kv.modRevision())
                 .setVersion(kv.version())
-                .setValue(ByteString.copyFrom(kv.value().array()))
+                .setValue(ByteString.copyFrom(kv.value().unsafeArray()))
                 .setLease(kv.lease())
                 .build();
     }

@@ -106,7 +106,7 @@ class WatchLoadTest {
         }
         WatchClient reader = WatchClient.of(server.channel);
         reader.create(prefix("k")).next();
-        Bytes value = Bytes.wrap(new byte[64 << 10]);
+        Bytes value = Bytes.unsafeWrap(new byte[64 << 10]);
         long before = used();
         for (int i = 0; i < writes; i++) {
             live.apply(Put.of(Bytes.utf8("k" + i % 10), value));

@@ -189,10 +189,10 @@ class WatchModelTest {
     }
 
     private static WatchSpec spec(WatchCreateRequest request) {
-        Bytes start = Bytes.wrap(request.getKey().toByteArray());
+        Bytes start = Bytes.unsafeWrap(request.getKey().toByteArray());
         return new WatchSpec(
                 0,
-                KeyRange.of(start, Bytes.wrap(request.getRangeEnd().toByteArray())),
+                KeyRange.of(start, Bytes.unsafeWrap(request.getRangeEnd().toByteArray())),
                 request.getStartRevision(),
                 !request.getFiltersList().contains(FilterType.NOPUT),
                 !request.getFiltersList().contains(FilterType.NODELETE),

@@ -45,14 +45,14 @@ final class HashingMachine implements StateMachine {
         add(key);
         add(value);
         if (firstKey.isEmpty()) {
-            firstKey = Bytes.wrap(Arrays.copyOf(key.array(), Math.min(key.length(), KEY_BYTES_SHOWN)));
+            firstKey = Bytes.unsafeWrap(Arrays.copyOf(key.unsafeArray(), Math.min(key.length(), KEY_BYTES_SHOWN)));
         }
     }
 
     private void add(@Nullable Bytes bytes) {
         hash.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes == null ? -1 : bytes.length()));
         if (bytes != null) {
-            hash.update(bytes.array());
+            hash.update(bytes.unsafeArray());
         }
     }
 

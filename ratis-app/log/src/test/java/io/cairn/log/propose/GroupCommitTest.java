@@ -97,7 +97,7 @@ class GroupCommitTest {
     private final AtomicInteger wakes = new AtomicInteger();
 
     private static Batch batch(long origin, int valueBytes) {
-        return new Batch(origin, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.wrap(new byte[valueBytes]))));
+        return new Batch(origin, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes]))));
     }
 
     private CompletableFuture<Void> append(long term, Batch batch) {

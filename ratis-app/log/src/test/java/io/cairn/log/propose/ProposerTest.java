@@ -394,7 +394,7 @@ class ProposerTest {
 
     @Test
     void shouldRefuseWhatIsTooLargeBeforeItIsQueued() {
-        Put large = Put.of(Bytes.utf8("k"), Bytes.wrap(new byte[ProposalLimits.COMMAND_BYTES_MAX]));
+        Put large = Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[ProposalLimits.COMMAND_BYTES_MAX]));
         assertEquals(UnavailableException.Reason.TOO_LARGE, failure(proposer.propose(large)));
         assertEquals(0, proposer.waiting());
     }

@@ -89,7 +89,7 @@ class ReplicatorTest {
     }
 
     private void append(int valueBytes) throws RefusedException {
-        Batch batch = new Batch(1, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.wrap(new byte[valueBytes]))));
+        Batch batch = new Batch(1, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes]))));
         server.log().append(server.log().term(), List.of(batch), EntryCodec.encode(List.of(BatchCodec.encode(batch))));
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.client.ByteSequence;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.ChangeStream;
@@ -21,6 +20,7 @@ import io.cairn.client.admin.Traffic.Load;
 import io.cairn.client.admin.Traffic.LoadRow;
 import io.cairn.client.admin.Traffic.Recording;
 import io.cairn.client.admin.Traffic.RequestLog;
+import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import java.net.URI;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Root writes through one peer and Eve through the other; each peer reports its own clients. */
 class TrafficIT {
-    private static final ByteSequence KEY = ByteSequence.of("e/key");
+    private static final Bytes KEY = Bytes.utf8("e/key");
 
     @TempDir
     static Path directory;
@@ -133,7 +133,7 @@ class TrafficIT {
 
             List<LoadRow> rows = top.poll(second, true).join().rows();
             assertEquals(
-                    List.of("eve"), rows.stream().map(row -> row.name().utf8()).toList());
+                    List.of("eve"), rows.stream().map(row -> row.name().text()).toList());
             LoadRow row = rows.get(0);
             assertEquals(2, row.requests());
             assertEquals(1, row.errors());
@@ -145,7 +145,7 @@ class TrafficIT {
 
     @Test
     void shouldLogTransactionsByAnyKeyAndClientsOfTheGatewayByTheirAddress() throws Exception {
-        Recording<RequestLog> log = root.traffic().requests(ByteSequence.of("e/l"), "127.0.0.1", "");
+        Recording<RequestLog> log = root.traffic().requests(Bytes.utf8("e/l"), "127.0.0.1", "");
         log.poll(second, false).join();
         eve.kv().get("e/other");
         eve.kv().commit(Txn.when(Compare.missing("e/other")).then(Op.put("e/logged", "1")));
@@ -169,7 +169,7 @@ class TrafficIT {
 
     @Test
     void shouldNotTellHowLongAPasswordIs() {
-        Recording<RequestLog> log = root.traffic().requests(ByteSequence.EMPTY, "", "root");
+        Recording<RequestLog> log = root.traffic().requests(Bytes.EMPTY, "", "root");
         log.poll(first, false).join();
         root.auth().addUser("ana", "secret");
         assertEquals(

@@ -119,7 +119,7 @@ class ClientSessionsIT {
                             .first()
                             .orElseThrow()
                             .value()
-                            .utf8());
+                            .text());
         }
     }
 

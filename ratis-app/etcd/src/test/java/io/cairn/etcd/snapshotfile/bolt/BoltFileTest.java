@@ -42,7 +42,7 @@ class BoltFileTest {
 
                 @Override
                 public byte[] key() {
-                    return row.getKey().array();
+                    return row.getKey().unsafeArray();
                 }
 
                 @Override
@@ -60,7 +60,7 @@ class BoltFileTest {
             for (int i = 0; i < rows; i++) {
                 content.put(
                         bytes(1 + random.nextInt(keyBytes), random),
-                        bytes(random.nextInt(valueBytes), random).array());
+                        bytes(random.nextInt(valueBytes), random).unsafeArray());
             }
             return new Sample(name, content);
         }
@@ -68,7 +68,7 @@ class BoltFileTest {
         private static Bytes bytes(int length, Random random) {
             byte[] bytes = new byte[length];
             random.nextBytes(bytes);
-            return Bytes.wrap(bytes);
+            return Bytes.unsafeWrap(bytes);
         }
     }
 
@@ -85,7 +85,7 @@ class BoltFileTest {
     private static TreeMap<Bytes, byte[]> read(Path file, String bucket) throws IOException {
         TreeMap<Bytes, byte[]> rows = new TreeMap<>();
         try (BoltFile opened = BoltFile.open(file)) {
-            opened.forEach(bucket, (key, value) -> rows.put(Bytes.wrap(key), value));
+            opened.forEach(bucket, (key, value) -> rows.put(Bytes.unsafeWrap(key), value));
         }
         return rows;
     }

@@ -1,4 +1,4 @@
-package io.cairn.client.internal;
+package io.cairn.api.channel;
 
 import io.netty.handler.ssl.SslContext;
 import java.nio.file.Path;

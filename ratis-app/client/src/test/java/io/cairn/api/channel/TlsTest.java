@@ -1,4 +1,4 @@
-package io.cairn.client.internal;
+package io.cairn.api.channel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

@@ -1,4 +1,4 @@
-package io.cairn.client.internal;
+package io.cairn.api.channel;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.buffer.ByteBufAllocator;

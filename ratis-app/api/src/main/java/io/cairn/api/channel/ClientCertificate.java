@@ -1,4 +1,4 @@
-package io.cairn.client.internal;
+package io.cairn.api.channel;
 
 import java.io.IOException;
 import java.nio.file.Path;
