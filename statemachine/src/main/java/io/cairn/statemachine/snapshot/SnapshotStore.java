@@ -69,6 +69,12 @@ public final class SnapshotStore {
         return snapshotIndex.newest();
     }
 
+    /** The last index that the newest snapshot includes, or 0 if there is none. */
+    public long newestIndex() {
+        Snapshot newest = newest();
+        return newest == null ? 0 : newest.lastIncluded().index();
+    }
+
     /**
      * Creates a snapshot. The claim must be captured before the source writes its files.
      *

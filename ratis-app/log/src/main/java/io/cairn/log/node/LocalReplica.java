@@ -105,7 +105,10 @@ final class LocalReplica implements Replica {
     public LogStatus status() {
         Snapshotter snapshotter = storage.snapshots().snapshotter();
         return new LogStatus(
-                new SnapshotControl.LogExtent(firstIndex(), log.lastIndex(), snapshotter.logBytes()),
+                new SnapshotControl.LogExtent(
+                        firstIndex(),
+                        log.lastIndex(),
+                        storage.snapshots().schedule().logBytes()),
                 log.clusterCommit(),
                 core.progress().delivered().index(),
                 snapshotter.list().stream().findFirst().orElse(null),

@@ -129,12 +129,13 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     private Proposer proposer(Lag lag, SlowRequests slow) {
         MemoryPlan memory = core.options().memory();
-        GroupCommit groupCommit = new GroupCommit(core.log(), memory, storage.snapshots()::holdNanos);
+        GroupCommit groupCommit =
+                new GroupCommit(core.log(), memory, storage.snapshots().schedule()::writeDelayNanos);
         core.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
         Proposer created = new Proposer(
                 core.identity(),
                 new Forwarder(core.id(), groupCommit, core.calls()),
-                new WriteAdmission(() -> joined, storage.snapshots().snapshotter()::logFull, lag::entries),
+                new WriteAdmission(() -> joined, storage.snapshots().schedule()::isLogFull, lag::entries),
                 slow,
                 memory);
         groupCommit.pumpedBy(created::wake);

@@ -20,8 +20,8 @@ record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
                 core.state().snapshots(),
                 core.directory().incoming(),
                 TransferSpace.of(options.disk(), options.dataDir())::bytes);
-        Snapshotting snapshots = resources.push(
-                new Snapshotting(options, files, core.log(), core.network(), core.metrics(), core.failStop()));
+        Snapshotting snapshots = resources.push(new Snapshotting(
+                options, files, core.log(), core.network(), core.metrics(), core.failStop(), core.clock()));
         DiskWatch disk = resources.push(new DiskWatch(
                 options.disk(),
                 options.dataDir(),

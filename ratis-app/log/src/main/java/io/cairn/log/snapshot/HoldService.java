@@ -40,8 +40,8 @@ public final class HoldService implements PeerService.Call {
         HoldRequest hold = request.getHold();
         TransferredSnapshot transferred = new TransferredSnapshot(
                 new Position(hold.getTerm(), hold.getIndex()), hold.getTotal(), hold.getSource());
-        if (outgoing.holds(request.getSender(), transferred)) {
-            outgoing.told(request.getSender(), transferred, hold.getReceived(), hold.getReused());
+        if (outgoing.isHeldFor(request.getSender(), transferred)) {
+            outgoing.progressed(request.getSender(), transferred, hold.getReceived(), hold.getReused());
         } else {
             refuseForeign(transferred.lastIncluded());
             outgoing.hold(request.getSender(), hold.getName(), transferred, hold.getMinIndex());

@@ -3,7 +3,6 @@ package io.cairn.log.snapshot;
 import io.cairn.log.SnapshotControl.LogExtent;
 import io.cairn.log.SnapshotControl.LogPart;
 import io.cairn.log.ratis.storage.LogFiles.Segment;
-import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +34,7 @@ record LogReasons(long covered, long reported, List<LogHolds.Hold> holds, long h
                 .map(hold -> new LogPart(
                         extent,
                         "transfer",
-                        hold.why() + "; kept until it is there, or the log has " + holdLimitBytes / MIB + " MiB"))
+                        hold.reason() + "; kept until it is there, or the log has " + holdLimitBytes / MIB + " MiB"))
                 .orElse(new LogPart(
                         extent,
                         "retained",

@@ -1,9 +1,7 @@
 package io.cairn.log.snapshot;
 
 import io.cairn.log.Transfer;
-import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.snapshot.Snapshot;
 import java.time.Duration;
 
 /**
@@ -44,7 +42,7 @@ final class OutgoingTransfer {
      * @param hadBefore bytes that the receiver had before this chunk
      * @param received bytes that it has including this chunk
      */
-    void told(long nanos, long hadBefore, long received, long reusedOfThem) {
+    void progressed(long nanos, long hadBefore, long received, long reusedOfThem) {
         reused = reusedOfThem;
         if (!asked) {
             // Bytes that the receiver had before its first request must not count toward the rate.
@@ -130,8 +128,8 @@ final class OutgoingTransfer {
      * @param from the sender's name; empty for this peer
      */
     record TransferredSnapshot(Position lastIncluded, long bytes, String from) {
-        static TransferredSnapshot ofOwn(Snapshot snapshot) {
-            return new TransferredSnapshot(snapshot.lastIncluded(), snapshot.bytes(), "");
+        static TransferredSnapshot own(Position lastIncluded, long bytes) {
+            return new TransferredSnapshot(lastIncluded, bytes, "");
         }
 
         boolean isOwn() {

@@ -1,11 +1,10 @@
 package io.cairn.log.snapshot;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.Transfer;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.snapshot.OutgoingTransfer.TransferredSnapshot;
-import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
-import io.cairn.statemachine.snapshot.Snapshot;
-import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.Position;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,45 +23,46 @@ import org.slf4j.LoggerFactory;
 public final class OutgoingTransfers implements LogHolds {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingTransfers.class);
 
-    private final SnapshotStore snapshots;
+    private final LongSupplier newestSnapshot;
     private final LongUnaryOperator commits;
     private final BooleanSupplier leads;
-    private final LongSupplier nanos;
+    private final Clock clock;
     private final Map<Long, OutgoingTransfer> byPeer = new ConcurrentHashMap<>();
     private final AtomicLong sentBytes = new AtomicLong();
     private volatile long reportAt;
 
     /**
-     * @param snapshots the snapshots available to send
+     * @param newestSnapshot the index of this peer's newest snapshot, or 0
      * @param commits a peer's last known commit index, or 0 if unknown
      * @param leads whether this peer is the leader; only the leader throttles writes for outrun peers
      */
-    public OutgoingTransfers(SnapshotStore snapshots, LongUnaryOperator commits, BooleanSupplier leads) {
-        this(snapshots, commits, leads, System::nanoTime);
-    }
-
-    OutgoingTransfers(SnapshotStore snapshots, LongUnaryOperator commits, BooleanSupplier leads, LongSupplier nanos) {
-        this.snapshots = snapshots;
+    public OutgoingTransfers(
+            LongSupplier newestSnapshot, LongUnaryOperator commits, BooleanSupplier leads, Clock clock) {
+        this.newestSnapshot = newestSnapshot;
         this.commits = commits;
         this.leads = leads;
-        this.nanos = nanos;
-        this.reportAt = nanos.getAsLong();
+        this.clock = clock;
+        this.reportAt = clock.nanoTime();
     }
 
-    /** @param minIndex the minimum index that the peer must reach */
-    void begun(long peer, String name, Snapshot snapshot, long minIndex) {
-        boolean outrun =
-                put(peer, name, TransferredSnapshot.ofOwn(snapshot), minIndex).isOutrun();
+    /**
+     * Starts retaining the log for a peer that was offered one of this peer's snapshots.
+     *
+     * @param minIndex the minimum index that the peer must reach
+     */
+    public void begun(long peer, String name, Position lastIncluded, long bytes, long minIndex) {
+        boolean outrun = put(peer, name, TransferredSnapshot.own(lastIncluded, bytes), minIndex)
+                .isOutrun();
         LOG.info(
                 "sending the snapshot {} to {}: {} bytes{}",
-                snapshot.lastIncluded(),
+                lastIncluded,
                 name,
-                snapshot.bytes(),
+                bytes,
                 outrun ? "; the log was not kept long enough for the one before" : "");
     }
 
     /** Whether the peer is known to be receiving exactly this snapshot. */
-    boolean holds(long peer, TransferredSnapshot transferred) {
+    boolean isHeldFor(long peer, TransferredSnapshot transferred) {
         OutgoingTransfer transfer = byPeer.get(peer);
         return transfer != null && transfer.transferred().equals(transferred);
     }
@@ -80,15 +80,15 @@ public final class OutgoingTransfers implements LogHolds {
     }
 
     /** Records the progress of a peer that receives a snapshot from another peer. */
-    void told(long peer, TransferredSnapshot transferred, long received, long reused) {
+    void progressed(long peer, TransferredSnapshot transferred, long received, long reused) {
         OutgoingTransfer transfer = byPeer.get(peer);
         if (transfer != null && transfer.transferred().equals(transferred)) {
-            transfer.told(nanos.getAsLong(), received, received, reused);
+            transfer.progressed(clock.nanoTime(), received, received, reused);
         }
     }
 
     private OutgoingTransfer put(long peer, String name, TransferredSnapshot transferred, long minIndex) {
-        long now = nanos.getAsLong();
+        long now = clock.nanoTime();
         OutgoingTransfer next =
                 new OutgoingTransfer(peer, name, transferred, isOutrun(byPeer.get(peer), minIndex, now), now);
         byPeer.put(peer, next);
@@ -103,16 +103,18 @@ public final class OutgoingTransfers implements LogHolds {
                         || minIndex > before.transferred().lastIncluded().index());
     }
 
-    void asked(long peer, Snapshot snapshot, ChunkRequest request, int length) {
-        long now = nanos.getAsLong();
+    /** Records a chunk that was sent from a snapshot of this many bytes. */
+    public void chunkSent(long peer, long bytes, ChunkRequest request, int length) {
+        long now = clock.nanoTime();
         sentBytes.addAndGet(length);
         OutgoingTransfer transfer = byPeer.get(peer);
-        TransferredSnapshot transferred = TransferredSnapshot.ofOwn(snapshot);
+        TransferredSnapshot transferred =
+                TransferredSnapshot.own(new Position(request.getTerm(), request.getIndex()), bytes);
         if (transfer == null || !transfer.transferred().equals(transferred)) {
             transfer = new OutgoingTransfer(peer, Long.toHexString(peer), transferred, false, now);
             byPeer.put(peer, transfer);
         }
-        transfer.told(now, request.getReceived(), request.getReceived() + length, request.getReused());
+        transfer.progressed(now, request.getReceived(), request.getReceived() + length, request.getReused());
         if (now - reportAt >= TransferLimits.PROGRESS_INTERVAL.toNanos()) {
             reportAt = now;
             transfers()
@@ -128,7 +130,7 @@ public final class OutgoingTransfers implements LogHolds {
 
     /** The transfers that this peer is currently sending. */
     public List<Transfer> transfers() {
-        long now = nanos.getAsLong();
+        long now = clock.nanoTime();
         return byPeer.values().stream()
                 .filter(s -> s.transferred().isOwn() && s.isInProgress())
                 .filter(s -> !s.isSilent(now, TransferLimits.HOLD_IDLE_MAX))
@@ -141,7 +143,7 @@ public final class OutgoingTransfers implements LogHolds {
         if (!leads.getAsBoolean()) {
             return -1;
         }
-        long now = nanos.getAsLong();
+        long now = clock.nanoTime();
         return byPeer.values().stream()
                 .filter(s -> s.isWaitedFor(now))
                 .mapToLong(s -> s.needMillis(now))
@@ -150,10 +152,9 @@ public final class OutgoingTransfers implements LogHolds {
     }
 
     @Override
-    public List<Hold> now() {
-        long now = nanos.getAsLong();
-        Snapshot newest = snapshots.newest();
-        long target = newest == null ? 0 : newest.lastIncluded().index();
+    public List<Hold> holds() {
+        long now = clock.nanoTime();
+        long target = newestSnapshot.getAsLong();
         for (OutgoingTransfer transfer : byPeer.values()) {
             long commit = commits.applyAsLong(transfer.peer());
             transfer.committed(now, commit);

@@ -1,20 +1,19 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.log.ratis.RatisLog;
 import java.time.Duration;
 
 /**
  * When to take a snapshot and how much of the log to retain.
  *
  * @param logMaxBytes maximum log size on disk, including preallocation
+ * @param segmentBytes size of one log file, the unit in which the log grows and is purged
  * @param logEntriesMax entries that the log should not exceed, since each takes heap; overrides {@code everyEntries}
  * @param everyBytes batch bytes applied since the last snapshot
  * @param everyEntries entries applied since the last snapshot
- * @param every time since the last snapshot, if anything changed
- * @param keep number of finished snapshots to keep, at least 2
+ * @param maxAge time since the last snapshot, if anything changed
  */
 public record SnapshotPolicy(
-        long logMaxBytes, long logEntriesMax, long everyBytes, long everyEntries, Duration every, int keep) {
+        long logMaxBytes, long segmentBytes, long logEntriesMax, long everyBytes, long everyEntries, Duration maxAge) {
     /** Segments that may be written between two disk checks. */
     private static final int SEGMENTS_AHEAD = 2;
 
@@ -28,7 +27,7 @@ public record SnapshotPolicy(
         return entries > 0
                 && (bytes >= everyBytes
                         || entries >= Math.min(everyEntries, retainEntries())
-                        || age.compareTo(every) >= 0);
+                        || age.compareTo(maxAge) >= 0);
     }
 
     /**
@@ -46,7 +45,7 @@ public record SnapshotPolicy(
 
     /** Whether another segment could exceed the limit, so writes must stop until a snapshot frees space. */
     boolean isFull(long logBytes) {
-        return logBytes >= logMaxBytes - SEGMENTS_AHEAD * RatisLog.SEGMENT_BYTES;
+        return logBytes >= logMaxBytes - SEGMENTS_AHEAD * segmentBytes;
     }
 
     /**
@@ -59,12 +58,12 @@ public record SnapshotPolicy(
 
     /** The log size at which holds are ignored. */
     long holdLimitBytes() {
-        return Math.max(0, logMaxBytes - (SEGMENTS_AHEAD + 1) * RatisLog.SEGMENT_BYTES);
+        return Math.max(0, logMaxBytes - (SEGMENTS_AHEAD + 1) * segmentBytes);
     }
 
     /** How much the log may grow before holds are ignored, allowing for the next segment. */
     long headroomBytes(long logBytes) {
-        return holdLimitBytes() - RatisLog.SEGMENT_BYTES - logBytes;
+        return holdLimitBytes() - segmentBytes - logBytes;
     }
 
     /** Log bytes to keep behind the reported snapshot, for followers that lag. */

@@ -129,7 +129,8 @@ public final class SnapshotService implements AutoCloseable {
             throw new PeerRefusal(Refusal.Reason.WRONG_TERM, "in a later term than the one that asks");
         }
         use(offered);
-        outgoing.begun(request.getSender(), wanted.getName(), offered, wanted.getMinIndex());
+        outgoing.begun(
+                request.getSender(), wanted.getName(), offered.lastIncluded(), offered.bytes(), wanted.getMinIndex());
         return PeerResponse.newBuilder()
                 .setSnapshot(SnapshotResponse.newBuilder()
                         .setTerm(offered.lastIncluded().term())
@@ -173,7 +174,7 @@ public final class SnapshotService implements AutoCloseable {
         verify(use, request.getFile());
         int length = Math.min(request.getLength(), pace.chunkBytes());
         byte[] data = snapshots.read(use.pin.snapshot(), request.getFile(), request.getOffset(), length);
-        outgoing.asked(call.getSender(), use.pin.snapshot(), request, data.length);
+        outgoing.chunkSent(call.getSender(), use.pin.snapshot().bytes(), request, data.length);
         return ChunkResponse.newBuilder()
                 .setData(UnsafeByteOperations.unsafeWrap(data))
                 .setCrc32C(ChunkSum.of(data))

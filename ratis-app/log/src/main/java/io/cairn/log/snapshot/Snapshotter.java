@@ -7,7 +7,7 @@ import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.apply.ApplyProgress;
 import io.cairn.log.ratis.storage.PurgedLog;
-import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
+import io.cairn.log.snapshot.SnapshotSchedule.Applied;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
@@ -31,6 +31,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,12 +40,6 @@ import org.slf4j.LoggerFactory;
 /** Takes snapshots concurrently with apply and purges the log. Its single thread owns the snapshot directory. */
 public final class Snapshotter implements SnapshotControl, SnapshotService.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
-
-    /** How often triggers are checked; at 100 MB of log a second, the delay is one segment. */
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-
-    /** After this many checks without a new entry, only one check in this many is made. */
-    private static final int IDLE_SLOWDOWN = 10;
 
     /** Time for Ratis to process a purge and delete the files. */
     private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(20);
@@ -58,24 +53,16 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
     private final Store store;
     private final ApplyProgress progress;
     private final PurgedLog log;
-    private final SnapshotPolicy policy;
+    private final SnapshotSchedule schedule;
     private final LongSupplier clusterId;
     private final FailStop failStop;
-    private final SnapshotCoordination coordination;
-    private final Retention retention;
+    private final LongConsumer heldUpMicros;
     private final ScheduledExecutorService thread;
     private final AtomicInteger abandoned = new AtomicInteger();
-    private volatile long logBytes;
     private int failures;
-    private long appliedAtLastPoll;
-    private long idlePolls;
 
     /** Apply gaps during the last snapshot. */
     private @Nullable ApplyGaps gaps;
-
-    private Position last;
-    private long lastBytes;
-    private long lastNanos = System.nanoTime();
 
     /** @param failStop is told when the log's files are gone; a peer without its log must not go on voting */
     public Snapshotter(
@@ -83,49 +70,36 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
             Store store,
             ApplyProgress progress,
             PurgedLog log,
-            SnapshotPolicy policy,
+            SnapshotSchedule schedule,
             LongSupplier clusterId,
             FailStop failStop,
-            SnapshotCoordination coordination) {
+            LongConsumer heldUpMicros) {
         this.snapshots = snapshots;
         this.store = store;
         this.progress = progress;
         this.log = log;
-        this.policy = policy;
+        this.schedule = schedule;
         this.clusterId = clusterId;
         this.failStop = failStop;
-        this.coordination = coordination;
-        this.retention = new Retention(policy);
-        this.last = progress.lastIncluded();
+        this.heldUpMicros = heldUpMicros;
         this.thread = DaemonThreads.scheduler("snapshotter");
     }
 
     /** Call once the log exists. */
     public void start() {
         thread.scheduleWithFixedDelay(
-                this::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                this::poll,
+                SnapshotSchedule.POLL_INTERVAL.toMillis(),
+                SnapshotSchedule.POLL_INTERVAL.toMillis(),
+                TimeUnit.MILLISECONDS);
     }
 
-    /** The log's size on disk at the last check. Thread-safe. */
-    public long logBytes() {
-        return logBytes;
-    }
-
-    /** True while the log has no room for more. Any thread. */
-    public boolean logFull() {
-        return policy.isFull(logBytes);
-    }
-
-    /** Listing the log's files is most of what an idle peer would do. */
-    private boolean skipsPoll() {
-        long applied = progress.lastIncluded().index();
-        idlePolls = applied == appliedAtLastPoll && policy.canWait(logBytes) ? idlePolls + 1 : 0;
-        appliedAtLastPoll = applied;
-        return idlePolls > IDLE_SLOWDOWN && idlePolls % IDLE_SLOWDOWN != 0;
+    private Applied applied() {
+        return new Applied(progress.lastIncluded(), progress.meter().bytes());
     }
 
     private void poll() {
-        if (skipsPoll()) {
+        if (schedule.skipsPoll(applied())) {
             return;
         }
         try {
@@ -133,19 +107,14 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
                 gone();
                 return;
             }
-            logBytes = log.files().bytes();
-            long heldFrom = heldFrom();
-            coordination
-                    .throttle()
-                    .poll(policy.headroomBytes(logBytes), coordination.holds().outrunNeedMillis());
+            schedule.logMeasured(log.files().bytes());
             try {
-                if (isTime(heldFrom)) {
+                if (schedule.isDue(applied())) {
                     take();
                 }
             } finally {
                 // On a full disk, this may be what the snapshot needs to succeed.
-                Position purge = retention.mayPurge(
-                        progress.lastIncluded().index(), progress.meter().bytes(), logBytes, heldFrom);
+                Position purge = schedule.purgeTarget(applied());
                 if (purge != null) {
                     purge(purge);
                 }
@@ -159,26 +128,6 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
         }
     }
 
-    /** Whether a snapshot is due and it is this peer's turn, or the log is too full to wait for either. */
-    private boolean isTime(long heldFrom) {
-        Position lastIncluded = progress.lastIncluded();
-        if (policy.isUrgent(logBytes) && lastIncluded.index() > last.index()) {
-            // Otherwise a hold would keep another snapshot from freeing space.
-            return heldFrom > last.index() || policy.overridesHolds(logBytes);
-        }
-        Duration age = Duration.ofNanos(System.nanoTime() - lastNanos);
-        return policy.isDue(progress.meter().bytes() - lastBytes, lastIncluded.index() - last.index(), age)
-                && (!policy.canWait(logBytes) || coordination.turns().mine());
-    }
-
-    /** The index after which some peer still needs the log. */
-    private long heldFrom() {
-        return coordination.holds().now().stream()
-                .mapToLong(LogHolds.Hold::index)
-                .min()
-                .orElse(Long.MAX_VALUE);
-    }
-
     /** Ratis itself would notice only when it begins its next file. */
     private void gone() {
         Path directory = log.files().directory();
@@ -188,20 +137,28 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
     /** Null if an install superseded the snapshot or there is nothing to snapshot yet. */
     private @Nullable Snapshot take() throws IOException {
         progress.meter().countGaps();
+        int before = abandoned.get();
+        Applied applied = applied();
+        Snapshot taken = null;
         try {
-            return takeNow();
+            taken = takeNow(applied.lastIncluded(), before);
         } finally {
             ApplyGaps counted = progress.meter().countedGaps();
             gaps = counted;
-            coordination.heldUpMicros().accept(counted.longestMicros());
-            coordination.turns().over();
+            heldUpMicros.accept(counted.longestMicros());
+            if (taken == null) {
+                schedule.notTaken();
+            } else {
+                schedule.taken(applied);
+            }
         }
+        if (taken != null) {
+            snapshots.retire();
+        }
+        return taken;
     }
 
-    private @Nullable Snapshot takeNow() throws IOException {
-        int before = abandoned.get();
-        Position lastIncluded = progress.lastIncluded();
-        long bytes = progress.meter().bytes();
+    private @Nullable Snapshot takeNow(Position lastIncluded, int before) throws IOException {
         if (lastIncluded.index() == 0) {
             return null;
         }
@@ -218,11 +175,6 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
             LOG.info("snapshot {} abandoned: an install is under way", lastIncluded);
             return null;
         }
-        last = lastIncluded;
-        lastBytes = bytes;
-        lastNanos = System.nanoTime();
-        retention.finished(lastIncluded, bytes);
-        snapshots.retire();
         LOG.info(
                 "snapshot {} at revision {}: {} bytes in {} ms",
                 lastIncluded,
@@ -238,7 +190,7 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
         try {
             log.purge(PURGE_TIMEOUT).get(PURGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             CrashPoint.PURGED.reached();
-            retention.purged(lastIncluded);
+            schedule.purged(lastIncluded);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("log purge failed for the snapshot " + lastIncluded + ": " + e, e);
         } catch (InterruptedException e) {
@@ -271,7 +223,8 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
         if (taken == null) {
             throw new UnavailableException(UnavailableException.Reason.NOT_READY);
         }
-        Position lastIncluded = retention.newest(log.files().bytes(), heldFrom());
+        schedule.logMeasured(log.files().bytes());
+        Position lastIncluded = schedule.forcedPurgeTarget();
         if (lastIncluded != null) {
             try {
                 purge(lastIncluded);
@@ -317,10 +270,8 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
 
     @Override
     public List<LogPart> explainLog() {
-        Snapshot newest = snapshots.newest();
-        long covered = newest == null ? 0 : newest.lastIncluded().index();
-        LogReasons reasons = new LogReasons(
-                covered, progress.reported().index(), coordination.holds().now(), policy.holdLimitBytes());
+        LogReasons reasons =
+                schedule.reasons(snapshots.newestIndex(), progress.reported().index());
         try {
             return log.files().segments(log.lastIndex()).stream()
                     .map(reasons::explain)
@@ -395,8 +346,8 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
         try {
             Snapshot adopted = snapshots.adopt(directory);
             CrashPoint.INSTALL_ADOPTED.reached();
-            last = adopted.lastIncluded();
-            lastBytes = progress.meter().bytes();
+            schedule.adopted(
+                    new Applied(adopted.lastIncluded(), progress.meter().bytes()));
             snapshots.retire();
         } catch (IOException | RuntimeException e) {
             LOG.warn("the installed snapshot was not kept; the next one will be this peer's own", e);
@@ -407,7 +358,7 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
     @Override
     public void close() {
         thread.execute(() -> {
-            if (progress.lastIncluded().index() > last.index()) {
+            if (schedule.isBehind(applied())) {
                 takeOrSay("no snapshot at the stop; the next start replays the log");
             }
         });

@@ -1,6 +1,7 @@
 package io.cairn.log.snapshot;
 
 import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.FailStop;
 import io.cairn.log.LogOptions;
 import io.cairn.log.Transfer;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 
 /** A peer's snapshots: taking them, purging the log behind them, and sending them to and from other peers. */
 public final class Snapshotting implements AutoCloseable {
-    private final WriteThrottle throttle = new WriteThrottle();
+    private final SnapshotSchedule schedule;
     private final OutgoingTransfers outgoing;
     private final Snapshotter snapshotter;
     private final SnapshotService sender;
@@ -42,19 +43,21 @@ public final class Snapshotting implements AutoCloseable {
             RatisLog log,
             PeerNetwork network,
             LogMetrics metrics,
-            FailStop failStop) {
-        outgoing = new OutgoingTransfers(storage.files(), log::commitOf, log::leads);
-        TurnService turns =
-                new TurnService(network.ownId(), new TurnCluster(log, options.electionTimeoutMax()), network.calls());
+            FailStop failStop,
+            Clock clock) {
+        outgoing = new OutgoingTransfers(storage.files()::newestIndex, log::commitOf, log::leads, clock);
+        TurnService turns = new TurnService(
+                network.ownId(), new TurnCluster(log, options.electionTimeoutMax()), network.calls(), clock);
+        schedule = new SnapshotSchedule(policy(options), storage.progress().lastIncluded(), turns, outgoing, clock);
         snapshotter = new Snapshotter(
                 storage.files(),
                 storage.store(),
                 storage.progress(),
                 log,
-                policy(options),
+                schedule,
                 network.calls()::clusterId,
                 failStop,
-                new SnapshotCoordination(turns, outgoing, throttle, metrics::snapshotTaken));
+                metrics::snapshotTaken);
         sender = new SnapshotService(
                 storage.files(),
                 outgoing,
@@ -78,11 +81,15 @@ public final class Snapshotting implements AutoCloseable {
         LogOptions.SnapshotOptions snapshots = options.snapshots();
         return new SnapshotPolicy(
                 snapshots.logMaxBytes(),
+                RatisLog.SEGMENT_BYTES,
                 options.memory().logEntries(),
                 snapshots.everyBytes(),
                 snapshots.everyEntries(),
-                snapshots.maxAge(),
-                snapshots.keep());
+                snapshots.maxAge());
+    }
+
+    public SnapshotSchedule schedule() {
+        return schedule;
     }
 
     public Snapshotter snapshotter() {
@@ -91,11 +98,6 @@ public final class Snapshotting implements AutoCloseable {
 
     public SnapshotFetcher fetcher() {
         return fetcher;
-    }
-
-    /** How long to delay the next log entry after one of the given size. */
-    public long holdNanos(long entryBytes) {
-        return throttle.holdNanos(entryBytes);
     }
 
     /** The transfers in progress. Thread-safe. */
@@ -137,7 +139,7 @@ public final class Snapshotting implements AutoCloseable {
         }
 
         @Override
-        public boolean answers(long peer) {
+        public boolean isResponsive(long peer) {
             return log.silentMillis(peer) <= silenceMax.toMillis();
         }
     }

@@ -1,5 +1,6 @@
 package io.cairn.log.snapshot;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerCalls.PeerRefusal;
 import io.cairn.log.peer.PeerService;
@@ -9,7 +10,7 @@ import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.proto.TurnRequest;
 import io.cairn.log.proto.TurnResponse;
-import io.cairn.log.snapshot.SnapshotCoordination.Turns;
+import io.cairn.log.snapshot.SnapshotSchedule.Turns;
 import io.cairn.statemachine.Configuration.Participant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,24 +32,28 @@ public final class TurnService implements Turns {
         List<Participant> participants();
 
         /** Whether a follower of this leader answered lately. */
-        boolean answers(long peer);
+        boolean isResponsive(long peer);
     }
 
     private final long ownId;
     private final Cluster cluster;
     private final PeerCalls calls;
-    private final SnapshotSchedule schedule = new SnapshotSchedule();
+    private final Clock clock;
+    private final TurnTable table = new TurnTable();
     private @Nullable CompletableFuture<PeerResponse> asking;
     private long asked;
     private long waitingSince;
     private long heardAt;
     private boolean waiting;
-    private long lastOver = System.nanoTime();
+    private long lastOver;
 
-    public TurnService(long ownId, Cluster cluster, PeerCalls calls) {
+    public TurnService(long ownId, Cluster cluster, PeerCalls calls, Clock clock) {
         this.ownId = ownId;
         this.cluster = cluster;
         this.calls = calls;
+        this.clock = clock;
+        this.lastOver = clock.nanoTime();
+        this.asked = lastOver - TransferLimits.TURN_ASK_INTERVAL.toNanos();
     }
 
     public void register(PeerService service) {
@@ -58,9 +63,9 @@ public final class TurnService implements Turns {
     private PeerResponse.Builder answer(PeerRequest request) {
         boolean granted = false;
         if (request.getTurn().getOver()) {
-            schedule.over(request.getSender(), System.nanoTime());
+            table.over(request.getSender(), clock.nanoTime());
         } else if (cluster.leads()) {
-            granted = schedule.ask(request.getSender(), voters(), System.nanoTime());
+            granted = table.ask(request.getSender(), voters(), clock.nanoTime());
         } else {
             throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "turns are the leader's to give");
         }
@@ -72,8 +77,8 @@ public final class TurnService implements Turns {
     }
 
     @Override
-    public boolean mine() {
-        long now = System.nanoTime();
+    public boolean tryAcquire() {
+        long now = clock.nanoTime();
         if (!waiting) {
             waiting = true;
             waitingSince = now;
@@ -85,10 +90,10 @@ public final class TurnService implements Turns {
     private boolean leaderMayGo(long now) {
         List<Long> others = cluster.participants().stream()
                 .map(Participant::id)
-                .filter(id -> id != ownId && cluster.answers(id))
+                .filter(id -> id != ownId && cluster.isResponsive(id))
                 .toList();
         boolean timeout = now - waitingSince < TransferLimits.LEADER_WAITS_MAX.toNanos();
-        return schedule.askLast(ownId, others, voters(), lastOver, timeout, now);
+        return table.askLast(ownId, others, voters(), lastOver, timeout, now);
     }
 
     private boolean granted(long now) {
@@ -125,11 +130,11 @@ public final class TurnService implements Turns {
     }
 
     @Override
-    public void over() {
+    public void release() {
         waiting = false;
         asking = null;
-        lastOver = System.nanoTime();
-        schedule.over(ownId, lastOver);
+        lastOver = clock.nanoTime();
+        table.over(ownId, lastOver);
         long leader = cluster.leader();
         if (leader != 0 && leader != ownId) {
             // If this message is lost, the turn expires on the leader.
@@ -139,9 +144,9 @@ public final class TurnService implements Turns {
 
     /**
      * The leader's schedule of snapshot turns: never a majority at once, and the leader last, because a snapshot
-     * slows a peer's disk and the others have to compensate. Times are from {@link System#nanoTime}.
+     * slows a peer's disk and the others have to compensate. Times are from {@link Clock#nanoTime}.
      */
-    static final class SnapshotSchedule {
+    static final class TurnTable {
         private final Map<Long, Long> grantedAt = new HashMap<>();
         private final Map<Long, Long> overAt = new HashMap<>();
 

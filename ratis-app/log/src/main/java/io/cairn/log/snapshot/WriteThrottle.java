@@ -1,6 +1,5 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * that before the log fills again, this would repeat forever. So from the second attempt on, log growth is limited to
  * make the remaining space last. Updated by the snapshotter; any thread may query it.
  */
-public final class WriteThrottle {
+final class WriteThrottle {
     private static final Logger LOG = LoggerFactory.getLogger(WriteThrottle.class);
 
     /** Safety factor: the remaining time is an estimate, and the receiver must then open the files and catch up. */
@@ -24,7 +23,7 @@ public final class WriteThrottle {
      * Maximum delay between entries, so that writes complete well before clients time out. One entry per second, with
      * the writes queued meanwhile, gets through however little space is left.
      */
-    private static final long HOLD_MAX_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long DELAY_MAX_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long NO_LIMIT = Long.MAX_VALUE;
 
@@ -34,7 +33,7 @@ public final class WriteThrottle {
      * @param headroomBytes how much the log may grow before it is purged regardless of holds
      * @param needMillis see {@link LogHolds#outrunNeedMillis}
      */
-    void poll(long headroomBytes, long needMillis) {
+    void update(long headroomBytes, long needMillis) {
         long before = bytesPerSecond;
         if (needMillis < 0) {
             bytesPerSecond = NO_LIMIT;
@@ -52,10 +51,10 @@ public final class WriteThrottle {
     }
 
     /** How long to delay the next log entry after one of the given size. */
-    public long holdNanos(long entryBytes) {
+    long delayNanos(long entryBytes) {
         long limit = bytesPerSecond;
         return limit == NO_LIMIT
                 ? 0
-                : (long) Math.min(HOLD_MAX_NANOS, entryBytes * (double) TimeUnit.SECONDS.toNanos(1) / limit);
+                : (long) Math.min(DELAY_MAX_NANOS, entryBytes * (double) TimeUnit.SECONDS.toNanos(1) / limit);
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.apply.AppliedEntries;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerService;
@@ -13,7 +14,6 @@ import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.raft.ScriptedLog;
-import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;
@@ -72,7 +72,7 @@ class FollowerTransferTest {
             snapshots = SnapshotStore.open(directory.resolve("checkpoints" + id), 2);
             snapshot(id, lastIncluded);
             calls = new PeerService(id, () -> 9);
-            outgoing = new OutgoingTransfers(snapshots, peer -> 0, () -> id == 2);
+            outgoing = new OutgoingTransfers(snapshots::newestIndex, peer -> 0, () -> id == 2, Clock.SYSTEM);
             service = new SnapshotService(snapshots, outgoing, "n" + id, 0, () -> term, new Unsent(snapshots));
             service.register(calls);
             calls.serve(CallCase.HOLD, new HoldService(log, () -> logStart, outgoing));
@@ -91,7 +91,7 @@ class FollowerTransferTest {
         }
 
         List<Long> holds() {
-            return outgoing.now().stream().map(LogHolds.Hold::index).toList();
+            return outgoing.holds().stream().map(LogHolds.Hold::index).toList();
         }
 
         @Override
@@ -121,10 +121,10 @@ class FollowerTransferTest {
                 receiver.store(),
                 receiver.progress(),
                 NoLog.in(directory.resolve("log")),
-                new SnapshotPolicy(1 << 30, Long.MAX_VALUE, 1 << 20, 1 << 20, Duration.ofDays(1), 2),
+                AlwaysMine.alone(receiver.progress()),
                 () -> 9,
                 (what, cause) -> {},
-                AlwaysMine.ALONE);
+                micros -> {});
         PeerCalls calls = new PeerCalls(this::carry, 1, () -> 9, Long::toString);
         fetcher = new SnapshotFetcher(
                 directory.resolve("receiver/incoming"),
@@ -181,7 +181,7 @@ class FollowerTransferTest {
         assertEquals(List.of(3L, 3L, 3L, 3L), sentChunks());
         assertFilesOf(3);
         assertEquals(List.of(40L), senders.get(2L).holds());
-        String why = senders.get(2L).outgoing.now().get(0).why();
+        String why = senders.get(2L).outgoing.holds().get(0).reason();
         assertTrue(why.contains("transfer to n1: it catches up from the snapshot at 40"), why);
         assertEquals(0, senders.get(2L).outgoing.sentBytes());
     }

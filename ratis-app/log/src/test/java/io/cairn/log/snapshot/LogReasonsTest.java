@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cairn.log.SnapshotControl.LogExtent;
 import io.cairn.log.SnapshotControl.LogPart;
 import io.cairn.log.ratis.storage.LogFiles.Segment;
-import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

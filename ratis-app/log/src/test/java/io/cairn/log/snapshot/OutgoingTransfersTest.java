@@ -3,120 +3,112 @@ package io.cairn.log.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.Transfer;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.snapshot.OutgoingTransfer.TransferredSnapshot;
-import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.snapshot.Snapshot;
-import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
-import io.cairn.statemachine.snapshot.SnapshotStore;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Peer 3 fetches a 1000-byte snapshot at index 100 from this peer. */
 class OutgoingTransfersTest {
     private static final long SECOND = 1_000_000_000;
     private static final long IDLE = TransferLimits.HOLD_IDLE_MAX.toNanos();
 
-    @TempDir
-    Path directory;
-
-    private SnapshotStore snapshots;
-    private Snapshot snapshot;
+    private final SimulatedTime time = new SimulatedTime();
+    private Position snapshot;
+    private long newest;
     private OutgoingTransfers outgoing;
-    private long now;
     private long commit;
     private boolean leads = true;
 
     @BeforeEach
-    void begin() throws IOException {
-        snapshots = SnapshotStore.open(directory, 2);
+    void begin() {
         snapshot = create(100);
-        outgoing = new OutgoingTransfers(snapshots, id -> commit, () -> leads, () -> now);
-        outgoing.begun(3, "n3", snapshot, snapshot.lastIncluded().index());
+        outgoing = new OutgoingTransfers(() -> newest, id -> commit, () -> leads, time);
+        outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
     }
 
-    private Snapshot create(long index) throws IOException {
-        return Objects.requireNonNull(snapshots.create(
-                new SnapshotInfo(new Position(1, index), 1, 1, 9),
-                dir -> {
-                    Files.createDirectory(dir);
-                    Files.write(dir.resolve("000001.sst"), new byte[1000]);
-                },
-                () -> false));
+    private Position create(long index) {
+        newest = index;
+        return new Position(1, index);
+    }
+
+    private void advance(long nanos) {
+        time.advance(Duration.ofNanos(nanos));
     }
 
     private void asks(long received, int length) {
-        ChunkRequest request =
-                ChunkRequest.newBuilder().setReceived(received).setReused(200).build();
-        outgoing.asked(3, snapshot, request, length);
+        ChunkRequest request = ChunkRequest.newBuilder()
+                .setTerm(1)
+                .setIndex(snapshot.index())
+                .setReceived(received)
+                .setReused(200)
+                .build();
+        outgoing.chunkSent(3, 1000, request, length);
     }
 
     private List<Long> heldFrom() {
-        return outgoing.now().stream().map(LogHolds.Hold::index).toList();
+        return outgoing.holds().stream().map(LogHolds.Hold::index).toList();
     }
 
     @Test
     void shouldTellHowFarThePeerIs() {
-        now = SECOND;
+        advance(SECOND);
         asks(300, 100);
         assertEquals(List.of(new Transfer(true, 3, "n3", 100, 400, 1000, 200, 100)), outgoing.transfers());
         assertEquals(40, outgoing.transfers().get(0).percent());
         assertEquals(6000, outgoing.transfers().get(0).etaMillis());
         assertEquals(
                 "transfer to n3: it receives the snapshot at 100 (40% 0.0 MB/s eta 6s)",
-                outgoing.now().get(0).why());
+                outgoing.holds().get(0).reason());
         asks(900, 100);
         assertEquals(List.of(), outgoing.transfers());
         assertEquals(200, outgoing.sentBytes());
     }
 
     @Test
-    void shouldHoldTheLogUntilThePeerHasCaughtUp() throws IOException {
+    void shouldHoldTheLogUntilThePeerHasCaughtUp() {
         assertEquals(List.of(100L), heldFrom());
         asks(900, 100);
         create(200);
         assertEquals(List.of(100L), heldFrom());
         commit = 150;
         assertEquals(List.of(150L), heldFrom(), "it needs no more what it has");
-        assertTrue(outgoing.now().get(0).why().contains("catches up"));
+        assertTrue(outgoing.holds().get(0).reason().contains("catches up"));
         commit = 200;
         assertEquals(List.of(), heldFrom());
     }
 
     @Test
     void shouldLetGoOfAPeerThatAsksNoMore() {
-        now = IDLE;
+        advance(IDLE);
         assertEquals(List.of(100L), heldFrom());
         asks(0, 100);
-        now += IDLE;
+        advance(IDLE);
         assertEquals(List.of(100L), heldFrom());
-        now += 1;
+        advance(1);
         assertEquals(List.of(), heldFrom());
         assertEquals(List.of(), outgoing.transfers());
     }
 
     @Test
-    void shouldLetGoOfAPeerThatGotAllAndThenDied() throws IOException {
+    void shouldLetGoOfAPeerThatGotAllAndThenDied() {
         asks(900, 100);
         create(200);
-        now += IDLE;
+        advance(IDLE);
         commit = 120;
         assertEquals(List.of(120L), heldFrom(), "it moves");
-        now += IDLE + 1;
+        advance(IDLE + 1);
         assertEquals(List.of(), heldFrom());
     }
 
     @Test
     void shouldHoldAgainForAPeerThatComesBack() {
-        now = IDLE + 1;
+        advance(IDLE + 1);
         assertEquals(List.of(), heldFrom());
         asks(500, 100);
         assertEquals(List.of(100L), heldFrom());
@@ -126,54 +118,54 @@ class OutgoingTransfersTest {
     @Test
     void shouldNotCallATransferOutrunThatStartsAgainOrIsTheFirst() {
         assertEquals(-1, outgoing.outrunNeedMillis());
-        outgoing.begun(3, "n3", snapshot, snapshot.lastIncluded().index());
+        outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
         assertEquals(-1, outgoing.outrunNeedMillis());
-        now = IDLE + 1;
-        outgoing.begun(3, "n3", snapshot, snapshot.lastIncluded().index());
+        advance(IDLE + 1);
+        outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
         assertEquals(-1, outgoing.outrunNeedMillis());
     }
 
     @Test
-    void shouldTellHowLongATransferNeedsThatWasOutrunBefore() throws IOException {
+    void shouldTellHowLongATransferNeedsThatWasOutrunBefore() {
         asks(900, 100);
         snapshot = create(200);
-        outgoing.begun(3, "n3", snapshot, snapshot.lastIncluded().index());
+        outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
         assertEquals(0, outgoing.outrunNeedMillis(), "nobody can tell yet");
-        now = SECOND;
+        advance(SECOND);
         asks(300, 100);
         assertEquals(6000, outgoing.outrunNeedMillis());
-        assertTrue(outgoing.now().get(0).why().endsWith("writes have outrun it before and are slowed down"));
-        now += SECOND;
+        assertTrue(outgoing.holds().get(0).reason().endsWith("writes have outrun it before and are slowed down"));
+        advance(SECOND);
         asks(900, 100);
         assertEquals(0, outgoing.outrunNeedMillis(), "until it has caught up from the log");
         commit = 200;
-        outgoing.now();
+        outgoing.holds();
         assertEquals(-1, outgoing.outrunNeedMillis());
     }
 
     /** The snapshot is newer than the one the receiver started with, but the log still reached back to that one. */
     @Test
-    void shouldNotCallATransferOutrunThatGoesOnWithWhatAnotherPeerHas() throws IOException {
+    void shouldNotCallATransferOutrunThatGoesOnWithWhatAnotherPeerHas() {
         snapshot = create(200);
-        outgoing.begun(3, "n3", snapshot, 100);
+        outgoing.begun(3, "n3", snapshot, 1000, 100);
         assertEquals(-1, outgoing.outrunNeedMillis());
         outgoing.hold(3, "n3", new TransferredSnapshot(new Position(1, 300), 500, "n2"), 201);
         assertEquals(0, outgoing.outrunNeedMillis());
     }
 
     @Test
-    void shouldHoldTheLogForWhatAnotherPeerSends() throws IOException {
+    void shouldHoldTheLogForWhatAnotherPeerSends() {
         TransferredSnapshot transferred = new TransferredSnapshot(new Position(1, 90), 500, "n2");
         outgoing.hold(3, "n3", transferred, 80);
         assertEquals(List.of(90L), heldFrom(), "in place of what it was sent from here");
-        outgoing.told(3, transferred, 100, 100);
-        now = SECOND;
-        outgoing.told(3, transferred, 300, 100);
+        outgoing.progressed(3, transferred, 100, 100);
+        advance(SECOND);
+        outgoing.progressed(3, transferred, 300, 100);
         assertEquals(List.of(), outgoing.transfers(), "nothing is sent from here");
         assertEquals(
                 "transfer to n3: it receives the snapshot at 90 from n2 (60% 0.0 MB/s eta 1s)",
-                outgoing.now().get(0).why());
-        outgoing.told(3, transferred, 500, 100);
+                outgoing.holds().get(0).reason());
+        outgoing.progressed(3, transferred, 500, 100);
         create(200);
         commit = 94;
         assertEquals(List.of(94L), heldFrom());
@@ -182,39 +174,39 @@ class OutgoingTransfersTest {
     }
 
     @Test
-    void shouldSlowWritersDownOnlyWhereTheyWrite() throws IOException {
+    void shouldSlowWritersDownOnlyWhereTheyWrite() {
         leads = false;
         snapshot = create(200);
-        outgoing.begun(3, "n3", snapshot, 200);
+        outgoing.begun(3, "n3", snapshot, 1000, 200);
         assertEquals(-1, outgoing.outrunNeedMillis());
         leads = true;
         assertEquals(0, outgoing.outrunNeedMillis());
     }
 
     @Test
-    void shouldNotSlowWritersDownForAPeerThatIsSilent() throws IOException {
+    void shouldNotSlowWritersDownForAPeerThatIsSilent() {
         snapshot = create(200);
-        outgoing.begun(3, "n3", snapshot, snapshot.lastIncluded().index());
+        outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
         assertEquals(0, outgoing.outrunNeedMillis());
-        now = IDLE + 1;
+        advance(IDLE + 1);
         assertEquals(-1, outgoing.outrunNeedMillis());
     }
 
     @Test
-    void shouldNotSlowWritersDownForEverForAPeerThatCannotFollow() throws IOException {
+    void shouldNotSlowWritersDownForEverForAPeerThatCannotFollow() {
         snapshot = create(200);
-        outgoing.begun(3, "n3", snapshot, snapshot.lastIncluded().index());
+        outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
         asks(900, 100);
         assertEquals(0, outgoing.outrunNeedMillis());
         long end = TransferLimits.FOLLOWS_TIMEOUT.toNanos();
-        while (now <= end) {
+        for (long elapsed = 0; elapsed <= end; elapsed += SECOND) {
             commit++;
-            outgoing.now();
+            outgoing.holds();
             assertEquals(0, outgoing.outrunNeedMillis());
-            now += SECOND;
+            advance(SECOND);
         }
-        outgoing.now();
+        outgoing.holds();
         assertEquals(-1, outgoing.outrunNeedMillis());
-        assertEquals(1, outgoing.now().size(), "the log is still kept for it");
+        assertEquals(1, outgoing.holds().size(), "the log is still kept for it");
     }
 }

@@ -4,23 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.ratis.RatisLog;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.snapshot.Snapshot;
-import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
-import io.cairn.statemachine.snapshot.SnapshotStore;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * In simulated time, a receiver fetches 0.5 MB/s while a writer appends 6 MB/s and produces 0.25 bytes of new tables
@@ -36,13 +28,11 @@ class OutrunTransferTest {
     private static final int LOG_BYTES_PER_TABLE_BYTE = 4;
     private static final int TRANSFERS_MAX = 4;
 
-    @TempDir
-    Path folder;
-
-    private final SnapshotPolicy policy =
-            new SnapshotPolicy(LOG_MAX, Long.MAX_VALUE, 8 << 20, Long.MAX_VALUE, Duration.ofDays(1), 2);
+    private final SimulatedTime time = new SimulatedTime();
+    private final SnapshotPolicy policy = new SnapshotPolicy(
+            LOG_MAX, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, 8 << 20, Long.MAX_VALUE, Duration.ofDays(1));
     private final WriteThrottle throttle = new WriteThrottle();
-    private SnapshotStore snapshots;
+    private long newest;
     private OutgoingTransfers outgoing;
     private long now;
     private long commit;
@@ -54,20 +44,18 @@ class OutrunTransferTest {
     private long written;
 
     @BeforeEach
-    void begin() throws IOException {
-        snapshots = SnapshotStore.open(folder, 2);
-        outgoing = new OutgoingTransfers(snapshots, id -> commit, () -> true, () -> now);
+    void open() {
+        outgoing = new OutgoingTransfers(() -> newest, id -> commit, () -> true, time);
     }
 
     /** Returns the number of transfers needed, or the maximum plus one if the last was outrun too. */
-    private int transfers(LongUnaryOperator holdNanos) throws IOException {
+    private int transfers(LongUnaryOperator holdNanos) {
         long bytes = 5_000_000;
         for (int transfer = 1; transfer <= TRANSFERS_MAX; transfer++) {
-            Snapshot sent = create(bytes);
+            begin(bytes);
             purged = false;
             written = 0;
-            outgoing.begun(RECEIVER, "n3", sent, sent.lastIncluded().index());
-            fetch(sent, holdNanos);
+            fetch(bytes, holdNanos);
             if (!purged) {
                 commit = index;
                 return transfer;
@@ -77,18 +65,23 @@ class OutrunTransferTest {
         return TRANSFERS_MAX + 1;
     }
 
-    private void fetch(Snapshot sent, LongUnaryOperator holdNanos) {
+    private void fetch(long bytes, LongUnaryOperator holdNanos) {
         int chunk = (int) (FETCHED_PER_SECOND * STEP_NANOS / TimeUnit.SECONDS.toNanos(1));
-        for (long received = 0; received < sent.bytes(); received += chunk) {
-            outgoing.asked(
+        for (long received = 0; received < bytes; received += chunk) {
+            outgoing.chunkSent(
                     RECEIVER,
-                    sent,
-                    ChunkRequest.newBuilder().setReceived(received).build(),
+                    bytes,
+                    ChunkRequest.newBuilder()
+                            .setTerm(1)
+                            .setIndex(newest)
+                            .setReceived(received)
+                            .build(),
                     chunk);
             now += STEP_NANOS;
+            time.advance(Duration.ofNanos(STEP_NANOS));
             write(holdNanos);
-            outgoing.now();
-            throttle.poll(policy.headroomBytes(logBytes), outgoing.outrunNeedMillis());
+            outgoing.holds();
+            throttle.update(policy.headroomBytes(logBytes), outgoing.outrunNeedMillis());
         }
     }
 
@@ -106,39 +99,31 @@ class OutrunTransferTest {
         }
     }
 
-    private Snapshot create(long bytes) throws IOException {
-        return Objects.requireNonNull(snapshots.create(
-                new SnapshotInfo(new Position(1, ++index), 1, 1, 9),
-                directory -> {
-                    Files.createDirectory(directory);
-                    Path table = directory.resolve("000001.sst");
-                    try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
-                        file.setLength(bytes);
-                    }
-                },
-                () -> false));
+    private void begin(long bytes) {
+        newest = ++index;
+        outgoing.begun(RECEIVER, "n3", new Position(1, newest), bytes, newest);
     }
 
     @Test
-    void shouldEndAtTheSecondTimeBecauseWritersGiveWay() throws IOException {
-        assertEquals(2, transfers(throttle::holdNanos));
-        assertTrue(throttle.holdNanos(ENTRY) > ENTRY_NANOS, "slower, until it has caught up");
-        outgoing.now();
-        throttle.poll(policy.headroomBytes(logBytes), outgoing.outrunNeedMillis());
-        assertEquals(0, throttle.holdNanos(ENTRY), "at full speed again");
+    void shouldEndAtTheSecondTimeBecauseWritersGiveWay() {
+        assertEquals(2, transfers(throttle::delayNanos));
+        assertTrue(throttle.delayNanos(ENTRY) > ENTRY_NANOS, "slower, until it has caught up");
+        outgoing.holds();
+        throttle.update(policy.headroomBytes(logBytes), outgoing.outrunNeedMillis());
+        assertEquals(0, throttle.delayNanos(ENTRY), "at full speed again");
     }
 
     @Test
-    void shouldNotSlowWritersDownTheFirstTime() throws IOException {
-        outgoing.begun(RECEIVER, "n3", create(5_000_000), 0);
-        throttle.poll(policy.headroomBytes(logBytes), outgoing.outrunNeedMillis());
-        assertEquals(0, throttle.holdNanos(ENTRY));
+    void shouldNotSlowWritersDownTheFirstTime() {
+        begin(5_000_000);
+        throttle.update(policy.headroomBytes(logBytes), outgoing.outrunNeedMillis());
+        assertEquals(0, throttle.delayNanos(ENTRY));
         assertFalse(purged);
     }
 
     /** The baseline for the other tests. */
     @Test
-    void shouldBeOutrunEveryTimeIfWritersGaveNoWay() throws IOException {
+    void shouldBeOutrunEveryTimeIfWritersGaveNoWay() {
         assertEquals(TRANSFERS_MAX + 1, transfers(bytes -> 0));
     }
 }

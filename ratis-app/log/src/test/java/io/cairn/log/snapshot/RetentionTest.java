@@ -3,8 +3,12 @@ package io.cairn.log.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.log.ratis.RatisLog;
+import io.cairn.log.snapshot.SnapshotSchedule.Applied;
 import io.cairn.statemachine.Position;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Retains 1000 bytes of batches before the reported snapshot, until the log is three quarters full. */
@@ -17,8 +21,32 @@ class RetentionTest {
     private static final long LETS_GO = LOG_MAX - (24 << 20);
 
     private static final long FULL = LOG_MAX;
-    private final Retention retention =
-            new Retention(new SnapshotPolicy(LOG_MAX, ENTRIES_MAX, 1000, 50, Duration.ofSeconds(10), 2));
+    private List<LogHolds.Hold> holds = List.of();
+    private final SnapshotSchedule schedule = new SnapshotSchedule(
+            new SnapshotPolicy(LOG_MAX, RatisLog.SEGMENT_BYTES, ENTRIES_MAX, 1000, 50, Duration.ofSeconds(10)),
+            at(0),
+            new AlwaysMine(),
+            () -> holds,
+            new SimulatedTime());
+
+    private void taken(Position lastIncluded, long appliedBytes) {
+        schedule.taken(new Applied(lastIncluded, appliedBytes));
+    }
+
+    private void measure(long logBytes, long heldFrom) {
+        holds = heldFrom == NOBODY ? List.of() : List.of(new LogHolds.Hold(heldFrom, "transfer"));
+        schedule.logMeasured(logBytes);
+    }
+
+    private Position target(long appliedIndex, long appliedBytes, long logBytes, long heldFrom) {
+        measure(logBytes, heldFrom);
+        return schedule.purgeTarget(new Applied(at(appliedIndex), appliedBytes));
+    }
+
+    private Position forcedTarget(long logBytes, long heldFrom) {
+        measure(logBytes, heldFrom);
+        return schedule.forcedPurgeTarget();
+    }
 
     private static Position at(long index) {
         return new Position(1, index);
@@ -26,77 +54,77 @@ class RetentionTest {
 
     @Test
     void shouldKeepNoMoreSmallEntriesThanTheHeapAllows() {
-        retention.finished(at(10), 500);
-        assertNull(retention.mayPurge(109, 600, 0, NOBODY));
-        assertEquals(at(10), retention.mayPurge(110, 600, 0, NOBODY));
+        taken(at(10), 500);
+        assertNull(target(109, 600, 0, NOBODY));
+        assertEquals(at(10), target(110, 600, 0, NOBODY));
     }
 
     @Test
     void shouldKeepTheLogForAWhileForThoseThatLag() {
-        retention.finished(at(10), 500);
-        assertNull(retention.mayPurge(30, 1499, 0, NOBODY));
-        assertEquals(at(10), retention.mayPurge(30, 1500, 0, NOBODY));
-        retention.purged(at(10));
-        assertNull(retention.mayPurge(30, 9000, 0, NOBODY), "it was said once");
+        taken(at(10), 500);
+        assertNull(target(30, 1499, 0, NOBODY));
+        assertEquals(at(10), target(30, 1500, 0, NOBODY));
+        schedule.purged(at(10));
+        assertNull(target(30, 9000, 0, NOBODY), "it was said once");
     }
 
     @Test
     void shouldNameTheNewestThatIsOldEnoughAndForgetOlderOnes() {
-        retention.finished(at(10), 500);
-        retention.finished(at(20), 1000);
-        retention.finished(at(30), 1600);
-        assertEquals(at(20), retention.mayPurge(30, 2000, 0, NOBODY));
-        retention.purged(at(20));
-        assertEquals(at(30), retention.mayPurge(30, 2600, 0, NOBODY));
-        retention.purged(at(30));
-        assertNull(retention.mayPurge(30, 9000, FULL, NOBODY));
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        taken(at(30), 1600);
+        assertEquals(at(20), target(30, 2000, 0, NOBODY));
+        schedule.purged(at(20));
+        assertEquals(at(30), target(30, 2600, 0, NOBODY));
+        schedule.purged(at(30));
+        assertNull(target(30, 9000, FULL, NOBODY));
     }
 
     @Test
     void shouldNameTheNewestWhenTheLogIsNearlyFull() {
-        retention.finished(at(10), 500);
-        retention.finished(at(20), 1000);
-        assertEquals(at(20), retention.mayPurge(30, 1000, FULL, NOBODY));
-        retention.purged(at(20));
-        assertNull(retention.mayPurge(30, 9000, FULL, NOBODY));
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        assertEquals(at(20), target(30, 1000, FULL, NOBODY));
+        schedule.purged(at(20));
+        assertNull(target(30, 9000, FULL, NOBODY));
     }
 
     @Test
     void shouldNameTheNewestWhenAskedTo() {
-        assertNull(retention.newest(0, NOBODY));
-        retention.finished(at(10), 500);
-        retention.finished(at(20), 1000);
-        assertEquals(at(20), retention.newest(0, NOBODY));
-        retention.purged(at(20));
-        assertNull(retention.newest(0, NOBODY));
+        assertNull(forcedTarget(0, NOBODY));
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        assertEquals(at(20), forcedTarget(0, NOBODY));
+        schedule.purged(at(20));
+        assertNull(forcedTarget(0, NOBODY));
     }
 
     @Test
     void shouldKeepTheLogForWhoNeedsItEvenWhenItIsNearlyFull() {
-        retention.finished(at(10), 500);
-        retention.finished(at(20), 1000);
-        retention.finished(at(30), 1600);
-        assertEquals(at(20), retention.mayPurge(30, 9000, LETS_GO - 1, 25));
-        retention.purged(at(20));
-        assertNull(retention.mayPurge(30, 9000, LETS_GO - 1, 29));
-        assertEquals(at(30), retention.mayPurge(30, 9000, LETS_GO - 1, 30), "needed no more");
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        taken(at(30), 1600);
+        assertEquals(at(20), target(30, 9000, LETS_GO - 1, 25));
+        schedule.purged(at(20));
+        assertNull(target(30, 9000, LETS_GO - 1, 29));
+        assertEquals(at(30), target(30, 9000, LETS_GO - 1, 30), "needed no more");
     }
 
     @Test
     void shouldLetGoOfWhoNeedsTheLogBeforeWritesWouldStop() {
-        retention.finished(at(10), 500);
-        retention.finished(at(20), 1000);
-        assertNull(retention.mayPurge(30, 9000, LETS_GO - 1, 9));
-        assertEquals(at(20), retention.mayPurge(30, 9000, LETS_GO, 9));
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        assertNull(target(30, 9000, LETS_GO - 1, 9));
+        assertEquals(at(20), target(30, 9000, LETS_GO, 9));
     }
 
     @Test
     void shouldKeepTheLogForWhoNeedsItAlsoWhenAskedToPurge() {
-        retention.finished(at(10), 500);
-        retention.finished(at(20), 1000);
-        assertEquals(at(10), retention.newest(0, 15));
-        retention.purged(at(10));
-        assertNull(retention.newest(0, 15));
-        assertEquals(at(20), retention.newest(LETS_GO, 15));
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        assertEquals(at(10), forcedTarget(0, 15));
+        schedule.purged(at(10));
+        assertNull(forcedTarget(0, 15));
+        assertEquals(at(20), forcedTarget(LETS_GO, 15));
     }
 }

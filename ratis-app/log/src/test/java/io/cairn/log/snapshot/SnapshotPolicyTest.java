@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SnapshotPolicyTest {
     private static final long LOG_MAX = 100 * RatisLog.SEGMENT_BYTES;
     private final SnapshotPolicy policy =
-            new SnapshotPolicy(LOG_MAX, Long.MAX_VALUE, 1000, 50, Duration.ofSeconds(10), 2);
+            new SnapshotPolicy(LOG_MAX, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, 1000, 50, Duration.ofSeconds(10));
 
     @ParameterizedTest
     @CsvSource({
@@ -31,7 +31,8 @@ class SnapshotPolicyTest {
 
     @Test
     void shouldBeDueBeforeTheLogHasMoreEntriesThanTheHeapAllows() {
-        SnapshotPolicy small = new SnapshotPolicy(LOG_MAX, 40, 1000, 50, Duration.ofSeconds(10), 2);
+        SnapshotPolicy small =
+                new SnapshotPolicy(LOG_MAX, RatisLog.SEGMENT_BYTES, 40, 1000, 50, Duration.ofSeconds(10));
         assertFalse(small.isDue(0, 19, Duration.ZERO));
         assertTrue(small.isDue(0, 20, Duration.ZERO));
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.Transfer;
 import io.cairn.log.apply.AppliedEntries;
 import io.cairn.log.peer.PeerCalls;
@@ -16,7 +17,6 @@ import io.cairn.log.proto.ChunkResponse;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.raft.ScriptedLog;
-import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
@@ -71,7 +71,7 @@ class SnapshotTransferTest {
         leader.put();
         leaderSnapshots = SnapshotStore.open(directory.resolve("leader/checkpoints"), 1);
         takeSnapshot();
-        outgoing = new OutgoingTransfers(leaderSnapshots, id -> followerCommit, () -> true);
+        outgoing = new OutgoingTransfers(leaderSnapshots::newestIndex, id -> followerCommit, () -> true, Clock.SYSTEM);
         unsent = new Unsent(leaderSnapshots);
         sender = new SnapshotService(leaderSnapshots, outgoing, "n2", 0, () -> 1, unsent);
         sender.register(service);
@@ -82,10 +82,10 @@ class SnapshotTransferTest {
                 follower.store(),
                 follower.progress(),
                 NoLog.in(directory.resolve("log")),
-                new SnapshotPolicy(1 << 30, Long.MAX_VALUE, 1 << 20, 1 << 20, Duration.ofDays(1), 2),
+                AlwaysMine.alone(follower.progress()),
                 () -> 9,
                 (what, cause) -> stops.add(what),
-                AlwaysMine.ALONE);
+                micros -> {});
         PeerCalls calls = new PeerCalls(this::carry, 1, () -> 9, Long::toString);
         SnapshotFetcher.Receiver me = new SnapshotFetcher.Receiver(1, "n1", new ScriptedLog(), () -> Long.MAX_VALUE);
         fetcher = new SnapshotFetcher(directory.resolve("follower/incoming"), me, calls, snapshotter);
@@ -264,7 +264,7 @@ class SnapshotTransferTest {
         failAfter = Integer.MAX_VALUE;
         assertEquals(new Position(1, 4), fetch(3));
         assertEquals(
-                List.of(4L), outgoing.now().stream().map(LogHolds.Hold::index).toList());
+                List.of(4L), outgoing.holds().stream().map(LogHolds.Hold::index).toList());
     }
 
     @Test

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.apply.AppliedEntries;
 import io.cairn.log.ratis.RatisLog;
-import io.cairn.log.snapshot.SnapshotCoordination.LogHolds;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import io.cairn.statemachine.snapshot.Snapshot;
@@ -47,6 +47,7 @@ class SnapshotterTest {
     private AppliedEntries entries;
     private SnapshotStore snapshots;
     private LogOnDisk log;
+    private SnapshotSchedule schedule;
     private Snapshotter snapshotter;
     private volatile boolean installBegins;
     private volatile List<LogHolds.Hold> holds = List.of();
@@ -68,15 +69,18 @@ class SnapshotterTest {
     }
 
     private void start(long everyBytes, long everyEntries, Duration every) {
+        SnapshotPolicy policy =
+                new SnapshotPolicy(LOG_MAX, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, everyBytes, everyEntries, every);
+        schedule = new SnapshotSchedule(policy, entries.progress().lastIncluded(), turns, () -> holds, Clock.SYSTEM);
         snapshotter = new Snapshotter(
                 snapshots,
                 entries.store(),
                 entries.progress(),
                 log,
-                new SnapshotPolicy(LOG_MAX, Long.MAX_VALUE, everyBytes, everyEntries, every, 2),
+                schedule,
                 this::clusterId,
                 (what, cause) -> stops.add(what),
-                new SnapshotCoordination(turns, () -> holds, new WriteThrottle(), heldUp::add));
+                heldUp::add);
         snapshotter.start();
     }
 
@@ -211,14 +215,14 @@ class SnapshotterTest {
             log.addFile(applied + i, applied + i);
         }
         start(NEVER, NEVER, NOT_TODAY);
-        await("a look", () -> snapshotter.logBytes() == 7 * RatisLog.SEGMENT_BYTES);
-        assertFalse(snapshotter.logFull());
+        await("a look", () -> schedule.logBytes() == 7 * RatisLog.SEGMENT_BYTES);
+        assertFalse(schedule.isLogFull());
         log.addFile(applied + 7, applied + 7);
-        await("writes are refused", snapshotter::logFull);
+        await("writes are refused", schedule::isLogFull);
         assertNoneNewerThan(0);
         entries.put();
         awaitClaim(applied + 1);
-        await("writes are taken again", () -> !snapshotter.logFull());
+        await("writes are taken again", () -> !schedule.isLogFull());
         assertEquals(applied + 2, log.files().firstIndex(), "the log behind the snapshot is gone");
     }
 
@@ -233,7 +237,7 @@ class SnapshotterTest {
         start(NEVER, NEVER, NOT_TODAY);
         entries.put();
 
-        await("the purge succeeds", () -> log.failingPurges.get() < 0 && !snapshotter.logFull());
+        await("the purge succeeds", () -> log.failingPurges.get() < 0 && !schedule.isLogFull());
         assertEquals(applied + 2, firstIndex());
     }
 
@@ -326,7 +330,7 @@ class SnapshotterTest {
     @Test
     void shouldStopThePeerWhenTheLogIsGone() throws Exception {
         start(NEVER, NEVER, NOT_TODAY);
-        await("a look", () -> snapshotter.logBytes() == 0);
+        await("a look", () -> schedule.logBytes() == 0);
         TimeUnit.MILLISECONDS.sleep(WHILE_MILLIS);
         assertEquals(List.of(), stops);
         log.delete();

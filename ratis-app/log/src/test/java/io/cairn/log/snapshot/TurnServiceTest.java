@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerService;
-import io.cairn.log.snapshot.SnapshotCoordination.Turns;
+import io.cairn.log.snapshot.SnapshotSchedule.Turns;
 import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +31,7 @@ class TurnServiceTest {
 
     private TurnService of(long id) {
         PeerCalls calls = new PeerCalls(this::carry, id, () -> 9, Long::toString);
-        return new TurnService(id, new Three(id), calls);
+        return new TurnService(id, new Three(id), calls, Clock.SYSTEM);
     }
 
     private CompletableFuture<byte[]> carry(String address, byte[] bytes, Duration timeout, boolean quick) {
@@ -61,7 +62,7 @@ class TurnServiceTest {
         }
 
         @Override
-        public boolean answers(long peer) {
+        public boolean isResponsive(long peer) {
             return true;
         }
     }
@@ -69,7 +70,7 @@ class TurnServiceTest {
     private static boolean within(Turns turns, Duration patience) throws InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
         while (System.nanoTime() - deadline < 0) {
-            if (turns.mine()) {
+            if (turns.tryAcquire()) {
                 return true;
             }
             TimeUnit.MILLISECONDS.sleep(10);
@@ -91,14 +92,14 @@ class TurnServiceTest {
         assertTrue(notYet(leader));
         assertTrue(soon(second));
         assertTrue(notYet(third));
-        second.over();
+        second.release();
         assertTrue(notYet(leader));
         assertTrue(soon(third));
         assertTrue(notYet(leader));
-        third.over();
+        third.release();
         assertTrue(soon(leader));
         assertTrue(notYet(second));
-        leader.over();
+        leader.release();
         assertTrue(soon(second));
     }
 
@@ -108,7 +109,7 @@ class TurnServiceTest {
         long begin = System.nanoTime();
         assertTrue(soon(second));
         assertTrue(System.nanoTime() - begin >= TransferLimits.TURN_SILENCE_MAX.toNanos(), "took it early");
-        second.over();
+        second.release();
         assertTrue(notYet(second), "the next one waits again");
     }
 

@@ -13,24 +13,24 @@ class WriteThrottleTest {
 
     @Test
     void shouldHoldNothingUpWhileNobodyWasOutrun() {
-        assertEquals(0, throttle.holdNanos(MIB));
-        throttle.poll(0, -1);
-        assertEquals(0, throttle.holdNanos(MIB));
+        assertEquals(0, throttle.delayNanos(MIB));
+        throttle.update(0, -1);
+        assertEquals(0, throttle.delayNanos(MIB));
     }
 
     @Test
     void shouldMakeTheRoomLastTwiceAsLongAsItIsNeeded() {
-        throttle.poll(25 * MIB, 10_000);
-        assertEquals(TimeUnit.MILLISECONDS.toNanos(1000), throttle.holdNanos(MIB), "25 MiB in 25 s");
-        assertEquals(TimeUnit.MILLISECONDS.toNanos(500), throttle.holdNanos(MIB / 2));
-        throttle.poll(25 * MIB, -1);
-        assertEquals(0, throttle.holdNanos(MIB));
+        throttle.update(25 * MIB, 10_000);
+        assertEquals(TimeUnit.MILLISECONDS.toNanos(1000), throttle.delayNanos(MIB), "25 MiB in 25 s");
+        assertEquals(TimeUnit.MILLISECONDS.toNanos(500), throttle.delayNanos(MIB / 2));
+        throttle.update(25 * MIB, -1);
+        assertEquals(0, throttle.delayNanos(MIB));
     }
 
     @Test
     void shouldHoldNoEntryUpForLong() {
-        throttle.poll(-5, 1_000_000);
-        assertEquals(TimeUnit.SECONDS.toNanos(1), throttle.holdNanos(1000));
+        throttle.update(-5, 1_000_000);
+        assertEquals(TimeUnit.SECONDS.toNanos(1), throttle.delayNanos(1000));
     }
 
     /** Even if the estimate stays off by half, the log never exceeds its space as long as entry sizes are typical. */
@@ -42,9 +42,9 @@ class WriteThrottleTest {
         long nanos = 0;
         while (nanos < TimeUnit.MILLISECONDS.toNanos(2 * needMillis)) {
             long leftMillis = Math.max(0, needMillis - TimeUnit.NANOSECONDS.toMillis(nanos) / 2);
-            throttle.poll(room, leftMillis);
+            throttle.update(room, leftMillis);
             room -= entry;
-            nanos += throttle.holdNanos(entry);
+            nanos += throttle.delayNanos(entry);
         }
         assertTrue(room > 0, "room " + room);
     }

@@ -3,13 +3,13 @@ package io.cairn.log.snapshot;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.snapshot.TurnService.SnapshotSchedule;
+import io.cairn.log.snapshot.TurnService.TurnTable;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SnapshotScheduleTest {
+class TurnTableTest {
     private static final boolean PATIENT = true;
-    private final SnapshotSchedule schedule = new SnapshotSchedule();
+    private final TurnTable schedule = new TurnTable();
 
     @Test
     void shouldGiveAMinorityOfThreeATurn() {
