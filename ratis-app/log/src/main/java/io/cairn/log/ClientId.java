@@ -1,9 +1,8 @@
 package io.cairn.log;
 
-import io.cairn.log.propose.FairQueue;
 import java.net.InetSocketAddress;
 
-/** Whose turn a piece of work uses in a {@link FairQueue}. Compared by value. */
+/** Identifies a client for fair queuing. Compared by value. */
 public sealed interface ClientId {
     /** The program that embeds the peer, or a caller inside the peer. */
     ClientId LOCAL = new Local();

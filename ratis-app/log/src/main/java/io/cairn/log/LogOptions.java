@@ -23,7 +23,7 @@ public record LogOptions(
         InitialCluster cluster,
         SnapshotOptions snapshots,
         MemoryPlan memory,
-        DiskMarks disk,
+        DiskWatermarks disk,
         Duration electionTimeout,
         Duration slowRequest,
         int maxLearners) {

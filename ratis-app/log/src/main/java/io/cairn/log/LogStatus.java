@@ -16,11 +16,11 @@ public record LogStatus(
         SnapshotControl.LogExtent log,
         long commit,
         long applied,
-        SnapshotControl.@Nullable Taken snapshot,
+        SnapshotControl.@Nullable SnapshotMetadata snapshot,
         int toleratedFailures,
         String notReady,
         DiskSpace disk,
-        List<Transfer> transfers) {
+        List<TransferStatus> transfers) {
     public LogStatus {
         transfers = List.copyOf(transfers);
     }

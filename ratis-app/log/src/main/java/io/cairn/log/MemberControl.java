@@ -8,22 +8,22 @@ import java.util.concurrent.CompletableFuture;
 public interface MemberControl {
     /**
      * Completes with a local view that reflects the change, which the caller must close. If this peer is the one
-     * removed, the view may still list it. Fails with {@link MemberRefusal} or {@link UnavailableException}. May complete on an
+     * removed, the view may still list it. Fails with {@link MemberChangeException} or {@link UnavailableException}. May complete on an
      * RPC thread or the apply thread, so callbacks need their own executor.
      */
     CompletableFuture<View> change(MemberChange change);
 
     /** The progress of all Raft participants; empty unless this peer is the leader. */
-    List<FollowerProgress> standings();
+    List<MemberProgress> progress();
 
     /**
      * A participant's progress as seen by the leader.
      *
      * @param id unsigned
-     * @param answers whether it is responsive; if not, it counts as down
+     * @param responsive whether it responded recently; if not, it counts as down
      * @param commit its last reported commit index, or 0 if none
      */
-    record FollowerProgress(long id, boolean voter, boolean answers, long commit) {}
+    record MemberProgress(long id, boolean voter, boolean responsive, long commit) {}
 
     /** A membership change requested by an operator. */
     sealed interface MemberChange {
@@ -54,10 +54,10 @@ public interface MemberControl {
     }
 
     /** A membership change was rejected. */
-    final class MemberRefusal extends RuntimeException {
+    final class MemberChangeException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        /** Names cross the wire between peers: never change one. */
+        /** The names are part of the peer protocol and must not change. */
         public enum Reason {
             ID_EXISTS,
             URL_EXISTS,
@@ -74,7 +74,7 @@ public interface MemberControl {
 
         private final Reason reason;
 
-        public MemberRefusal(Reason reason) {
+        public MemberChangeException(Reason reason) {
             super(reason.name(), null, false, false);
             this.reason = reason;
         }

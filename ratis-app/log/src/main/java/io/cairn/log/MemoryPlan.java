@@ -64,7 +64,7 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
         return 2 * heapBytes + JVM_BYTES;
     }
 
-    /** Requests that were received, wholly or in part, and are not answered yet. */
+    /** Requests that were received, fully or in part, and have no response yet. */
     public long requestBytes() {
         return heapBytes / 8;
     }

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 public interface Proposals {
     /**
      * Completes when this peer has applied the command; fails with {@link UnavailableException}. The future may complete on
-     * the apply thread: dependents must be quick or hop to their own executor.
+     * the apply thread: callbacks must be quick or use their own executor.
      *
-     * @param requester whose turn the command uses. If it cancels before the command is sent, the command is dropped
+     * @param requester the client that the command is queued for. If it cancels before the command is sent, the command is dropped
      */
     CompletableFuture<Outcome> propose(Command command, Requester requester);
 

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 public interface Reads {
     /**
      * A view that holds every write acknowledged before the call, on whichever peer; fails with
-     * {@link UnavailableException}. May complete on a thread of the read barrier: dependents hop to their own executor.
+     * {@link UnavailableException}. May complete on an RPC thread or the apply thread, so callbacks need their own executor.
      */
     CompletableFuture<View> linearizable();
 
     /**
      * The local view, if it includes every write acknowledged up to {@code atMost} ago. If this peer cannot prove that
-     * locally, it asks the leader for up to a second, then fails with {@link TooStale}.
+     * locally, it asks the leader for up to a second, then fails with {@link TooStaleException}.
      */
     CompletableFuture<View> fresh(Duration atMost);
 

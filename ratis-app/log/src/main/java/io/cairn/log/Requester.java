@@ -3,16 +3,16 @@ package io.cairn.log;
 import java.util.function.BooleanSupplier;
 
 /**
- * Who asked for a piece of work that may have to wait.
+ * The origin of a request that may be queued.
  *
- * @param client whose turn the work uses
- * @param cancellation true once nobody waits for the result; called on any thread, and must not block
+ * @param client the client whose fair share the request counts against
+ * @param cancellation true once the caller has abandoned the request; called on any thread, and must not block
  */
 public record Requester(ClientId client, BooleanSupplier cancellation) {
     /** The program that embeds the peer. */
     public static final Requester LOCAL = of(ClientId.LOCAL);
 
-    /** The cluster's own work, such as lease expiry. It goes before the work of all clients. */
+    /** The cluster's own work, such as lease expiry. It has priority over all clients. */
     public static final Requester CLUSTER = of(ClientId.LOCAL);
 
     /** A requester that never cancels. */

@@ -4,34 +4,46 @@ import io.cairn.statemachine.Position;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Snapshots of this peer and the log that they bound. Safe for any thread. */
+/** Snapshots of this peer and the log that they bound. Thread-safe. */
 public interface SnapshotControl {
     /**
-     * @param lastIncluded the log position that the snapshot restores to
+     * A durable snapshot.
+     *
+     * @param lastIncluded the last log entry that it covers
      * @param revision the revision of its state
      * @param bytes total size of its files, including shared ones
      * @param createdMillis wall-clock time since the epoch
      */
-    record Taken(Position lastIncluded, long revision, long bytes, long createdMillis) {}
+    record SnapshotMetadata(Position lastIncluded, long revision, long bytes, long createdMillis) {}
 
     /** The log on disk: first and last index, bytes with preallocation. */
     record LogExtent(long firstIndex, long lastIndex, long bytes) {}
 
     /**
+     * The outcome of {@link #create}.
+     *
      * @param tookMicros time until the snapshot was durable
      * @param gaps apply gaps during that time
+     * @param before the log before the snapshot
+     * @param after the log after the purge
      */
-    record Created(Taken snapshot, long tookMicros, ApplyGaps gaps, LogExtent before, LogExtent after) {}
+    record SnapshotResult(
+            SnapshotMetadata snapshot, long tookMicros, ApplyGaps gaps, LogExtent before, LogExtent after) {}
 
-    /** Some neighbouring log files, and what holds them: "open", "snapshot", "retained", "transfer" or "purging". */
-    record LogPart(LogExtent extent, String heldBy, String why) {}
+    /**
+     * A log segment and why it is still on disk.
+     *
+     * @param heldBy "open", "snapshot", "retained", "transfer" or "purging"
+     * @param reason an explanation for operators
+     */
+    record SegmentStatus(LogExtent extent, String heldBy, String reason) {}
 
-    /** Takes a snapshot now; done when the log has been purged behind it. Fails with {@link UnavailableException}. */
-    CompletableFuture<Created> create();
+    /** Takes a snapshot now; completes when the log has been purged up to it. Fails with {@link UnavailableException}. */
+    CompletableFuture<SnapshotResult> create();
 
     /** Finished snapshots, newest first. */
-    List<Taken> list();
+    List<SnapshotMetadata> list();
 
-    /** Every log file on disk, oldest first, with its reason. */
-    List<LogPart> explainLog();
+    /** Every log segment on disk, oldest first. */
+    List<SegmentStatus> explainLog();
 }

@@ -7,7 +7,7 @@ public final class UnavailableException extends RuntimeException {
     /** Why the request failed. */
     public enum Reason {
         NO_LEADER,
-        /** No answer in time; a write may still be applied later. */
+        /** No response in time; a write may still be applied later. */
         TIMED_OUT,
         /** A write found no leader in time; nothing was done. */
         NOT_SENT,
@@ -16,7 +16,7 @@ public final class UnavailableException extends RuntimeException {
         TOO_MANY_REQUESTS,
         /** The peer is stopping; nothing was done. */
         STOPPED,
-        /** The log is at its bound, or the store at its quota; nothing was done. */
+        /** The log is at its size limit, or the store at its quota; nothing was done. */
         NO_SPACE,
         /** The encoded command is over the limit; nothing was done. */
         TOO_LARGE,

@@ -15,7 +15,7 @@ public interface WriteTrace {
     /** The command was dequeued into a batch of this size. */
     void batched(int commands, int bytes);
 
-    /** A copy of its batch goes to the leader of this term. */
+    /** A copy of its batch was sent to the leader of this term. */
     void sent(long term);
 
     /** A leader accepted a copy. */

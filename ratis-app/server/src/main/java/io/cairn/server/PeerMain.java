@@ -1,7 +1,7 @@
 package io.cairn.server;
 
 import io.cairn.common.HostPort;
-import io.cairn.log.FailStop.Removed;
+import io.cairn.log.FailStop.RemovedException;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.disk.StartSpace;
@@ -126,14 +126,15 @@ public final class PeerMain {
 
     private static void failStop(String what, Throwable cause) {
         if (STOPPED.compareAndSet(false, true)) {
-            boolean fault = !(cause instanceof StartRefusedException) && !(cause instanceof Removed);
+            boolean fault = !(cause instanceof StartRefusedException) && !(cause instanceof RemovedException);
             if (fault) {
                 LOG.error("details of the fault", cause);
             } else {
                 LOG.error("stopped: {}", what);
             }
             System.err.println("cairn: stopped: " + what + (fault ? ": " + cause : ""));
-            Runtime.getRuntime().halt(fault ? EXIT_FAULT : cause instanceof Removed ? EXIT_REMOVED : EXIT_REFUSED);
+            Runtime.getRuntime()
+                    .halt(fault ? EXIT_FAULT : cause instanceof RemovedException ? EXIT_REMOVED : EXIT_REFUSED);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.cairn.common.concurrent;
 
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
 /** A source of time. Thread-safe. */
 public interface Clock {
     /** The clocks of the operating system. */
@@ -20,4 +23,9 @@ public interface Clock {
 
     /** Wall-clock milliseconds since the epoch. May jump in either direction. */
     long currentTimeMillis();
+
+    /** Blocks until this much time has passed on this clock. */
+    default void sleep(Duration time) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(time.toNanos());
+    }
 }

@@ -39,7 +39,14 @@ public final class SimulatedTime implements Clock {
             elapsedNanos = next.atNanos();
             next.action().run();
         }
-        elapsedNanos = end;
+        // A task that slept may have moved the time past the end.
+        elapsedNanos = Math.max(elapsedNanos, end);
+    }
+
+    /** Advances the time instead of blocking. */
+    @Override
+    public void sleep(Duration time) {
+        advance(time);
     }
 
     public Scheduler newScheduler() {

@@ -13,8 +13,9 @@ import io.cairn.api.admin.Standing;
 import io.cairn.api.admin.Transfer;
 import io.cairn.log.ApplyGaps;
 import io.cairn.log.DiskSpace;
-import io.cairn.log.MemberControl.FollowerProgress;
+import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.SnapshotControl;
+import io.cairn.log.TransferStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +33,7 @@ public final class AdminMessages {
                 .build();
     }
 
-    public static Transfer transfer(io.cairn.log.Transfer transfer) {
+    public static Transfer transfer(TransferStatus transfer) {
         return Transfer.newBuilder()
                 .setSending(transfer.sending())
                 .setPeerId(transfer.peer())
@@ -46,7 +47,7 @@ public final class AdminMessages {
                 .build();
     }
 
-    static CreateSnapshotResponse created(SnapshotControl.Created created) {
+    static CreateSnapshotResponse created(SnapshotControl.SnapshotResult created) {
         return CreateSnapshotResponse.newBuilder()
                 .setSnapshot(snapshot(created.snapshot()))
                 .setTookMicros(created.tookMicros())
@@ -69,37 +70,37 @@ public final class AdminMessages {
         return counts;
     }
 
-    static ListSnapshotsResponse list(List<SnapshotControl.Taken> taken) {
+    static ListSnapshotsResponse list(List<SnapshotControl.SnapshotMetadata> taken) {
         ListSnapshotsResponse.Builder response = ListSnapshotsResponse.newBuilder();
         taken.forEach(one -> response.addSnapshots(snapshot(one)));
         return response.build();
     }
 
-    static ExplainLogResponse log(List<SnapshotControl.LogPart> parts, long maxBytes) {
+    static ExplainLogResponse log(List<SnapshotControl.SegmentStatus> parts, long maxBytes) {
         ExplainLogResponse.Builder response = ExplainLogResponse.newBuilder().setMaxBytes(maxBytes);
-        for (SnapshotControl.LogPart part : parts) {
+        for (SnapshotControl.SegmentStatus part : parts) {
             response.addParts(LogPart.newBuilder()
                     .setExtent(extent(part.extent()))
                     .setHeldBy(part.heldBy())
-                    .setWhy(part.why()));
+                    .setWhy(part.reason()));
         }
         return response.build();
     }
 
-    static ListStandingsResponse standings(List<FollowerProgress> standings, long commit) {
+    static ListStandingsResponse standings(List<MemberProgress> standings, long commit) {
         ListStandingsResponse.Builder response =
                 ListStandingsResponse.newBuilder().setCommit(commit);
-        for (FollowerProgress progress : standings) {
+        for (MemberProgress progress : standings) {
             response.addStandings(Standing.newBuilder()
                     .setId(progress.id())
                     .setVoter(progress.voter())
-                    .setAnswers(progress.answers())
+                    .setAnswers(progress.responsive())
                     .setCommit(progress.commit()));
         }
         return response.build();
     }
 
-    private static Snapshot snapshot(SnapshotControl.Taken taken) {
+    private static Snapshot snapshot(SnapshotControl.SnapshotMetadata taken) {
         return Snapshot.newBuilder()
                 .setTerm(taken.lastIncluded().term())
                 .setIndex(taken.lastIncluded().index())

@@ -120,7 +120,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void listStandings(ListStandingsRequest request, StreamObserver<ListStandingsResponse> call) {
         replies.soon(
                 call,
-                () -> AdminMessages.standings(members.standings(), peer.status().getCommit()));
+                () -> AdminMessages.standings(members.progress(), peer.status().getCommit()));
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.log.LogOptions;
 import io.cairn.log.LogStatus;
 import io.cairn.log.Replica;
-import io.cairn.log.SnapshotControl.Taken;
+import io.cairn.log.SnapshotControl.SnapshotMetadata;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -48,7 +48,7 @@ public record ReplicaInfo(Replica replica, LogOptions options, BooleanSupplier s
     @Override
     public PeerStatusResponse status() {
         LogStatus status = replica.status();
-        Taken snapshot = status.snapshot();
+        SnapshotMetadata snapshot = status.snapshot();
         String reason = status.notReady().isEmpty() && !serves.getAsBoolean()
                 ? "does not serve clients yet, or no longer"
                 : status.notReady();

@@ -4,8 +4,8 @@ import io.cairn.etcd.rpc.Audit;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.log.MemberControl;
-import io.cairn.log.MemberControl.FollowerProgress;
 import io.cairn.log.MemberControl.MemberChange;
+import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.Reads;
 import io.cairn.statemachine.command.RequiredPermission;
 import io.cairn.statemachine.store.View;
@@ -45,7 +45,7 @@ public final class AuthorizedMembers implements MemberControl {
     }
 
     @Override
-    public List<FollowerProgress> standings() {
-        return members.standings();
+    public List<MemberProgress> progress() {
+        return members.progress();
     }
 }

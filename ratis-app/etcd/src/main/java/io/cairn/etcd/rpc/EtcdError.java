@@ -1,6 +1,6 @@
 package io.cairn.etcd.rpc;
 
-import io.cairn.log.MemberControl.MemberRefusal;
+import io.cairn.log.MemberControl.MemberChangeException;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.command.Outcome;
 import io.grpc.Metadata;
@@ -155,7 +155,7 @@ public enum EtcdError {
         };
     }
 
-    static EtcdError of(MemberRefusal.Reason reason) {
+    static EtcdError of(MemberChangeException.Reason reason) {
         return switch (reason) {
             case ID_EXISTS -> MEMBER_ID_EXISTS;
             case URL_EXISTS -> PEER_URL_EXISTS;

@@ -2,7 +2,7 @@ package io.cairn.etcd.rpc;
 
 import io.cairn.common.LogThrottle;
 import io.cairn.etcd.budget.SpoolException;
-import io.cairn.log.MemberControl.MemberRefusal;
+import io.cairn.log.MemberControl.MemberChangeException;
 import io.cairn.log.Reads.TooStaleException;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.FaultException;
@@ -42,7 +42,7 @@ public final class Failures {
         if (cause instanceof TooStaleException stale) {
             return Status.UNAVAILABLE.withDescription(stale.getMessage()).asRuntimeException();
         }
-        if (cause instanceof MemberRefusal refusal) {
+        if (cause instanceof MemberChangeException refusal) {
             return EtcdError.of(refusal.reason()).exception();
         }
         if (cause instanceof RejectedExecutionException) {

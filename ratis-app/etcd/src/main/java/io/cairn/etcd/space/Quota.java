@@ -98,7 +98,7 @@ public final class Quota implements Proposals, AutoCloseable {
         long growth = Growth.of(command);
         if (growth > 0) {
             // Check the disk too, because raising the alarm takes a moment.
-            if (inputs.disk().refuses()
+            if (inputs.disk().rejectsWrites()
                     || inputs.alarms().get().stream().anyMatch(a -> a.type() == Alarm.Type.NOSPACE)) {
                 return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
             }
@@ -144,7 +144,7 @@ public final class Quota implements Proposals, AutoCloseable {
                 .orElse(null);
         boolean full = wanting || rule.isFull(used, 0);
         wanting = false;
-        if (own == null && (full || inputs.disk().refuses())) {
+        if (own == null && (full || inputs.disk().rejectsWrites())) {
             raise(full);
         } else if (own != null && own.automatic()) {
             giveSpaceBack();
@@ -183,7 +183,7 @@ public final class Quota implements Proposals, AutoCloseable {
             nextReclaim = System.nanoTime() + Math.max(RECLAIM_INTERVAL.toNanos(), RECLAIM_PAUSE * took);
             used = inputs.size().bytes();
         }
-        if (rule.isClear(used) && !inputs.disk().refuses()) {
+        if (rule.isClear(used) && !inputs.disk().rejectsWrites()) {
             LOG.warn(
                     "the store has {} bytes of {} again, and the disk has room: clearing the alarm",
                     used,
@@ -198,8 +198,8 @@ public final class Quota implements Proposals, AutoCloseable {
      * must have room for that, and there must be something to gain.
      */
     private boolean mayReclaim() {
-        return inputs.disk().has(FILES_TWICE * inputs.size().bytesOnDisk())
-                && (inputs.disk().refuses()
+        return inputs.disk().hasFree(FILES_TWICE * inputs.size().bytesOnDisk())
+                && (inputs.disk().rejectsWrites()
                         ? inputs.compacted().getAsLong() != reclaimedRevision
                         : !rule.isClear(used));
     }

@@ -25,9 +25,9 @@ import io.cairn.api.admin.Transfer;
 import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.log.ApplyGaps;
-import io.cairn.log.MemberControl.FollowerProgress;
 import io.cairn.log.MemberControl.MemberChange;
-import io.cairn.log.MemberControl.MemberRefusal;
+import io.cairn.log.MemberControl.MemberChangeException;
+import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.BackupNote;
@@ -110,7 +110,7 @@ class AdminServiceTest {
         assertEquals(ReplaceMemberResponse.getDefaultInstance(), server.admin().replaceMember(request));
         assertEquals(new MemberChange.Replace(-3, 4), server.peer.changes.poll());
         server.peer.assertNoViewLeft();
-        server.peer.changeFails = new MemberRefusal(MemberRefusal.Reason.NOT_IN_SYNC);
+        server.peer.changeFails = new MemberChangeException(MemberChangeException.Reason.NOT_IN_SYNC);
         StatusRuntimeException refused =
                 assertThrows(StatusRuntimeException.class, () -> server.admin().replaceMember(request));
         assertEquals(
@@ -121,7 +121,7 @@ class AdminServiceTest {
     @Test
     void shouldListHowMembersStandWithTheLeader() {
         server.peer.standings =
-                List.of(new FollowerProgress(-1, true, true, 100), new FollowerProgress(2, false, false, 7));
+                List.of(new MemberProgress(-1, true, true, 100), new MemberProgress(2, false, false, 7));
         ListStandingsResponse list = server.admin().listStandings(ListStandingsRequest.getDefaultInstance());
         assertEquals(100, list.getCommit());
         assertEquals(-1, list.getStandings(0).getId());
@@ -144,10 +144,10 @@ class AdminServiceTest {
     void shouldCreateASnapshot() {
         SnapshotControl.LogExtent before = new SnapshotControl.LogExtent(1, 100, 900);
         SnapshotControl.LogExtent after = new SnapshotControl.LogExtent(81, 100, 200);
-        SnapshotControl.Taken taken = new SnapshotControl.Taken(new Position(7, 99), 42, 777, 5);
+        SnapshotControl.SnapshotMetadata taken = new SnapshotControl.SnapshotMetadata(new Position(7, 99), 42, 777, 5);
         ApplyGaps gaps = new ApplyGaps(List.of(3L, 2L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 1L), 2_000_012);
         server.peer.created =
-                CompletableFuture.completedFuture(new SnapshotControl.Created(taken, 1234, gaps, before, after));
+                CompletableFuture.completedFuture(new SnapshotControl.SnapshotResult(taken, 1234, gaps, before, after));
         CreateSnapshotResponse response = server.admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance());
         assertEquals(
                 Snapshot.newBuilder()

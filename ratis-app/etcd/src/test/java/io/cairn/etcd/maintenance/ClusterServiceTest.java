@@ -14,8 +14,8 @@ import io.cairn.api.etcd.MemberUpdateRequest;
 import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.log.MemberControl.MemberChange;
-import io.cairn.log.MemberControl.MemberRefusal;
-import io.cairn.log.MemberControl.MemberRefusal.Reason;
+import io.cairn.log.MemberControl.MemberChangeException;
+import io.cairn.log.MemberControl.MemberChangeException.Reason;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Member;
 import java.util.List;
@@ -159,7 +159,7 @@ class ClusterServiceTest {
                         "UNKNOWN etcdserver: re-configuration failed due to not enough started members",
                 Reason.UNHEALTHY, "UNAVAILABLE etcdserver: unhealthy cluster");
         for (Reason reason : Reason.values()) {
-            peer.changeFails = new MemberRefusal(reason);
+            peer.changeFails = new MemberChangeException(reason);
             assertEquals(texts.get(reason), error(() -> server.cluster().memberAdd(add("http://h:1"))));
         }
         peer.changeFails = new UnavailableException(UnavailableException.Reason.NO_LEADER);

@@ -34,8 +34,8 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.UserAddOptions;
 import io.cairn.log.LeaderTransfer;
-import io.cairn.log.MemberControl.MemberRefusal;
-import io.cairn.log.MemberControl.MemberRefusal.Reason;
+import io.cairn.log.MemberControl.MemberChangeException;
+import io.cairn.log.MemberControl.MemberChangeException.Reason;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.command.Outcome;
 import io.grpc.Metadata;
@@ -307,7 +307,7 @@ class ErrorTableTest {
 
     private static Row refused(String expected, Reason reason) {
         return row(expected, t -> {
-            t.run.server.peer.changeFails = new MemberRefusal(reason);
+            t.run.server.peer.changeFails = new MemberChangeException(reason);
             t.addMember("http://h:1");
         });
     }

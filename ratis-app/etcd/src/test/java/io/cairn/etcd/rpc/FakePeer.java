@@ -15,13 +15,13 @@ import io.cairn.log.ClientId;
 import io.cairn.log.DiskSpace;
 import io.cairn.log.LeaderTransfer;
 import io.cairn.log.MemberControl;
-import io.cairn.log.MemberControl.FollowerProgress;
 import io.cairn.log.MemberControl.MemberChange;
+import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.Proposals;
 import io.cairn.log.Reads;
 import io.cairn.log.Requester;
 import io.cairn.log.SnapshotControl;
-import io.cairn.log.Transfer;
+import io.cairn.log.TransferStatus;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupNote;
@@ -95,10 +95,10 @@ public final class FakePeer
 
     public volatile Function<Command, CompletableFuture<Outcome>> onPropose = command -> new CompletableFuture<>();
     public volatile Function<Object, Object> onRead = what -> new Outcome.Range(REVISION, List.of(), false, 0);
-    public volatile List<FollowerProgress> standings = List.of();
+    public volatile List<MemberProgress> standings = List.of();
     public volatile CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
     public volatile CompletableFuture<Void> deleted = CompletableFuture.completedFuture(null);
-    public volatile CompletableFuture<Created> created = new CompletableFuture<>();
+    public volatile CompletableFuture<SnapshotResult> created = new CompletableFuture<>();
     public volatile List<Member> members = List.of();
     public final Queue<Long> transferred = new ConcurrentLinkedQueue<>();
     public volatile LeaderTransfer.Result transfer = LeaderTransfer.Result.DONE;
@@ -187,7 +187,7 @@ public final class FakePeer
     }
 
     @Override
-    public List<FollowerProgress> standings() {
+    public List<MemberProgress> progress() {
         return standings;
     }
 
@@ -294,23 +294,23 @@ public final class FakePeer
                 .setReady(notReady.isEmpty())
                 .setReason(notReady)
                 .setDisk(AdminMessages.disk(new DiskSpace(5000, 9000, 32, DiskSpace.Level.LOW)))
-                .addTransfers(AdminMessages.transfer(new Transfer(true, 2, "n2", 80, 370, 1000, 100, 70)))
+                .addTransfers(AdminMessages.transfer(new TransferStatus(true, 2, "n2", 80, 370, 1000, 100, 70)))
                 .build();
     }
 
     @Override
-    public CompletableFuture<Created> create() {
+    public CompletableFuture<SnapshotResult> create() {
         return created;
     }
 
     @Override
-    public List<Taken> list() {
-        return List.of(new Taken(new Position(3, 80), 40, 512, 1_700_000_000_000L));
+    public List<SnapshotMetadata> list() {
+        return List.of(new SnapshotMetadata(new Position(3, 80), 40, 512, 1_700_000_000_000L));
     }
 
     @Override
-    public List<LogPart> explainLog() {
-        return List.of(new LogPart(new LogExtent(81, 101, 1000), "open", "being written"));
+    public List<SegmentStatus> explainLog() {
+        return List.of(new SegmentStatus(new LogExtent(81, 101, 1000), "open", "being written"));
     }
 
     private final class FakeView implements View {

@@ -65,12 +65,12 @@ class QuotaTest {
 
     private final DiskHeadroom disk = new DiskHeadroom() {
         @Override
-        public boolean refuses() {
+        public boolean rejectsWrites() {
             return diskRefuses;
         }
 
         @Override
-        public boolean has(long bytes) {
+        public boolean hasFree(long bytes) {
             return diskFree >= bytes;
         }
     };

@@ -3,7 +3,7 @@ package io.cairn.log.application;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.log.FailStop;
-import io.cairn.log.FailStop.Diverged;
+import io.cairn.log.FailStop.DivergedException;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.proto.DigestsRequest;
 import io.cairn.log.proto.DigestsResponse;
@@ -105,7 +105,7 @@ public final class DeterminismCheck implements AutoCloseable {
                 + " Fix it and keep this data directory. If the other members serve clients, start this peer on an empty one;"
                 + " if a majority has stopped, restore a backup";
         // Stopping writes to the disk, which the scheduler must not wait for.
-        DaemonThreads.start("diverged", () -> failStop.stop(why, new Diverged(why)));
+        DaemonThreads.start("diverged", () -> failStop.stop(why, new DivergedException(why)));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.cairn.log.apply;
 
 import io.cairn.log.FailStop;
-import io.cairn.log.FailStop.Removed;
+import io.cairn.log.FailStop.RemovedException;
 import io.cairn.log.ReplicatedLog;
 import io.cairn.log.raft.LogConsumer;
 import io.cairn.statemachine.Configuration;
@@ -183,7 +183,7 @@ public final class Applier implements LogConsumer {
     @Override
     public void removed() {
         if (!stopping) {
-            Removed cause = new Removed();
+            RemovedException cause = new RemovedException();
             failStop.stop(String.valueOf(cause.getMessage()), cause);
         }
     }

@@ -1,8 +1,8 @@
 package io.cairn.log.bootstrap;
 
 import io.cairn.log.FailStop;
-import io.cairn.log.FailStop.Diverged;
-import io.cairn.log.FailStop.Removed;
+import io.cairn.log.FailStop.DivergedException;
+import io.cairn.log.FailStop.RemovedException;
 import io.cairn.statemachine.FaultException;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -16,9 +16,9 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
     public void stop(String what, Throwable cause) {
         String said = what;
         try {
-            if (cause instanceof Removed) {
+            if (cause instanceof RemovedException) {
                 directory.removed();
-            } else if (cause instanceof Diverged) {
+            } else if (cause instanceof DivergedException) {
                 directory.diverged(what);
             } else if (isDamage(cause)) {
                 said = "the store is damaged; the next start gets what it needs from this peer's other files or from"

@@ -96,12 +96,12 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     @Override
-    public boolean refuses() {
+    public boolean rejectsWrites() {
         return needed;
     }
 
     @Override
-    public boolean has(long bytes) {
+    public boolean hasFree(long bytes) {
         return space.get().freeBytes() >= bytes;
     }
 

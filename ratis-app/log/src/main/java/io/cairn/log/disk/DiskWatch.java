@@ -1,9 +1,9 @@
 package io.cairn.log.disk;
 
 import io.cairn.common.concurrent.DaemonThreads;
-import io.cairn.log.DiskMarks;
 import io.cairn.log.DiskSpace;
 import io.cairn.log.DiskSpace.Level;
+import io.cairn.log.DiskWatermarks;
 import io.cairn.log.FailStop;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.disk.FreeSpace.DirectoryDisk;
@@ -74,7 +74,8 @@ public final class DiskWatch implements AutoCloseable {
      * @param applied index of the last entry that changed the state: without a newer one a snapshot frees no space
      * @throws IOException if the reserve of an earlier run cannot be read or deleted
      */
-    public DiskWatch(DiskMarks marks, Path dataDir, SnapshotControl snapshots, LongSupplier applied, FailStop failStop)
+    public DiskWatch(
+            DiskWatermarks marks, Path dataDir, SnapshotControl snapshots, LongSupplier applied, FailStop failStop)
             throws IOException {
         this(
                 marks,
@@ -86,7 +87,7 @@ public final class DiskWatch implements AutoCloseable {
     }
 
     DiskWatch(
-            DiskMarks marks,
+            DiskWatermarks marks,
             FreeSpace disk,
             Reserve reserve,
             SnapshotControl snapshots,
@@ -195,7 +196,7 @@ public final class DiskWatch implements AutoCloseable {
     private void tell(Level now, boolean worse) {
         long free = mib(space.freeBytes());
         long total = mib(space.totalBytes());
-        DiskMarks marks = rule.marks();
+        DiskWatermarks marks = rule.marks();
         switch (now) {
             case OK -> LOG.info("the disk has room again: {} of {} MiB are free", free, total);
             case LOW -> LOG.warn("the disk is low: {} of {} MiB are free", free, total);

@@ -1,10 +1,10 @@
 package io.cairn.log.disk;
 
-import io.cairn.log.DiskMarks;
 import io.cairn.log.DiskSpace.Level;
+import io.cairn.log.DiskWatermarks;
 
 /** Maps free space to a level. */
-record LevelRule(DiskMarks marks) {
+record LevelRule(DiskWatermarks marks) {
     /** Hysteresis: leaving a level takes an extra 1/n of its mark, or the level would flap with every write. */
     private static final int CLEAR_PART = 4;
 

@@ -1,6 +1,6 @@
 package io.cairn.log.disk;
 
-import io.cairn.log.DiskMarks;
+import io.cairn.log.DiskWatermarks;
 import io.cairn.log.disk.FreeSpace.DirectoryDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,20 +12,20 @@ import java.nio.file.Path;
  */
 public final class TransferSpace {
     private final FreeSpace disk;
-    private final DiskMarks marks;
+    private final DiskWatermarks marks;
     private final Path reserve;
 
-    private TransferSpace(FreeSpace disk, DiskMarks marks, Path dataDir) {
+    private TransferSpace(FreeSpace disk, DiskWatermarks marks, Path dataDir) {
         this.disk = disk;
         this.marks = marks;
         this.reserve = dataDir.resolve(Reserve.NAME);
     }
 
-    public static TransferSpace of(DiskMarks marks, Path dataDir) {
+    public static TransferSpace of(DiskWatermarks marks, Path dataDir) {
         return of(DirectoryDisk.of(dataDir), marks, dataDir);
     }
 
-    static TransferSpace of(FreeSpace disk, DiskMarks marks, Path dataDir) {
+    static TransferSpace of(FreeSpace disk, DiskWatermarks marks, Path dataDir) {
         return new TransferSpace(disk, marks, dataDir);
     }
 

@@ -1,9 +1,9 @@
 package io.cairn.log.membership;
 
-import io.cairn.log.MemberControl.FollowerProgress;
 import io.cairn.log.MemberControl.MemberChange;
-import io.cairn.log.MemberControl.MemberRefusal;
-import io.cairn.log.MemberControl.MemberRefusal.Reason;
+import io.cairn.log.MemberControl.MemberChangeException;
+import io.cairn.log.MemberControl.MemberChangeException.Reason;
+import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.Proposals;
 import io.cairn.log.Requester;
 import io.cairn.log.UnavailableException;
@@ -74,7 +74,7 @@ final class LeaderMembers {
 
     /**
      * @return an index at which the change is visible
-     * @throws MemberRefusal if etcd would reject the change
+     * @throws MemberChangeException if etcd would reject the change
      * @throws PeerRefusal if nothing changed and a retry, later or on another peer, may succeed
      * @throws UnavailableException if the outcome is unknown
      */
@@ -100,13 +100,13 @@ final class LeaderMembers {
     }
 
     /** Any thread. */
-    List<FollowerProgress> standings() {
+    List<MemberProgress> progress() {
         if (!log.leadsReady()) {
             return List.of();
         }
         long self = log.leader();
         return log.configuration().current().stream()
-                .map(p -> new FollowerProgress(
+                .map(p -> new MemberProgress(
                         p.id(),
                         p.voter(),
                         p.id() == self || log.silentMillis(p.id()) <= aliveMillis,
@@ -159,7 +159,7 @@ final class LeaderMembers {
         return configuration.current().stream()
                 .filter(p -> p.id() == id)
                 .findFirst()
-                .orElseThrow(() -> new MemberRefusal(Reason.NOT_FOUND));
+                .orElseThrow(() -> new MemberChangeException(Reason.NOT_FOUND));
     }
 
     /** A leader that removed itself could not ensure that the others learn of the change. */
@@ -167,7 +167,7 @@ final class LeaderMembers {
         Participant successor = now.current().stream()
                 .filter(p -> p.voter() && p.id() != log.leader() && log.silentMillis(p.id()) <= aliveMillis)
                 .findFirst()
-                .orElseThrow(() -> new MemberRefusal(Reason.UNHEALTHY));
+                .orElseThrow(() -> new MemberChangeException(Reason.UNHEALTHY));
         LOG.info("handing leadership to {} before leaving", hex(successor.id()));
         await(log.transfer(successor.id(), STEP_TIMEOUT).exceptionally(LeaderMembers::notMoved));
         throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "leads no longer");
@@ -240,18 +240,18 @@ final class LeaderMembers {
         Member row = members().stream()
                 .filter(m -> m.id() == id)
                 .findFirst()
-                .orElseThrow(() -> new MemberRefusal(Reason.NOT_FOUND));
+                .orElseThrow(() -> new MemberChangeException(Reason.NOT_FOUND));
         Configuration now = log.configuration();
         if (!now.includes(id)) {
-            throw new MemberRefusal(row.voter() ? Reason.NOT_A_LEARNER : Reason.NOT_IN_SYNC);
+            throw new MemberChangeException(row.voter() ? Reason.NOT_A_LEARNER : Reason.NOT_IN_SYNC);
         }
         Participant learner = participant(now, id);
         if (learner.voter()) {
-            throw new MemberRefusal(Reason.NOT_A_LEARNER);
+            throw new MemberChangeException(Reason.NOT_A_LEARNER);
         }
         boolean inSync = log.silentMillis(id) <= aliveMillis && log.commitOf(id) >= IN_SYNC * log.commit();
         if (!inSync || row.name().isEmpty()) {
-            throw new MemberRefusal(Reason.NOT_IN_SYNC);
+            throw new MemberChangeException(Reason.NOT_IN_SYNC);
         }
         return learner;
     }
@@ -265,10 +265,10 @@ final class LeaderMembers {
         Outcome outcome = await(proposals.propose(command, Requester.CLUSTER));
         if (outcome instanceof Outcome.Rejected rejected) {
             throw switch (rejected.reason()) {
-                case MEMBER_ID_EXISTS -> new MemberRefusal(Reason.ID_EXISTS);
-                case PEER_URL_EXISTS -> new MemberRefusal(Reason.URL_EXISTS);
-                case TOO_MANY_LEARNERS -> new MemberRefusal(Reason.TOO_MANY_LEARNERS);
-                case MEMBER_NOT_FOUND -> new MemberRefusal(Reason.NOT_FOUND);
+                case MEMBER_ID_EXISTS -> new MemberChangeException(Reason.ID_EXISTS);
+                case PEER_URL_EXISTS -> new MemberChangeException(Reason.URL_EXISTS);
+                case TOO_MANY_LEARNERS -> new MemberChangeException(Reason.TOO_MANY_LEARNERS);
+                case MEMBER_NOT_FOUND -> new MemberChangeException(Reason.NOT_FOUND);
                 // The member joined while the request was in flight; retry.
                 case MEMBER_JOINED -> new PeerRefusal(Refusal.Reason.TOO_BUSY, "the member has just joined");
                 default -> new IllegalStateException("rejected: " + rejected.reason());

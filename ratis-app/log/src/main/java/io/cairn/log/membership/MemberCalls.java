@@ -1,9 +1,9 @@
 package io.cairn.log.membership;
 
 import io.cairn.log.MemberControl;
-import io.cairn.log.MemberControl.FollowerProgress;
 import io.cairn.log.MemberControl.MemberChange;
-import io.cairn.log.MemberControl.MemberRefusal;
+import io.cairn.log.MemberControl.MemberChangeException;
+import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerCalls.PeerRefusal;
@@ -69,8 +69,8 @@ public final class MemberCalls implements MemberControl {
     }
 
     @Override
-    public List<FollowerProgress> standings() {
-        return own.standings();
+    public List<MemberProgress> progress() {
+        return own.progress();
     }
 
     private CompletionStage<Void> seen(MemberChange change, long index) {
@@ -107,14 +107,14 @@ public final class MemberCalls implements MemberControl {
     private static long index(PeerResponse response) {
         MemberChangeResponse answer = response.getMemberChange();
         if (!answer.getRefusal().isEmpty()) {
-            throw new MemberRefusal(MemberRefusal.Reason.valueOf(answer.getRefusal()));
+            throw new MemberChangeException(MemberChangeException.Reason.valueOf(answer.getRefusal()));
         }
         return answer.getIndex();
     }
 
     private Throwable known(Throwable failure) {
         Throwable cause = cause(failure);
-        if (cause instanceof MemberRefusal || cause instanceof UnavailableException) {
+        if (cause instanceof MemberChangeException || cause instanceof UnavailableException) {
             return cause;
         }
         boolean leaderless = cause instanceof PeerRefusal && log.leader() == 0;

@@ -1,9 +1,9 @@
 package io.cairn.log.membership;
 
 import io.cairn.common.concurrent.DaemonThreads;
-import io.cairn.log.MemberControl.FollowerProgress;
 import io.cairn.log.MemberControl.MemberChange;
-import io.cairn.log.MemberControl.MemberRefusal;
+import io.cairn.log.MemberControl.MemberChangeException;
+import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.Proposals;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerCalls.PeerRefusal;
@@ -57,12 +57,12 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
         }
     }
 
-    List<FollowerProgress> standings() {
-        return leader.standings();
+    List<MemberProgress> progress() {
+        return leader.progress();
     }
 
     private static MemberChangeResponse.Builder refusal(Throwable failure) {
-        if (failure.getCause() instanceof MemberRefusal refusal) {
+        if (failure.getCause() instanceof MemberChangeException refusal) {
             return MemberChangeResponse.newBuilder().setRefusal(refusal.reason().name());
         }
         throw failure.getCause() instanceof RuntimeException known ? known : new IllegalStateException(failure);

@@ -1,7 +1,7 @@
 package io.cairn.log.membership;
 
-import io.cairn.log.MemberControl.MemberRefusal;
-import io.cairn.log.MemberControl.MemberRefusal.Reason;
+import io.cairn.log.MemberControl.MemberChangeException;
+import io.cairn.log.MemberControl.MemberChangeException.Reason;
 import io.cairn.log.raft.MemberChanges;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Member;
@@ -20,7 +20,7 @@ record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
         checkStarted(started(0), voters(0) + 1);
         int voters = participants().size();
         if (voters > 1 && alive() < majority(voters + 1)) {
-            throw new MemberRefusal(Reason.UNHEALTHY);
+            throw new MemberChangeException(Reason.UNHEALTHY);
         }
     }
 
@@ -30,11 +30,11 @@ record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
 
     void checkRemove(long id) {
         if (started(id) < majority(voters(id))) {
-            throw new MemberRefusal(Reason.NOT_ENOUGH_STARTED);
+            throw new MemberChangeException(Reason.NOT_ENOUGH_STARTED);
         }
         boolean down = id != log.leader() && log.silentMillis(id) > aliveMillis;
         if (!down && alive() - 1 < majority(participants().size() - 1)) {
-            throw new MemberRefusal(Reason.UNHEALTHY);
+            throw new MemberChangeException(Reason.UNHEALTHY);
         }
     }
 
@@ -43,7 +43,7 @@ record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
         int voters = participants().size();
         boolean answers = id == log.leader() || log.silentMillis(id) <= aliveMillis;
         if (voters > 1 && alive() - (answers ? 1 : 0) < majority(voters)) {
-            throw new MemberRefusal(Reason.UNHEALTHY);
+            throw new MemberChangeException(Reason.UNHEALTHY);
         }
     }
 
@@ -51,7 +51,7 @@ record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
     private static void checkStarted(int started, int voters) {
         boolean second = started == 1 && voters == 2;
         if (!second && started < majority(voters)) {
-            throw new MemberRefusal(Reason.NOT_ENOUGH_STARTED);
+            throw new MemberChangeException(Reason.NOT_ENOUGH_STARTED);
         }
     }
 

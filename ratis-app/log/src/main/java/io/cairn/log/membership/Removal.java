@@ -1,6 +1,6 @@
 package io.cairn.log.membership;
 
-import io.cairn.log.FailStop.Removed;
+import io.cairn.log.FailStop.RemovedException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
@@ -20,9 +20,9 @@ public final class Removal implements PeerService.Call {
     /** Time to send the responses to the leader and to a client that removed this peer. */
     private static final Duration END_AFTER = Duration.ofMillis(500);
 
-    private final Consumer<Removed> end;
+    private final Consumer<RemovedException> end;
 
-    public Removal(Consumer<Removed> end) {
+    public Removal(Consumer<RemovedException> end) {
         this.end = end;
     }
 
@@ -30,7 +30,7 @@ public final class Removal implements PeerService.Call {
     public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
         LOG.warn("{} says that this peer was removed", Long.toHexString(request.getSender()));
         Executor soon = CompletableFuture.delayedExecutor(END_AFTER.toMillis(), TimeUnit.MILLISECONDS);
-        soon.execute(() -> end.accept(new Removed()));
+        soon.execute(() -> end.accept(new RemovedException()));
         return CompletableFuture.completedFuture(
                 PeerResponse.newBuilder().setRemoved(RemovedResponse.getDefaultInstance()));
     }

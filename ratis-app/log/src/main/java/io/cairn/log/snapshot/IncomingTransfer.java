@@ -1,6 +1,6 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.log.Transfer;
+import io.cairn.log.TransferStatus;
 import io.cairn.statemachine.Position;
 
 /**
@@ -20,8 +20,8 @@ record IncomingTransfer(long peer, String peerName, Position lastIncluded, long 
     }
 
     /** Any thread. */
-    Transfer now() {
-        return new Transfer(
+    TransferStatus now() {
+        return new TransferStatus(
                 false,
                 peer,
                 peerName,

@@ -1,6 +1,6 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.log.Transfer;
+import io.cairn.log.TransferStatus;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerCalls.PeerRefusal;
 import io.cairn.log.proto.HoldRequest;
@@ -58,7 +58,7 @@ final class LeaderHold {
     }
 
     private PeerRequest.Builder request(IncomingTransfer receiving, long minIndex) {
-        Transfer now = receiving.now();
+        TransferStatus now = receiving.now();
         return PeerRequest.newBuilder()
                 .setHold(HoldRequest.newBuilder()
                         .setTerm(receiving.lastIncluded().term())

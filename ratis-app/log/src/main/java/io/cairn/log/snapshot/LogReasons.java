@@ -1,7 +1,7 @@
 package io.cairn.log.snapshot;
 
 import io.cairn.log.SnapshotControl.LogExtent;
-import io.cairn.log.SnapshotControl.LogPart;
+import io.cairn.log.SnapshotControl.SegmentStatus;
 import io.cairn.log.ratis.storage.LogFiles.Segment;
 import java.util.Comparator;
 import java.util.List;
@@ -18,24 +18,25 @@ import java.util.Optional;
 record LogReasons(long covered, long reported, List<LogHolds.Hold> holds, long holdLimitBytes) {
     private static final long MIB = 1 << 20;
 
-    LogPart explain(Segment segment) {
+    SegmentStatus explain(Segment segment) {
         LogExtent extent = segment.extent();
         if (segment.open()) {
-            return new LogPart(extent, "open", "the file being written; space is taken in advance");
+            return new SegmentStatus(extent, "open", "the file being written; space is taken in advance");
         }
         if (extent.lastIndex() > covered) {
-            return new LogPart(
+            return new SegmentStatus(
                     extent, "snapshot", "holds entries newer than the newest snapshot, which is at " + covered);
         }
         if (extent.lastIndex() <= reported) {
-            return new LogPart(extent, "purging", "covered by the snapshot at " + reported + "; about to be deleted");
+            return new SegmentStatus(
+                    extent, "purging", "covered by the snapshot at " + reported + "; about to be deleted");
         }
         return holder(extent)
-                .map(hold -> new LogPart(
+                .map(hold -> new SegmentStatus(
                         extent,
                         "transfer",
                         hold.reason() + "; kept until it is there, or the log has " + holdLimitBytes / MIB + " MiB"))
-                .orElse(new LogPart(
+                .orElse(new SegmentStatus(
                         extent,
                         "retained",
                         "kept for followers that lag; goes when the log needs room or at the next snapshot"));

@@ -1,6 +1,6 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.log.Transfer;
+import io.cairn.log.TransferStatus;
 import io.cairn.statemachine.Position;
 import java.time.Duration;
 
@@ -91,8 +91,8 @@ final class OutgoingTransfer {
         return Math.max(transferred.lastIncluded().index(), commit);
     }
 
-    Transfer now(long nanos) {
-        return new Transfer(
+    TransferStatus now(long nanos) {
+        return new TransferStatus(
                 true,
                 peer,
                 peerName,

@@ -1,7 +1,7 @@
 package io.cairn.log.snapshot;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.log.Transfer;
+import io.cairn.log.TransferStatus;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.snapshot.OutgoingTransfer.TransferredSnapshot;
 import io.cairn.statemachine.Position;
@@ -129,7 +129,7 @@ public final class OutgoingTransfers implements LogHolds {
     }
 
     /** The transfers that this peer is currently sending. */
-    public List<Transfer> transfers() {
+    public List<TransferStatus> transfers() {
         long now = clock.nanoTime();
         return byPeer.values().stream()
                 .filter(s -> s.transferred().isOwn() && s.isInProgress())

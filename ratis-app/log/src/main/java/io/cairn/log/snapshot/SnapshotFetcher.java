@@ -1,7 +1,7 @@
 package io.cairn.log.snapshot;
 
 import io.cairn.common.concurrent.DaemonThreads;
-import io.cairn.log.Transfer;
+import io.cairn.log.TransferStatus;
 import io.cairn.log.apply.Applier.Installs;
 import io.cairn.log.apply.Applier.Installs.Fetched;
 import io.cairn.log.peer.PeerCalls;
@@ -269,7 +269,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     }
 
     /** The transfer in progress, or null. Thread-safe. */
-    public @Nullable Transfer transfer() {
+    public @Nullable TransferStatus transfer() {
         return receiver.transfer();
     }
 

@@ -1,6 +1,6 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.log.Transfer;
+import io.cairn.log.TransferStatus;
 import io.cairn.log.peer.PeerCalls.PeerRefusal;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.proto.ChunkResponse;
@@ -203,7 +203,7 @@ final class SnapshotReceiver {
 
     /** The transfer in progress, or null. */
     @Nullable
-    Transfer transfer() {
+    TransferStatus transfer() {
         IncomingTransfer now = receiving;
         return now == null ? null : now.now();
     }

@@ -199,8 +199,8 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
     }
 
     @Override
-    public CompletableFuture<Created> create() {
-        CompletableFuture<Created> created = new CompletableFuture<>();
+    public CompletableFuture<SnapshotResult> create() {
+        CompletableFuture<SnapshotResult> created = new CompletableFuture<>();
         try {
             thread.execute(() -> {
                 try {
@@ -215,7 +215,7 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
         return created;
     }
 
-    private Created createNow() throws IOException {
+    private SnapshotResult createNow() throws IOException {
         LogExtent before = log.extent();
         long start = System.nanoTime();
         Snapshot taken = take();
@@ -234,7 +234,7 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
                 LOG.warn("{}", e.getMessage());
             }
         }
-        return new Created(taken(taken), took / 1000, Objects.requireNonNull(gaps), before, log.extent());
+        return new SnapshotResult(taken(taken), took / 1000, Objects.requireNonNull(gaps), before, log.extent());
     }
 
     /** Ratis deletes files on a thread of its own. */
@@ -255,8 +255,8 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
                 .anyMatch(s -> !s.open() && s.extent().lastIndex() <= index);
     }
 
-    private static Taken taken(Snapshot snapshot) {
-        return new Taken(
+    private static SnapshotMetadata taken(Snapshot snapshot) {
+        return new SnapshotMetadata(
                 snapshot.lastIncluded(),
                 snapshot.manifest().info().revision(),
                 snapshot.bytes(),
@@ -264,12 +264,12 @@ public final class Snapshotter implements SnapshotControl, SnapshotService.Liste
     }
 
     @Override
-    public List<Taken> list() {
+    public List<SnapshotMetadata> list() {
         return snapshots.list().stream().map(Snapshotter::taken).toList();
     }
 
     @Override
-    public List<LogPart> explainLog() {
+    public List<SegmentStatus> explainLog() {
         LogReasons reasons =
                 schedule.reasons(snapshots.newestIndex(), progress.reported().index());
         try {

@@ -4,7 +4,7 @@ import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.log.FailStop;
 import io.cairn.log.LogOptions;
-import io.cairn.log.Transfer;
+import io.cairn.log.TransferStatus;
 import io.cairn.log.apply.ApplyProgress;
 import io.cairn.log.metrics.LogMetrics;
 import io.cairn.log.metrics.TransferGauges;
@@ -101,7 +101,7 @@ public final class Snapshotting implements AutoCloseable {
     }
 
     /** The transfers in progress. Thread-safe. */
-    public List<Transfer> transfers() {
+    public List<TransferStatus> transfers() {
         return Stream.concat(Stream.ofNullable(fetcher.transfer()), outgoing.transfers().stream())
                 .toList();
     }

@@ -87,7 +87,10 @@ class DiskPressureTest {
     }
 
     private List<Long> refusing() {
-        return members.stream().filter(m -> m.pressure.refuses()).map(m -> m.id).toList();
+        return members.stream()
+                .filter(m -> m.pressure.rejectsWrites())
+                .map(m -> m.id)
+                .toList();
     }
 
     private void disk(long id, Level level) {

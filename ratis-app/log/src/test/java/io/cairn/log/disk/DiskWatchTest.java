@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.DiskMarks;
 import io.cairn.log.DiskSpace.Level;
+import io.cairn.log.DiskWatermarks;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskWatchTest {
     private static final long MIB = 1 << 20;
-    private static final DiskMarks MARKS = new DiskMarks(100 * MIB, 50 * MIB, 20 * MIB, 2 * MIB);
+    private static final DiskWatermarks MARKS = new DiskWatermarks(100 * MIB, 50 * MIB, 20 * MIB, 2 * MIB);
 
     @TempDir
     Path directory;
@@ -66,18 +66,18 @@ class DiskWatchTest {
 
     private final class FailingSnapshots implements SnapshotControl {
         @Override
-        public CompletableFuture<Created> create() {
+        public CompletableFuture<SnapshotResult> create() {
             taken++;
             return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NOT_READY));
         }
 
         @Override
-        public List<Taken> list() {
+        public List<SnapshotMetadata> list() {
             return List.of();
         }
 
         @Override
-        public List<LogPart> explainLog() {
+        public List<SegmentStatus> explainLog() {
             return List.of();
         }
     }

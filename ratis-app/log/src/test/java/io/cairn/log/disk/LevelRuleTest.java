@@ -2,15 +2,15 @@ package io.cairn.log.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.log.DiskMarks;
 import io.cairn.log.DiskSpace.Level;
+import io.cairn.log.DiskWatermarks;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class LevelRuleTest {
-    private final LevelRule rule = new LevelRule(new DiskMarks(1000, 500, 100, 10));
+    private final LevelRule rule = new LevelRule(new DiskWatermarks(1000, 500, 100, 10));
 
     @ParameterizedTest
     @CsvSource({
@@ -46,11 +46,11 @@ class LevelRuleTest {
     @ParameterizedTest
     @EnumSource
     void shouldDoNothingWithoutMarks(Level now) {
-        assertEquals(Level.OK, new LevelRule(new DiskMarks(0, 0, 0, 0)).next(now, 0));
+        assertEquals(Level.OK, new LevelRule(new DiskWatermarks(0, 0, 0, 0)).next(now, 0));
     }
 
     @Test
     void shouldWarnOnlyWhenToldSo() {
-        assertEquals(Level.LOW, new LevelRule(new DiskMarks(1000, 0, 0, 0)).next(Level.OK, 0));
+        assertEquals(Level.LOW, new LevelRule(new DiskWatermarks(1000, 0, 0, 0)).next(Level.OK, 0));
     }
 }

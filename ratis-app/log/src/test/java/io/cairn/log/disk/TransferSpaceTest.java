@@ -2,7 +2,7 @@ package io.cairn.log.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.log.DiskMarks;
+import io.cairn.log.DiskWatermarks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,14 +11,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TransferSpaceTest {
     private static final long MIB = 1 << 20;
-    private static final DiskMarks MARKS = new DiskMarks(1000 * MIB, 500 * MIB, 200 * MIB, 50 * MIB);
+    private static final DiskWatermarks MARKS = new DiskWatermarks(1000 * MIB, 500 * MIB, 200 * MIB, 50 * MIB);
 
     @TempDir
     Path directory;
 
     private long usable = 1000 * MIB;
 
-    private long room(DiskMarks marks) {
+    private long room(DiskWatermarks marks) {
         FreeSpace disk = new FreeSpace() {
             @Override
             public long usableBytes() {
@@ -44,7 +44,7 @@ class TransferSpaceTest {
 
     @Test
     void shouldLeaveWhatAStartNeedsWhateverTheMarks() {
-        assertEquals(1000 * MIB - StartSpace.NEEDED_BYTES, room(new DiskMarks(0, 0, 0, 0)));
+        assertEquals(1000 * MIB - StartSpace.NEEDED_BYTES, room(new DiskWatermarks(0, 0, 0, 0)));
     }
 
     @Test

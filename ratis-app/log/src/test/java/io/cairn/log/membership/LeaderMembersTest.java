@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.MemberControl.FollowerProgress;
 import io.cairn.log.MemberControl.MemberChange;
-import io.cairn.log.MemberControl.MemberRefusal;
-import io.cairn.log.MemberControl.MemberRefusal.Reason;
+import io.cairn.log.MemberControl.MemberChangeException;
+import io.cairn.log.MemberControl.MemberChangeException.Reason;
+import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.Requester;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.apply.AppliedEntries;
@@ -123,7 +123,8 @@ class LeaderMembersTest {
     private void refuse(Reason reason, MemberChange change) {
         assertEquals(
                 reason,
-                assertThrows(MemberRefusal.class, () -> leader.carryOut(change)).reason());
+                assertThrows(MemberChangeException.class, () -> leader.carryOut(change))
+                        .reason());
         assertEquals(List.of(), log.reconfigured);
     }
 
@@ -315,13 +316,13 @@ class LeaderMembersTest {
         log.commits.put(NEW, 7L);
         assertEquals(
                 List.of(
-                        new FollowerProgress(1, true, true, 100),
-                        new FollowerProgress(2, true, false, 100),
-                        new FollowerProgress(3, true, true, 100),
-                        new FollowerProgress(NEW, false, true, 7)),
-                leader.standings());
+                        new MemberProgress(1, true, true, 100),
+                        new MemberProgress(2, true, false, 100),
+                        new MemberProgress(3, true, true, 100),
+                        new MemberProgress(NEW, false, true, 7)),
+                leader.progress());
         log.ready = false;
-        assertEquals(List.of(), leader.standings());
+        assertEquals(List.of(), leader.progress());
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cairn.log.MemberControl.MemberChange;
-import io.cairn.log.MemberControl.MemberRefusal;
+import io.cairn.log.MemberControl.MemberChangeException;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.apply.AppliedEntries;
 import io.cairn.log.peer.PeerCalls;
@@ -124,9 +124,9 @@ class MemberCallsTest {
 
     @Test
     void shouldSayWhatTheLeaderSaid() {
-        for (MemberRefusal.Reason reason : MemberRefusal.Reason.values()) {
+        for (MemberChangeException.Reason reason : MemberChangeException.Reason.values()) {
             answer(0, reason.name());
-            assertEquals(reason, ((MemberRefusal) failure(members.change(REMOVE))).reason());
+            assertEquals(reason, ((MemberChangeException) failure(members.change(REMOVE))).reason());
         }
     }
 
@@ -143,7 +143,7 @@ class MemberCallsTest {
     @Test
     void shouldNotAskAgainWhatFailedThere() {
         refuse(Refusal.Reason.UNSPECIFIED);
-        answer(0, MemberRefusal.Reason.NOT_FOUND.name());
+        answer(0, MemberChangeException.Reason.NOT_FOUND.name());
         assertEquals(
                 UnavailableException.Reason.OUTCOME_LOST,
                 ((UnavailableException) failure(members.change(REMOVE))).reason());

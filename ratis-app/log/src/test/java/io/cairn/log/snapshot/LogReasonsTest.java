@@ -3,7 +3,7 @@ package io.cairn.log.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.log.SnapshotControl.LogExtent;
-import io.cairn.log.SnapshotControl.LogPart;
+import io.cairn.log.SnapshotControl.SegmentStatus;
 import io.cairn.log.ratis.storage.LogFiles.Segment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,15 +18,15 @@ class LogReasonsTest {
                     new LogHolds.Hold(60, "transfer to n3: it waits")),
             104L << 20);
 
-    private LogPart explain(long first, long last, boolean open) {
+    private SegmentStatus explain(long first, long last, boolean open) {
         return reasons.explain(new Segment(new LogExtent(first, last, 10), open));
     }
 
     @Test
     void shouldNameWhoNeedsAFileMost() {
-        LogPart part = explain(65, 80, false);
+        SegmentStatus part = explain(65, 80, false);
         assertEquals("transfer", part.heldBy());
-        assertEquals("transfer to n3: it waits; kept until it is there, or the log has 104 MiB", part.why());
+        assertEquals("transfer to n3: it waits; kept until it is there, or the log has 104 MiB", part.reason());
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.SimulatedTime;
-import io.cairn.log.Transfer;
+import io.cairn.log.TransferStatus;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.snapshot.OutgoingTransfer.TransferredSnapshot;
 import io.cairn.statemachine.Position;
@@ -59,7 +59,7 @@ class OutgoingTransfersTest {
     void shouldTellHowFarThePeerIs() {
         advance(SECOND);
         asks(300, 100);
-        assertEquals(List.of(new Transfer(true, 3, "n3", 100, 400, 1000, 200, 100)), outgoing.transfers());
+        assertEquals(List.of(new TransferStatus(true, 3, "n3", 100, 400, 1000, 200, 100)), outgoing.transfers());
         assertEquals(40, outgoing.transfers().get(0).percent());
         assertEquals(6000, outgoing.transfers().get(0).etaMillis());
         assertEquals(

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.log.Transfer;
+import io.cairn.log.TransferStatus;
 import io.cairn.log.apply.AppliedEntries;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerService;
@@ -319,15 +319,15 @@ class SnapshotTransferTest {
 
     @Test
     void shouldTellBothEndsHowFarItIs() throws Exception {
-        List<Transfer> received = new ArrayList<>();
-        List<Transfer> sent = new ArrayList<>();
+        List<TransferStatus> received = new ArrayList<>();
+        List<TransferStatus> sent = new ArrayList<>();
         watch = () -> {
             received.add(fetcher.transfer());
             sent.addAll(outgoing.transfers());
         };
         fetch(3);
         assertNull(fetcher.transfer(), "it is over");
-        Transfer last = received.get(received.size() - 1);
+        TransferStatus last = received.get(received.size() - 1);
         assertEquals("n2", last.peerName());
         assertTrue(last.bytes() > 0 && last.bytes() < last.totalBytes(), last::toString);
         assertEquals(leaderSnapshots.newest().bytes(), last.totalBytes());

@@ -295,7 +295,7 @@ class SnapshotterTest {
         assertEquals(lastIncluded + 1, log.files().firstIndex(), "the peer needs all behind its snapshot");
         var part = snapshotter.explainLog().get(0);
         assertEquals("transfer", part.heldBy());
-        assertTrue(part.why().startsWith("transfer to n2: it is slow"), part.why());
+        assertTrue(part.reason().startsWith("transfer to n2: it is slow"), part.reason());
         log.addFile(lastIncluded + 7, lastIncluded + 7);
         log.addFile(lastIncluded + 8, lastIncluded + 8);
         await("it lets go", () -> firstIndex() > lastIncluded + 1);

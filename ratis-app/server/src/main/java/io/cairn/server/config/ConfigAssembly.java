@@ -5,7 +5,7 @@ import io.cairn.etcd.EtcdOptions;
 import io.cairn.etcd.http.HttpOptions;
 import io.cairn.etcd.rpc.ClientAddresses;
 import io.cairn.etcd.rpc.RequestLimits;
-import io.cairn.log.DiskMarks;
+import io.cairn.log.DiskWatermarks;
 import io.cairn.log.LogOptions;
 import io.cairn.tls.endpoint.TlsFiles;
 import io.cairn.tls.endpoint.TlsFiles.AllowedCertificates;
@@ -286,7 +286,7 @@ final class ConfigAssembly {
         return rate == 0 ? 0 : Limits.atLeast(given, rate, Limits.TRANSFER_RATE_MIN);
     }
 
-    private DiskMarks diskMarks() throws ConfigException {
+    private DiskWatermarks diskMarks() throws ConfigException {
         return MaintenanceSettings.diskMarks(
                 given(Setting.DISK_WARN_BYTES),
                 given(Setting.DISK_PURGE_BYTES),

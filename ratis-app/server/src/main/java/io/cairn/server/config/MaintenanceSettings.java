@@ -4,7 +4,7 @@ import io.cairn.common.HostPort;
 import io.cairn.etcd.corruption.CorruptionChecks;
 import io.cairn.etcd.space.AutoCompaction;
 import io.cairn.etcd.trace.Tracing;
-import io.cairn.log.DiskMarks;
+import io.cairn.log.DiskWatermarks;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +42,9 @@ final class MaintenanceSettings {
                 afterCompaction ? Quantities.duration(time) : Duration.ZERO);
     }
 
-    static DiskMarks diskMarks(SettingValue warn, SettingValue purge, SettingValue refuse, SettingValue reserve)
+    static DiskWatermarks diskMarks(SettingValue warn, SettingValue purge, SettingValue refuse, SettingValue reserve)
             throws ConfigException {
-        DiskMarks marks = new DiskMarks(
+        DiskWatermarks marks = new DiskWatermarks(
                 Quantities.size(warn), Quantities.size(purge), Quantities.size(refuse), Quantities.size(reserve));
         checkOrder(purge, marks.purgeBytes(), warn, marks.warnBytes());
         checkOrder(refuse, marks.refuseBytes(), purge, marks.purgeBytes());

@@ -135,7 +135,7 @@ class CorruptionCheckTest {
         };
         // DeterminismCheck notices this kind of difference too, but not a damaged store; it is ignored here.
         FailStop failStop = (what, cause) -> {
-            if (!(cause instanceof FailStop.Diverged)) {
+            if (!(cause instanceof FailStop.DivergedException)) {
                 stops.add("n" + i + ": " + what);
             }
         };

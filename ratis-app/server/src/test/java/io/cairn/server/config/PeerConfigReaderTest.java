@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.HostPort;
-import io.cairn.log.DiskMarks;
+import io.cairn.log.DiskWatermarks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ final class PeerConfigReaderTest {
         assertEquals(2, config.log().snapshots().keep());
         assertEquals(8_589_934_592L, config.etcd().quotaBytes());
         assertEquals(
-                new DiskMarks(2L << 30, 1L << 30, 512L << 20, 32L << 20),
+                new DiskWatermarks(2L << 30, 1L << 30, 512L << 20, 32L << 20),
                 config.log().disk());
         assertEquals(Duration.ofSeconds(1), config.log().electionTimeout());
         assertEquals(Duration.ofSeconds(2), config.log().electionTimeoutMax());

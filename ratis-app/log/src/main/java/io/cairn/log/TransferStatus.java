@@ -14,7 +14,7 @@ import java.util.Locale;
  * @param reusedBytes bytes that the receiver already had and did not fetch
  * @param bytesPerSecond rate over the last ten to twenty seconds
  */
-public record Transfer(
+public record TransferStatus(
         boolean sending,
         long peer,
         String peerName,

@@ -5,7 +5,7 @@ package io.cairn.log;
  *
  * @param warnBytes below this, the peer warns
  * @param purgeBytes below this, the peer snapshots and purges the log early
- * @param refuseBytes below this, the peer does not lead and does not count as having room for writes
+ * @param refuseBytes below this, the peer does not lead and does not count as having space for writes
  * @param reserveBytes size of a reserve file, released when free space is below both this and 16 MiB
  */
-public record DiskMarks(long warnBytes, long purgeBytes, long refuseBytes, long reserveBytes) {}
+public record DiskWatermarks(long warnBytes, long purgeBytes, long refuseBytes, long reserveBytes) {}
