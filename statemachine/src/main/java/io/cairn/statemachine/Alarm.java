@@ -16,7 +16,7 @@ public record Alarm(long member, Type type, boolean automatic) {
     }
 
     /** Compares member and type, the only fields that clients see. */
-    public boolean is(long whose, Type kind) {
-        return member == whose && type == kind;
+    public boolean is(long memberId, Type kind) {
+        return member == memberId && type == kind;
     }
 }

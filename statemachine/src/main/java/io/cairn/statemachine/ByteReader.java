@@ -4,6 +4,9 @@ import io.cairn.common.Bytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Reads what {@link ByteWriter} wrote. Throws {@link BufferUnderflowException} on truncated input and
@@ -63,6 +66,19 @@ public final class ByteReader {
 
     public String readText() {
         return new String(readArray(), StandardCharsets.UTF_8);
+    }
+
+    public List<String> readTexts() {
+        return readList(this::readText);
+    }
+
+    /** Reads a count, then that many elements. */
+    public <T> List<T> readList(Supplier<T> element) {
+        List<T> list = new ArrayList<>();
+        for (int left = readCount(); left > 0; left--) {
+            list.add(element.get());
+        }
+        return list;
     }
 
     private byte[] readArray() {

@@ -3,6 +3,7 @@ package io.cairn.statemachine;
 import io.cairn.common.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 
 /** A growable buffer for the primitives of Cairn's formats; see {@link ByteReader}. Not thread-safe. */
 public final class ByteWriter {
@@ -62,6 +63,13 @@ public final class ByteWriter {
 
     public ByteWriter writeText(String text) {
         return writeArray(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The count as a varint, then each text. */
+    public ByteWriter writeTexts(List<String> texts) {
+        writeVarint(texts.size());
+        texts.forEach(this::writeText);
+        return this;
     }
 
     private ByteWriter writeArray(byte[] array) {

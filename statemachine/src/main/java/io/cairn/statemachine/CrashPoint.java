@@ -34,7 +34,7 @@ public enum CrashPoint {
     ENTRY_MADE,
     /** The entry is in the leader's log; the followers' state is unknown. */
     ENTRY_APPENDED,
-    /** Another peer's batch is in the leader's log; that peer was not told. */
+    /** Another peer's batch is in the leader's log; no response was sent to that peer. */
     BATCH_TAKEN,
 
     /** Committed, but not yet in the store. */

@@ -16,7 +16,7 @@ public record Permission(Type type, Bytes key, Bytes end) {
     }
 
     /** Whether this permission has exactly the given range, regardless of its type. */
-    public boolean isAbout(Bytes otherKey, Bytes otherEnd) {
+    public boolean hasRange(Bytes otherKey, Bytes otherEnd) {
         return key.equals(otherKey) && end.equals(otherEnd);
     }
 }

@@ -27,8 +27,8 @@ public final class SubmitException extends RuntimeException {
     }
 
     static void complete(CompletableFuture<Bytes> answer, @Nullable Outcome outcome, @Nullable Throwable failure) {
-        if (outcome instanceof Outcome.Answered answered) {
-            answer.complete(answered.answer());
+        if (outcome instanceof Outcome.ApplicationResult applied) {
+            answer.complete(applied.result());
         } else if (outcome instanceof Outcome.Rejected rejected) {
             answer.completeExceptionally(new SubmitException("refused: " + rejected.reason(), true, null));
         } else if (outcome instanceof Outcome.Failed failed) {

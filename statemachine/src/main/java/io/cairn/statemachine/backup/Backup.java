@@ -40,13 +40,13 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
         }
         Manifest manifest = Manifest.read(directory.resolve(Manifest.NAME));
         BackupState state = BackupState.decode(CheckedText.read(directory.resolve(BackupState.NAME)));
-        Set<String> beside = new HashSet<>(ALWAYS);
+        Set<String> allowed = new HashSet<>(ALWAYS);
         long verified = -1;
         if (Files.exists(directory.resolve(VERIFIED))) {
-            beside.add(VERIFIED);
+            allowed.add(VERIFIED);
             verified = readVerified(directory.resolve(VERIFIED));
         }
-        Verification.shape(directory, manifest, beside);
+        Verification.shape(directory, manifest, allowed);
         return new Backup(directory, manifest, state, verified);
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
  * Describes the state in a backup, as reported by the source peer. Stored in a checksummed file.
  *
  * @param peer name of the source peer
- * @param revision of the files, which may be later than what their snapshot claims
+ * @param revision of the files, which may be later than that in their manifest
  * @param compactedRevision of the files; -1 before the first compaction
  * @param hash etcd's HashKV at the revision
  * @param lineage the restores that led to the cluster, newest first

@@ -41,10 +41,10 @@ public record BackupVerifier(long revision, int hash) {
         }
     }
 
-    private static void compare(BackupState said, View.HashResult.Hash found) throws CorruptSnapshotException {
-        boolean same = said.revision() == found.revision()
-                && said.compactedRevision() == found.compactedRevision()
-                && said.hash() == found.hash();
+    private static void compare(BackupState expected, View.HashResult.Hash found) throws CorruptSnapshotException {
+        boolean same = expected.revision() == found.revision()
+                && expected.compactedRevision() == found.compactedRevision()
+                && expected.hash() == found.hash();
         if (!same) {
             throw new CorruptSnapshotException(
                     Snapshot.FILES,
@@ -53,10 +53,10 @@ public record BackupVerifier(long revision, int hash) {
                             found.revision(),
                             found.compactedRevision(),
                             found.hash(),
-                            said.peer(),
-                            said.revision(),
-                            said.compactedRevision(),
-                            said.hash()));
+                            expected.peer(),
+                            expected.revision(),
+                            expected.compactedRevision(),
+                            expected.hash()));
         }
     }
 }

@@ -77,7 +77,8 @@ final class AuthCodec {
     /** Returns null if the tag is not an auth command. */
     static @Nullable AuthCommand read(int tag, ByteReader in) throws UnknownCommandException {
         return switch (tag) {
-            case Tag.ADD_USER -> new AddUser(in.readText(), noPassword(in), new PasswordHash(in.readBytes()));
+            case Tag.ADD_USER ->
+                new AddUser(in.readText(), Tag.readFlags(in, Tag.NO_PASSWORD) != 0, new PasswordHash(in.readBytes()));
             case Tag.DELETE_USER -> new DeleteUser(in.readText());
             case Tag.CHANGE_PASSWORD -> new ChangePassword(in.readText(), new PasswordHash(in.readBytes()));
             case Tag.GRANT_ROLE -> new GrantRole(in.readText(), in.readText());
@@ -85,7 +86,9 @@ final class AuthCodec {
             case Tag.ADD_ROLE -> new AddRole(in.readText());
             case Tag.DELETE_ROLE -> new DeleteRole(in.readText());
             case Tag.GRANT_PERMISSION ->
-                new GrantPermission(in.readText(), new Permission(type(in), in.readBytes(), in.readBytes()));
+                new GrantPermission(
+                        in.readText(),
+                        new Permission(Tag.readConstant(in, TYPES, "permission type"), in.readBytes(), in.readBytes()));
             case Tag.REVOKE_PERMISSION -> new RevokePermission(in.readText(), in.readBytes(), in.readBytes());
             case Tag.ENABLE_AUTH -> new EnableAuth(new TokenKey(in.readBytes()));
             case Tag.DISABLE_AUTH -> new DisableAuth();
@@ -98,21 +101,5 @@ final class AuthCodec {
         ByteWriter out = new ByteWriter();
         write(out, command);
         return out.toArray().length;
-    }
-
-    private static boolean noPassword(ByteReader in) throws UnknownCommandException {
-        int flags = in.readByte();
-        if ((flags & ~Tag.NO_PASSWORD) != 0) {
-            throw new UnknownCommandException("unknown flags " + Integer.toHexString(flags));
-        }
-        return flags != 0;
-    }
-
-    private static Permission.Type type(ByteReader in) throws UnknownCommandException {
-        int code = in.readByte();
-        if (code >= TYPES.length) {
-            throw new UnknownCommandException("unknown permission type " + code);
-        }
-        return TYPES[code];
     }
 }

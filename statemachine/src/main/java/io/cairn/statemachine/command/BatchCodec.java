@@ -57,7 +57,7 @@ public final class BatchCodec {
     static final int VERSION = 1;
 
     /** Upper bound on the tag, flags, lengths and numbers of one command or operation; see {@link #encodedSize}. */
-    private static final int COMMAND_OVERHEAD = 96;
+    private static final long COMMAND_OVERHEAD = 96;
 
     private BatchCodec() {}
 
@@ -80,7 +80,7 @@ public final class BatchCodec {
         try {
             return new BatchDecoder(new ByteReader(buffer)).decode();
         } catch (BufferUnderflowException e) {
-            throw new MalformedBatchException("batch is cut short", e);
+            throw new MalformedBatchException("batch is truncated", e);
         } catch (IllegalArgumentException e) {
             throw new MalformedBatchException("malformed batch: " + e.getMessage(), e);
         }
@@ -106,14 +106,14 @@ public final class BatchCodec {
         if (command instanceof ApplicationCommand own) {
             return COMMAND_OVERHEAD + own.body().length();
         }
-        if (command instanceof SessionWrite once) {
-            return COMMAND_OVERHEAD + encodedSize(once.write());
+        if (command instanceof SessionWrite sessionWrite) {
+            return COMMAND_OVERHEAD + encodedSize(sessionWrite.write());
         }
         if (command instanceof AuthCommand auth) {
             return AuthCodec.size(auth);
         }
-        if (command instanceof UserCommand asked) {
-            return COMMAND_OVERHEAD + sizeOf(List.of(asked.by().user())) + encodedSize(asked.command());
+        if (command instanceof UserCommand userCommand) {
+            return COMMAND_OVERHEAD + sizeOf(List.of(userCommand.by().user())) + encodedSize(userCommand.command());
         }
         return COMMAND_OVERHEAD;
     }

@@ -68,38 +68,24 @@ final class BatchDecoder {
     }
 
     private Command command(int tag) throws UnknownCommandException {
-        switch (tag) {
-            case Tag.PUT:
-                return put();
-            case Tag.DELETE_RANGE:
-                return deleteRange();
-            case Tag.TXN:
-                return txn(1);
-            case Tag.COMPACT:
-                return new Compact(in.readVarint());
-            case Tag.AUTOMATIC_COMPACT:
-                return new Compact(in.readVarint(), true);
-            case Tag.PUBLISH_MEMBER:
-                return new PublishMember(in.readFixed64(), in.readText(), texts(), texts());
-            case Tag.LEASE_GRANT:
-                return new LeaseGrant(in.readFixed64(), in.readVarint());
-            case Tag.LEASE_REVOKE:
-                return new LeaseRevoke(in.readFixed64());
-            case Tag.LEASE_EXPIRE:
-                return new LeaseExpire(in.readFixed64(), in.readVarint(), in.readVarint());
-            case Tag.APPLICATION_COMMAND:
-                return new ApplicationCommand(in.readBytes());
-            case Tag.APPLICATION_COMMAND_WITHOUT_PUTS:
-                return new ApplicationCommand(in.readBytes(), false);
-            case Tag.PUBLISH_ENTRY_LIMIT:
-                return new PublishEntryLimit(in.readFixed64(), in.readVarint());
-            case Tag.OPEN_SESSION:
-                return new OpenSession(in.readFixed64());
-            case Tag.SESSION_WRITE:
-                return sessionWrite();
-            default:
-                return other(tag);
-        }
+        return switch (tag) {
+            case Tag.PUT -> put();
+            case Tag.DELETE_RANGE -> deleteRange();
+            case Tag.TXN -> txn(1);
+            case Tag.COMPACT -> new Compact(in.readVarint());
+            case Tag.AUTOMATIC_COMPACT -> new Compact(in.readVarint(), true);
+            case Tag.PUBLISH_MEMBER ->
+                new PublishMember(in.readFixed64(), in.readText(), in.readTexts(), in.readTexts());
+            case Tag.LEASE_GRANT -> new LeaseGrant(in.readFixed64(), in.readVarint());
+            case Tag.LEASE_REVOKE -> new LeaseRevoke(in.readFixed64());
+            case Tag.LEASE_EXPIRE -> new LeaseExpire(in.readFixed64(), in.readVarint(), in.readVarint());
+            case Tag.APPLICATION_COMMAND -> new ApplicationCommand(in.readBytes());
+            case Tag.APPLICATION_COMMAND_WITHOUT_PUTS -> new ApplicationCommand(in.readBytes(), false);
+            case Tag.PUBLISH_ENTRY_LIMIT -> new PublishEntryLimit(in.readFixed64(), in.readVarint());
+            case Tag.OPEN_SESSION -> new OpenSession(in.readFixed64());
+            case Tag.SESSION_WRITE -> sessionWrite();
+            default -> other(tag);
+        };
     }
 
     private Command sessionWrite() throws UnknownCommandException {
@@ -124,22 +110,17 @@ final class BatchDecoder {
 
     private Operation operation(int depth) throws UnknownCommandException {
         int tag = in.readByte();
-        switch (tag) {
-            case Tag.PUT:
-                return put();
-            case Tag.DELETE_RANGE:
-                return deleteRange();
-            case Tag.RANGE:
-                return range();
-            case Tag.TXN:
-                return txn(depth + 1);
-            default:
-                throw new UnknownCommandException("operation with unknown tag " + tag);
-        }
+        return switch (tag) {
+            case Tag.PUT -> put();
+            case Tag.DELETE_RANGE -> deleteRange();
+            case Tag.RANGE -> range();
+            case Tag.TXN -> txn(depth + 1);
+            default -> throw new UnknownCommandException("operation with unknown tag " + tag);
+        };
     }
 
     private Put put() throws UnknownCommandException {
-        int flags = flags(Tag.PREV_KV | Tag.IGNORE_VALUE | Tag.IGNORE_LEASE);
+        int flags = Tag.readFlags(in, Tag.PREV_KV | Tag.IGNORE_VALUE | Tag.IGNORE_LEASE);
         return new Put(
                 in.readBytes(),
                 in.readBytes(),
@@ -150,18 +131,18 @@ final class BatchDecoder {
     }
 
     private DeleteRange deleteRange() throws UnknownCommandException {
-        int flags = flags(Tag.PREV_KV);
+        int flags = Tag.readFlags(in, Tag.PREV_KV);
         return new DeleteRange(keyRange(), flags != 0);
     }
 
     private Range range() throws UnknownCommandException {
-        int flags = flags(Tag.KEYS_ONLY | Tag.COUNT_ONLY);
+        int flags = Tag.readFlags(in, Tag.KEYS_ONLY | Tag.COUNT_ONLY);
         return new Range(
                 keyRange(),
                 in.readVarint(),
                 in.readVarint(),
-                constant(ORDERS),
-                constant(RANGE_TARGETS),
+                Tag.readConstant(in, ORDERS, "code"),
+                Tag.readConstant(in, RANGE_TARGETS, "code"),
                 (flags & Tag.KEYS_ONLY) != 0,
                 (flags & Tag.COUNT_ONLY) != 0,
                 in.readVarint(),
@@ -178,7 +159,11 @@ final class BatchDecoder {
         List<Compare> compares = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             compares.add(new Compare(
-                    keyRange(), constant(RESULTS), constant(COMPARE_TARGETS), in.readVarint(), in.readBytes()));
+                    keyRange(),
+                    Tag.readConstant(in, RESULTS, "code"),
+                    Tag.readConstant(in, COMPARE_TARGETS, "code"),
+                    in.readVarint(),
+                    in.readBytes()));
         }
         return new Txn(compares, operations(depth), operations(depth));
     }
@@ -192,43 +177,14 @@ final class BatchDecoder {
         return operations;
     }
 
-    private List<String> texts() {
-        int count = in.readCount();
-        List<String> texts = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            texts.add(in.readText());
-        }
-        return texts;
-    }
-
     private KeyRange keyRange() throws UnknownCommandException {
         int kind = in.readByte();
         Bytes start = in.readBytes();
-        switch (kind) {
-            case Tag.SINGLE_KEY:
-                return KeyRange.single(start);
-            case Tag.HALF_OPEN:
-                return new KeyRange(start, in.readBytes());
-            case Tag.OPEN_END:
-                return new KeyRange(start, null);
-            default:
-                throw new UnknownCommandException("range of unknown kind " + kind);
-        }
-    }
-
-    private int flags(int known) throws UnknownCommandException {
-        int flags = in.readByte();
-        if ((flags & ~known) != 0) {
-            throw new UnknownCommandException("unknown flags " + Integer.toHexString(flags));
-        }
-        return flags;
-    }
-
-    private <E extends Enum<E>> E constant(E[] constants) throws UnknownCommandException {
-        int code = in.readByte();
-        if (code >= constants.length) {
-            throw new UnknownCommandException("unknown code " + code);
-        }
-        return constants[code];
+        return switch (kind) {
+            case Tag.SINGLE_KEY -> KeyRange.single(start);
+            case Tag.HALF_OPEN -> new KeyRange(start, in.readBytes());
+            case Tag.OPEN_END -> new KeyRange(start, null);
+            default -> throw new UnknownCommandException("range of unknown kind " + kind);
+        };
     }
 }

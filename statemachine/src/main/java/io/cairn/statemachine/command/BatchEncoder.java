@@ -57,10 +57,10 @@ final class BatchEncoder {
         } else if (command instanceof Compact compact) {
             out.writeByte(compact.automatic() ? Tag.AUTOMATIC_COMPACT : Tag.COMPACT);
             out.writeVarint(compact.revision());
-        } else if (command instanceof UserCommand asked) {
-            out.writeByte(Tag.USER_COMMAND).writeText(asked.by().user());
-            out.writeFixed64(asked.by().password());
-            command(asked.command());
+        } else if (command instanceof UserCommand userCommand) {
+            out.writeByte(Tag.USER_COMMAND).writeText(userCommand.by().user());
+            out.writeFixed64(userCommand.by().password());
+            command(userCommand.command());
         } else if (command instanceof PublishMember member) {
             publishMember(member);
         } else if (command instanceof ClusterCommand cluster) {
@@ -79,10 +79,11 @@ final class BatchEncoder {
             out.writeByte(Tag.PUBLISH_ENTRY_LIMIT).writeFixed64(limit.member()).writeVarint(limit.bytes());
         } else if (command instanceof OpenSession open) {
             out.writeByte(Tag.OPEN_SESSION).writeFixed64(open.nonce());
-        } else if (command instanceof SessionWrite once) {
-            out.writeByte(Tag.SESSION_WRITE).writeVarint(once.id().slot());
-            out.writeFixed64(once.id().nonce()).writeVarint(once.id().sequence());
-            command(once.write());
+        } else if (command instanceof SessionWrite sessionWrite) {
+            out.writeByte(Tag.SESSION_WRITE).writeVarint(sessionWrite.id().slot());
+            out.writeFixed64(sessionWrite.id().nonce())
+                    .writeVarint(sessionWrite.id().sequence());
+            command(sessionWrite.write());
         } else if (command instanceof AuthCommand auth) {
             AuthCodec.write(out, auth);
         } else {
@@ -146,13 +147,8 @@ final class BatchEncoder {
 
     private void publishMember(PublishMember member) {
         out.writeByte(Tag.PUBLISH_MEMBER).writeFixed64(member.id()).writeText(member.name());
-        texts(member.peerUrls());
-        texts(member.clientUrls());
-    }
-
-    private void texts(List<String> texts) {
-        out.writeVarint(texts.size());
-        texts.forEach(out::writeText);
+        out.writeTexts(member.peerUrls());
+        out.writeTexts(member.clientUrls());
     }
 
     private void range(KeyRange range) {

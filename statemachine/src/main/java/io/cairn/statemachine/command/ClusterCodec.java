@@ -1,18 +1,16 @@
 package io.cairn.statemachine.command;
 
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.command.BatchCodec.UnknownCommandException;
 import io.cairn.statemachine.command.ClusterCommand.AddMember;
 import io.cairn.statemachine.command.ClusterCommand.ClaimMember;
-import io.cairn.statemachine.command.ClusterCommand.NoteBackup;
+import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.ClusterCommand.RemoveMember;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.ClusterCommand.UpdateMember;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +33,7 @@ final class ClusterCodec {
     static void write(ByteWriter out, ClusterCommand command) {
         if (command instanceof AddMember add) {
             out.writeByte(Tag.ADD_MEMBER).writeFixed64(add.id());
-            texts(out, add.peerUrls());
+            out.writeTexts(add.peerUrls());
             out.writeByte(add.learner() ? Tag.LEARNER : 0).writeVarint(add.learnersMax());
         } else if (command instanceof ClaimMember claim) {
             out.writeByte(Tag.CLAIM_MEMBER).writeFixed64(claim.id()).writeFixed64(claim.claim());
@@ -43,16 +41,16 @@ final class ClusterCodec {
             out.writeByte(Tag.REMOVE_MEMBER).writeFixed64(remove.id());
         } else if (command instanceof UpdateMember update) {
             out.writeByte(Tag.UPDATE_MEMBER).writeFixed64(update.id());
-            texts(out, update.peerUrls());
+            out.writeTexts(update.peerUrls());
         } else if (command instanceof SetAlarm set) {
             Alarm alarm = set.alarm();
             int flags = (set.active() ? Tag.ACTIVE : 0) | (alarm.automatic() ? Tag.AUTOMATIC : 0);
             out.writeByte(Tag.SET_ALARM).writeFixed64(alarm.member());
             out.writeByte(alarm.type().ordinal()).writeByte(flags);
-        } else if (command instanceof NoteBackup backup) {
-            out.writeByte(Tag.NOTE_BACKUP);
-            out.writeVarint(backup.note().goodMillis())
-                    .writeVarint(backup.note().everyMillis());
+        } else if (command instanceof RecordBackup backup) {
+            out.writeByte(Tag.RECORD_BACKUP);
+            out.writeVarint(backup.status().verifiedMillis())
+                    .writeVarint(backup.status().intervalMillis());
         }
     }
 
@@ -60,44 +58,21 @@ final class ClusterCodec {
     static @Nullable ClusterCommand read(int tag, ByteReader in) throws UnknownCommandException {
         return switch (tag) {
             case Tag.ADD_MEMBER ->
-                new AddMember(in.readFixed64(), texts(in), flags(in, Tag.LEARNER) != 0, (int) in.readVarint());
+                new AddMember(
+                        in.readFixed64(), in.readTexts(), Tag.readFlags(in, Tag.LEARNER) != 0, (int) in.readVarint());
             case Tag.CLAIM_MEMBER -> new ClaimMember(in.readFixed64(), in.readFixed64());
             case Tag.REMOVE_MEMBER -> new RemoveMember(in.readFixed64());
-            case Tag.UPDATE_MEMBER -> new UpdateMember(in.readFixed64(), texts(in));
+            case Tag.UPDATE_MEMBER -> new UpdateMember(in.readFixed64(), in.readTexts());
             case Tag.SET_ALARM -> setAlarm(in);
-            case Tag.NOTE_BACKUP -> new NoteBackup(new BackupNote(in.readVarint(), in.readVarint()));
+            case Tag.RECORD_BACKUP -> new RecordBackup(new BackupStatus(in.readVarint(), in.readVarint()));
             default -> null;
         };
     }
 
     private static SetAlarm setAlarm(ByteReader in) throws UnknownCommandException {
         long member = in.readFixed64();
-        int type = in.readByte();
-        if (type >= ALARMS.length) {
-            throw new UnknownCommandException("unknown alarm " + type);
-        }
-        int flags = flags(in, Tag.ACTIVE | Tag.AUTOMATIC);
-        return new SetAlarm(new Alarm(member, ALARMS[type], (flags & Tag.AUTOMATIC) != 0), (flags & Tag.ACTIVE) != 0);
-    }
-
-    private static int flags(ByteReader in, int known) throws UnknownCommandException {
-        int flags = in.readByte();
-        if ((flags & ~known) != 0) {
-            throw new UnknownCommandException("unknown flags " + Integer.toHexString(flags));
-        }
-        return flags;
-    }
-
-    private static void texts(ByteWriter out, List<String> texts) {
-        out.writeVarint(texts.size());
-        texts.forEach(out::writeText);
-    }
-
-    private static List<String> texts(ByteReader in) {
-        List<String> texts = new ArrayList<>();
-        for (int left = in.readCount(); left > 0; left--) {
-            texts.add(in.readText());
-        }
-        return texts;
+        Alarm.Type type = Tag.readConstant(in, ALARMS, "alarm");
+        int flags = Tag.readFlags(in, Tag.ACTIVE | Tag.AUTOMATIC);
+        return new SetAlarm(new Alarm(member, type, (flags & Tag.AUTOMATIC) != 0), (flags & Tag.ACTIVE) != 0);
     }
 }

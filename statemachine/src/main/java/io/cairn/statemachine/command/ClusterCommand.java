@@ -1,7 +1,7 @@
 package io.cairn.statemachine.command;
 
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import java.util.List;
 
 /** Changes cluster metadata: invitations, addresses, alarms, backups. Never affects keys or the revision. */
@@ -43,6 +43,6 @@ public sealed interface ClusterCommand extends Command {
      */
     record SetAlarm(Alarm alarm, boolean active) implements ClusterCommand {}
 
-    /** Updates the backup status; see {@link BackupNote#after}. Idempotent. */
-    record NoteBackup(BackupNote note) implements ClusterCommand {}
+    /** Updates the backup status; see {@link BackupStatus#after}. Idempotent. */
+    record RecordBackup(BackupStatus status) implements ClusterCommand {}
 }

@@ -70,7 +70,7 @@ public sealed interface Command
     record UserCommand(Principal by, Command command) implements Command {
         public UserCommand {
             if (command instanceof UserCommand) {
-                throw new IllegalArgumentException("a command of two users");
+                throw new IllegalArgumentException("nested user command");
             }
         }
     }

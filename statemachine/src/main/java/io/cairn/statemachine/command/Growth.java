@@ -22,11 +22,11 @@ public final class Growth {
         if (command instanceof Put put) {
             return of(put);
         }
-        if (command instanceof UserCommand asked) {
-            return of(asked.command());
+        if (command instanceof UserCommand userCommand) {
+            return of(userCommand.command());
         }
-        if (command instanceof SessionWrite once) {
-            return of(once.write());
+        if (command instanceof SessionWrite sessionWrite) {
+            return of(sessionWrite.write());
         }
         if (command instanceof LeaseGrant) {
             return PER_LEASE;

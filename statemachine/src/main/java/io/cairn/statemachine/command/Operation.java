@@ -21,7 +21,7 @@ public sealed interface Operation {
             long limit,
             long revision,
             Order order,
-            Target target,
+            Range.Target target,
             boolean keysOnly,
             boolean countOnly,
             long minModRevision,
@@ -47,7 +47,7 @@ public sealed interface Operation {
 
         /** Reads the whole range at the current revision, in key order. */
         public static Range of(KeyRange range) {
-            return new Range(range, 0, 0, Order.NONE, Target.KEY, false, false, 0, 0, 0, 0);
+            return new Range(range, 0, 0, Order.NONE, Range.Target.KEY, false, false, 0, 0, 0, 0);
         }
 
         /** The limit, or {@link Long#MAX_VALUE} if there is none. */
@@ -58,7 +58,7 @@ public sealed interface Operation {
         /** The order of the results; null for key order, which also breaks ties. */
         public @Nullable Comparator<KeyValue> comparator() {
             boolean descending = order == Order.DESCEND;
-            if (target == Target.KEY && !descending) {
+            if (target == Range.Target.KEY && !descending) {
                 return null;
             }
             Comparator<KeyValue> ascending = switch (target) {
@@ -106,7 +106,7 @@ public sealed interface Operation {
      * @param number what VERSION, CREATE, MOD and LEASE are compared with
      * @param value what VALUE is compared with
      */
-    record Compare(KeyRange range, Result result, Target target, long number, Bytes value) {
+    record Compare(KeyRange range, Result result, Compare.Target target, long number, Bytes value) {
         /** etcd's compare result; one that etcd does not know is always true. */
         public enum Result {
             EQUAL,

@@ -15,7 +15,7 @@ public sealed interface Outcome {
     /** @param previous the previous key-value, if requested and the key existed */
     record Put(long revision, @Nullable KeyValue previous) implements Outcome {}
 
-    /** @param previous the deleted keys as they were, in key order, when asked for */
+    /** @param previous the deleted keys as they were, in key order, if requested */
     record Deleted(long revision, long deleted, List<KeyValue> previous) implements Outcome {}
 
     /**
@@ -30,7 +30,7 @@ public sealed interface Outcome {
     record Compacted(long revision) implements Outcome {}
 
     /** The result from the application's state machine. */
-    record Answered(long revision, Bytes answer) implements Outcome {}
+    record ApplicationResult(long revision, Bytes result) implements Outcome {}
 
     /** The application's state machine threw. The command changed nothing. */
     record Failed(long revision, Throwable cause) implements Outcome {}
@@ -68,7 +68,7 @@ public sealed interface Outcome {
     /** The auth command succeeded; the store's revision is unchanged. */
     record AuthChanged(long revision) implements Outcome {}
 
-    /** The command was refused as a whole and changed nothing. */
+    /** The command was rejected as a whole and changed nothing. */
     record Rejected(long revision, Reason reason) implements Outcome {}
 
     /** Why a well-formed command was rejected. */
@@ -110,7 +110,7 @@ public sealed interface Outcome {
         /** The command's changes and response alone would exceed the per-entry budget. */
         TOO_LARGE,
         /** Other commands in the same entry left too little of the budget for changes and responses. */
-        CROWDED,
+        ENTRY_FULL,
         /** A bug that every peer hits identically. The command was rolled back; later commands still run. */
         INTERNAL
     }

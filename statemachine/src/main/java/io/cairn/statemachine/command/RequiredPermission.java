@@ -35,7 +35,7 @@ public sealed interface RequiredPermission {
         return new Execute(Range.of(range));
     }
 
-    /** The right that a client command requires; unlisted commands default to admin. */
+    /** The permission that a client command requires; unlisted commands default to admin. */
     static RequiredPermission of(Command command) {
         if (command instanceof Operation operation) {
             return new Execute(operation);
@@ -43,8 +43,8 @@ public sealed interface RequiredPermission {
         if (command instanceof LeaseRevoke revoke) {
             return new WriteLease(revoke.id());
         }
-        if (command instanceof SessionWrite once) {
-            return of(once.write());
+        if (command instanceof SessionWrite sessionWrite) {
+            return of(sessionWrite.write());
         }
         return command instanceof LeaseGrant || command instanceof OpenSession ? USER : ADMIN;
     }

@@ -1,5 +1,8 @@
 package io.cairn.statemachine.command;
 
+import io.cairn.statemachine.ByteReader;
+import io.cairn.statemachine.command.BatchCodec.UnknownCommandException;
+
 /** Type tags and flags in the log. Never reuse a number. */
 final class Tag {
     static final int PUT = 1;
@@ -24,7 +27,7 @@ final class Tag {
     static final int REMOVE_MEMBER = 32;
     static final int UPDATE_MEMBER = 33;
     static final int SET_ALARM = 34;
-    static final int NOTE_BACKUP = 35;
+    static final int RECORD_BACKUP = 35;
 
     static final int ADD_USER = 20;
     static final int DELETE_USER = 21;
@@ -57,4 +60,21 @@ final class Tag {
     static final int NO_PASSWORD = 1;
 
     private Tag() {}
+
+    static int readFlags(ByteReader in, int known) throws UnknownCommandException {
+        int flags = in.readByte();
+        if ((flags & ~known) != 0) {
+            throw new UnknownCommandException("unknown flags " + Integer.toHexString(flags));
+        }
+        return flags;
+    }
+
+    static <E extends Enum<E>> E readConstant(ByteReader in, E[] constants, String what)
+            throws UnknownCommandException {
+        int code = in.readByte();
+        if (code >= constants.length) {
+            throw new UnknownCommandException("unknown " + what + " " + code);
+        }
+        return constants[code];
+    }
 }

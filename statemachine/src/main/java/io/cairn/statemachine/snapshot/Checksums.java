@@ -58,10 +58,10 @@ final class Checksums {
     }
 
     /** Returns the checksums of a directory's files, sorted by name. New files are fsynced first. */
-    List<FileSum> syncAndSum(Path folder) throws IOException {
+    List<FileSum> syncAndChecksum(Path directory) throws IOException {
         List<FileSum> files = new ArrayList<>();
-        for (String name : DurableFiles.names(folder)) {
-            Path path = folder.resolve(name);
+        for (String name : DurableFiles.names(directory)) {
+            Path path = directory.resolve(name);
             BasicFileAttributes attributes = DurableFiles.attributes(path);
             if (!attributes.isRegularFile()) {
                 throw new IOException(path + " is not a plain file");

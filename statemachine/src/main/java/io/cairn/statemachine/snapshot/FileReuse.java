@@ -24,11 +24,11 @@ final class FileReuse {
         this.wanted = wanted;
     }
 
-    void from(Snapshot lender) throws IOException {
-        Set<FileSum> theirs = new HashSet<>(lender.manifest().files());
+    void from(Snapshot local) throws IOException {
+        Set<FileSum> offered = new HashSet<>(local.manifest().files());
         for (FileSum file : wanted.files()) {
-            if (file.name().endsWith(TABLE) && theirs.contains(file) && !isComplete(file)) {
-                link(lender.files(), file);
+            if (file.name().endsWith(TABLE) && offered.contains(file) && !isComplete(file)) {
+                link(local.files(), file);
             }
         }
     }

@@ -25,7 +25,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     /** Name of the manifest as long as the files are not verified. */
     private static final String UNVERIFIED = "manifest.incoming";
 
-    private static final Set<String> OURS = Set.of(UNVERIFIED, Manifest.NAME, Snapshot.FILES);
+    private static final Set<String> EXPECTED_NAMES = Set.of(UNVERIFIED, Manifest.NAME, Snapshot.FILES);
 
     private final Path directory;
     private final Path files;
@@ -63,9 +63,9 @@ public final class IncomingSnapshot implements AutoCloseable {
     public static IncomingSnapshot begin(Path directory, Manifest manifest) throws IOException {
         IncomingSnapshot incoming = new IncomingSnapshot(directory, manifest);
         DurableFiles.createDirectories(directory);
-        incoming.refuseStrangers();
+        incoming.requireOnlySnapshotFiles();
         if (!incoming.resumes()) {
-            incoming.takeOver();
+            incoming.startOver();
         }
         incoming.removeExtra();
         incoming.restart();
@@ -96,7 +96,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     public void write(String file, long at, byte[] data) throws IOException {
         Missing next = data.length == 0 ? null : nextMissing(data.length);
         if (next == null || !next.file().equals(file) || next.offset() != at || next.length() != data.length) {
-            throw new IllegalArgumentException(data.length + " bytes at " + at + " are not what is missing next");
+            throw new IllegalArgumentException(data.length + " bytes at " + at + " are not the next missing chunk");
         }
         ByteBuffer bytes = ByteBuffer.wrap(data);
         FileChannel out = channel();
@@ -173,9 +173,9 @@ public final class IncomingSnapshot implements AutoCloseable {
         }
     }
 
-    private void refuseStrangers() throws IOException {
+    private void requireOnlySnapshotFiles() throws IOException {
         for (String name : DurableFiles.names(directory)) {
-            if (!OURS.contains(name)) {
+            if (!EXPECTED_NAMES.contains(name)) {
                 throw new IOException(directory + " is not a directory of an incoming snapshot: it has " + name);
             }
         }
@@ -184,14 +184,14 @@ public final class IncomingSnapshot implements AutoCloseable {
     /** Also resumes a finished transfer, which must then be verified again. */
     private boolean resumes() throws IOException {
         Path unverified = directory.resolve(UNVERIFIED);
-        if (isOurs(directory.resolve(Manifest.NAME))) {
+        if (hasSameManifest(directory.resolve(Manifest.NAME))) {
             DurableFiles.rename(directory.resolve(Manifest.NAME), unverified);
             return true;
         }
-        return isOurs(unverified);
+        return hasSameManifest(unverified);
     }
 
-    private boolean isOurs(Path file) throws IOException {
+    private boolean hasSameManifest(Path file) throws IOException {
         try {
             return Manifest.read(file).equals(manifest);
         } catch (CorruptSnapshotException e) {
@@ -200,7 +200,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
 
     /** Keeps files, even partial ones, listed with the same name, size and checksum; they are verified at the end. */
-    private void takeOver() throws IOException {
+    private void startOver() throws IOException {
         Manifest earlier = earlier(directory);
         // Delete manifests first: a crash must not leave one next to another snapshot's files.
         DurableFiles.delete(directory.resolve(Manifest.NAME));
@@ -227,7 +227,7 @@ public final class IncomingSnapshot implements AutoCloseable {
             try {
                 return Manifest.read(directory.resolve(name));
             } catch (CorruptSnapshotException e) {
-                continue; // missing, or torn by a crash
+                // Missing, or torn by a crash
             }
         }
         return null;
@@ -237,10 +237,10 @@ public final class IncomingSnapshot implements AutoCloseable {
      * Links missing files from a snapshot on the same file system, if they pass verification. The caller must keep
      * that snapshot pinned.
      */
-    void borrow(Snapshot lender) throws IOException {
+    void linkFrom(Snapshot local) throws IOException {
         close();
         try {
-            new FileReuse(files, manifest).from(lender);
+            new FileReuse(files, manifest).from(local);
         } finally {
             restart();
         }

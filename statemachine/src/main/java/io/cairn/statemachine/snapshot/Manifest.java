@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a snapshot: its claim and each file's name, size and checksum. The encoding is checksummed, canonical
+ * Describes a snapshot: its last included position and each file's name, size and checksum. The encoding is checksummed, canonical
  * text, so any changed byte is detected.
  */
 public record Manifest(SnapshotInfo info, List<FileSum> files) {
@@ -25,7 +25,7 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
     /** 128 GiB in RocksDB's smallest usual files of 2 MiB; bounds what another peer can make this one hold. */
     static final int MAX_FILES = 65_536;
 
-    /** Room for {@link #MAX_FILES} lines with the longest name. */
+    /** Enough for {@link #MAX_FILES} lines with the longest name. */
     static final int MAX_BYTES = 8 << 20;
 
     public Manifest {

@@ -47,7 +47,7 @@ final class ManifestText {
         // One character per byte, so that nothing is lost between the bytes and their checksum.
         Manifest manifest = parse(checked(new String(bytes, StandardCharsets.ISO_8859_1)));
         if (!Arrays.equals(bytes, encode(manifest))) {
-            throw corrupt("says the right things in the wrong form");
+            throw corrupt("is not in canonical form");
         }
         return manifest;
     }
@@ -55,7 +55,7 @@ final class ManifestText {
     private static String checked(String text) throws CorruptSnapshotException {
         int end = text.lastIndexOf('\n' + SUM) + 1;
         if (end == 0) {
-            throw corrupt("is cut short: no checksum at its end");
+            throw corrupt("is truncated: no checksum at its end");
         }
         String body = text.substring(0, end);
         if (!text.substring(end).equals(sumLine(body))) {

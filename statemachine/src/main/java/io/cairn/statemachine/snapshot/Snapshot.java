@@ -31,15 +31,15 @@ public record Snapshot(Path directory, Manifest manifest) {
      * What a snapshot is guaranteed to cover. Its files may also hold later entries, which replay skips.
      *
      * @param position every entry up to it is in the files
-     * @param revision the store's revision when the claim was taken
+     * @param revision the store's revision at that position
      * @param createdMillis the creating peer's wall clock, in epoch milliseconds; only for display and computing ages
      * @param clusterId the owning cluster; the caller is responsible for checking it
      */
     public record SnapshotInfo(Position position, long revision, long createdMillis, long clusterId) {
         public SnapshotInfo {
             if (position.term() < 0 || position.index() < 0 || revision < 0 || createdMillis < 0) {
-                throw new IllegalArgumentException("a claim has no negative numbers: " + position + ", revision "
-                        + revision + ", created " + createdMillis);
+                throw new IllegalArgumentException("negative number in a snapshot's metadata: " + position
+                        + ", revision " + revision + ", created " + createdMillis);
             }
         }
     }

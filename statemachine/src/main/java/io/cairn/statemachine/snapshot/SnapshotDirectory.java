@@ -26,7 +26,7 @@ final class SnapshotDirectory {
     private static final String CORRUPT = ".corrupt";
 
     /** Enough for diagnosis; more would hold disk space for files that the store dropped long ago. */
-    private static final int MAX_SET_ASIDE = 2;
+    private static final int MAX_QUARANTINED = 2;
 
     private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}_\\d{19}");
 
@@ -46,7 +46,7 @@ final class SnapshotDirectory {
 
     Found open() throws IOException {
         DurableFiles.createDirectories(dir);
-        removeHalfMade();
+        removeTemporary();
         List<Snapshot> snapshots = new ArrayList<>();
         List<CorruptSnapshotException> problems = new ArrayList<>();
         for (String name : DurableFiles.names(dir)) {
@@ -67,7 +67,8 @@ final class SnapshotDirectory {
         Manifest manifest = Manifest.read(directory.resolve(Manifest.NAME));
         Position position = manifest.info().position();
         if (!name.equals(name(position))) {
-            throw new CorruptSnapshotException(Manifest.NAME, "claims " + position + ", unlike its directory's name");
+            throw new CorruptSnapshotException(
+                    Manifest.NAME, "has position " + position + ", which does not match its directory's name");
         }
         Verification.shape(directory, manifest);
         return new Snapshot(directory, manifest);
@@ -76,7 +77,7 @@ final class SnapshotDirectory {
     @Nullable
     Snapshot create(SnapshotInfo info, SnapshotSource source, Checksums sums, BooleanSupplier abort)
             throws IOException {
-        try (HalfMade tmp = new HalfMade(dir.resolve(name(info.position()) + TMP))) {
+        try (TemporaryDirectory tmp = new TemporaryDirectory(dir.resolve(name(info.position()) + TMP))) {
             DurableFiles.delete(tmp.path);
             Files.createDirectory(tmp.path);
             CrashPoint.SNAPSHOT_BEGUN.reached();
@@ -86,7 +87,7 @@ final class SnapshotDirectory {
     }
 
     /** Deleted on close, unless publishing has renamed it. */
-    private record HalfMade(Path path) implements Closeable {
+    private record TemporaryDirectory(Path path) implements Closeable {
         @Override
         public void close() throws IOException {
             DurableFiles.delete(path);
@@ -110,9 +111,9 @@ final class SnapshotDirectory {
 
     private static Manifest manifest(SnapshotInfo info, Path files, Checksums sums) throws IOException {
         try {
-            return new Manifest(info, sums.syncAndSum(files));
+            return new Manifest(info, sums.syncAndChecksum(files));
         } catch (IllegalArgumentException e) {
-            throw new IOException("what was written can not be a snapshot: " + e.getMessage(), e);
+            throw new IOException("the written files are not a valid snapshot: " + e.getMessage(), e);
         }
     }
 
@@ -124,14 +125,14 @@ final class SnapshotDirectory {
         try {
             DurableFiles.sync(dir);
         } catch (IOException e) {
-            takeBack(directory, complete, e);
+            rollBack(directory, complete, e);
             throw e;
         }
         CrashPoint.SNAPSHOT_DURABLE.reached();
         return new Snapshot(directory, manifest);
     }
 
-    private static void takeBack(Path directory, Path complete, IOException cause) {
+    private static void rollBack(Path directory, Path complete, IOException cause) {
         try {
             DurableFiles.rename(directory, complete);
         } catch (IOException e) {
@@ -139,7 +140,7 @@ final class SnapshotDirectory {
         }
     }
 
-    /** Each is renamed durably first: a crash can not leave a snapshot that lacks files. */
+    /** Each is renamed durably first: a crash cannot leave a snapshot that lacks files. */
     void delete(List<Snapshot> snapshots) throws IOException {
         for (Snapshot snapshot : snapshots) {
             Path directory = snapshot.directory();
@@ -147,7 +148,7 @@ final class SnapshotDirectory {
         }
         CrashPoint.RETIRE_RENAMED.reached();
         DurableFiles.sync(dir);
-        removeHalfMade();
+        removeTemporary();
         CrashPoint.RETIRED.reached();
     }
 
@@ -159,12 +160,12 @@ final class SnapshotDirectory {
         List<String> all = DurableFiles.names(dir).stream()
                 .filter(n -> n.endsWith(CORRUPT))
                 .toList();
-        for (String oldest : all.subList(0, Math.max(0, all.size() - MAX_SET_ASIDE))) {
+        for (String oldest : all.subList(0, Math.max(0, all.size() - MAX_QUARANTINED))) {
             DurableFiles.delete(dir.resolve(oldest));
         }
     }
 
-    private void removeHalfMade() throws IOException {
+    private void removeTemporary() throws IOException {
         for (String name : DurableFiles.names(dir)) {
             if (name.endsWith(TMP)) {
                 DurableFiles.delete(dir.resolve(name));

@@ -28,13 +28,13 @@ public final class SnapshotStore {
     /** Maximum bytes per {@link #read}; with its envelope, well under the 4 MiB limit of gRPC and Ratis. */
     public static final int MAX_CHUNK = 2 << 20;
 
-    private final SnapshotDirectory folder;
+    private final SnapshotDirectory directory;
     private final int keep;
     private final SnapshotIndex snapshotIndex = new SnapshotIndex();
     private final List<CorruptSnapshotException> problems;
 
-    private SnapshotStore(SnapshotDirectory folder, int keep, SnapshotDirectory.Found found) {
-        this.folder = folder;
+    private SnapshotStore(SnapshotDirectory directory, int keep, SnapshotDirectory.Found found) {
+        this.directory = directory;
         this.keep = keep;
         this.problems = found.problems();
         found.snapshots().forEach(snapshotIndex::add);
@@ -50,8 +50,8 @@ public final class SnapshotStore {
         if (keep < 1) {
             throw new IllegalArgumentException("at least one snapshot must be kept, not " + keep);
         }
-        SnapshotDirectory folder = new SnapshotDirectory(dir);
-        return new SnapshotStore(folder, keep, folder.open());
+        SnapshotDirectory directory = new SnapshotDirectory(dir);
+        return new SnapshotStore(directory, keep, directory.open());
     }
 
     /** The errors of the snapshots quarantined on open, if any. */
@@ -76,11 +76,11 @@ public final class SnapshotStore {
     }
 
     /**
-     * Creates a snapshot. The claim must be captured before the source writes its files.
+     * Creates a snapshot. Its position must be captured before the source writes its files.
      *
      * @param abort checked after writing, just before the snapshot is published
      * @return the new snapshot, or the newest if it has the same position; null if aborted, leaving no files
-     * @throws IllegalArgumentException the newest one claims a later position
+     * @throws IllegalArgumentException the newest one has a later position
      * @throws IOException on failure, also leaving no files
      */
     public @Nullable Snapshot create(SnapshotInfo info, SnapshotSource source, BooleanSupplier abort)
@@ -89,7 +89,7 @@ public final class SnapshotStore {
         if (newest != null) {
             return newest;
         }
-        Snapshot made = folder.create(info, source, Checksums.of(list()), abort);
+        Snapshot made = directory.create(info, source, Checksums.of(list()), abort);
         if (made != null) {
             snapshotIndex.add(made);
         }
@@ -100,7 +100,7 @@ public final class SnapshotStore {
      * Adopts a received and verified snapshot ({@link IncomingSnapshot#finish}). Its directory, which must be on
      * the same file system, is renamed, or deleted if the newest snapshot has the same position.
      *
-     * @throws IllegalArgumentException the newest one claims a later position; the directory stays where it is
+     * @throws IllegalArgumentException the newest one has a later position; the directory stays where it is
      * @throws CorruptSnapshotException it was not finished; the directory stays where it is
      */
     public Snapshot adopt(Path finishedDirectory) throws IOException {
@@ -111,14 +111,14 @@ public final class SnapshotStore {
             DurableFiles.delete(finishedDirectory);
             return newest;
         }
-        Snapshot adopted = folder.publish(finishedDirectory, manifest);
+        Snapshot adopted = directory.publish(finishedDirectory, manifest);
         snapshotIndex.add(adopted);
         return adopted;
     }
 
     /** Like {@link #adopt} if the directory holds a finished snapshot newer than all local ones; otherwise null. */
-    public @Nullable Snapshot adoptIfFinished(Path folder) throws IOException {
-        Path manifest = folder.resolve(Manifest.NAME);
+    public @Nullable Snapshot adoptIfFinished(Path directory) throws IOException {
+        Path manifest = directory.resolve(Manifest.NAME);
         if (!Files.exists(manifest)) {
             return null;
         }
@@ -126,7 +126,7 @@ public final class SnapshotStore {
         boolean newer = newest == null
                 || newest.lastIncluded().index()
                         < Manifest.read(manifest).info().position().index();
-        return newer ? adopt(folder) : null;
+        return newer ? adopt(directory) : null;
     }
 
     /**
@@ -169,7 +169,7 @@ public final class SnapshotStore {
         for (Snapshot snapshot : list()) {
             try (Pin pin = pin(snapshot)) {
                 if (pin != null) {
-                    incoming.borrow(snapshot);
+                    incoming.linkFrom(snapshot);
                 }
             }
         }
@@ -179,7 +179,7 @@ public final class SnapshotStore {
     public void retire() throws IOException {
         List<Snapshot> old = snapshotIndex.takeAllBut(keep);
         try {
-            folder.delete(old);
+            directory.delete(old);
         } catch (IOException e) {
             // Snapshots not yet renamed are intact. Partly deleted ones are cleaned up by a later call.
             old.stream().filter(c -> DurableFiles.exists(c.directory())).forEach(snapshotIndex::add);
@@ -200,7 +200,7 @@ public final class SnapshotStore {
     public void setAside(Snapshot snapshot) throws IOException {
         if (list().contains(snapshot)) {
             snapshotIndex.remove(snapshot);
-            folder.setAside(snapshot.directory());
+            directory.setAside(snapshot.directory());
         }
     }
 

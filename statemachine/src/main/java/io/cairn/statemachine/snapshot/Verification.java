@@ -22,18 +22,18 @@ public final class Verification {
     /**
      * Checks names and sizes without reading any file.
      *
-     * @param beside what may be in the directory, the manifest and {@code files/} included
+     * @param allowed what may be in the directory, the manifest and {@code files/} included
      * @throws CorruptSnapshotException names the first file that is missing, of another size, or not expected
      */
-    public static void shape(Path directory, Manifest manifest, Set<String> beside) throws IOException {
-        noExtra(DurableFiles.names(directory), beside);
-        Path folder = directory.resolve(Snapshot.FILES);
+    public static void shape(Path directory, Manifest manifest, Set<String> allowed) throws IOException {
+        noExtra(DurableFiles.names(directory), allowed);
+        Path files = directory.resolve(Snapshot.FILES);
         for (FileSum file : manifest.files()) {
-            size(folder, file);
+            size(files, file);
         }
-        if (DurableFiles.exists(folder)) {
+        if (DurableFiles.exists(files)) {
             noExtra(
-                    DurableFiles.names(folder),
+                    DurableFiles.names(files),
                     manifest.files().stream().map(FileSum::name).collect(Collectors.toSet()));
         } else {
             throw new CorruptSnapshotException(Snapshot.FILES, "is missing");
@@ -43,28 +43,28 @@ public final class Verification {
     /** Reads everything: the manifest and all files. */
     static void everything(Path directory, Manifest manifest) throws IOException {
         if (!Manifest.read(directory.resolve(Manifest.NAME)).equals(manifest)) {
-            throw new CorruptSnapshotException(Manifest.NAME, "is that of another snapshot");
+            throw new CorruptSnapshotException(Manifest.NAME, "belongs to another snapshot");
         }
         shape(directory, manifest);
         contents(directory.resolve(Snapshot.FILES), manifest);
     }
 
     /**
-     * Reads all files of a directory; files that are not in the manifest are not looked at.
+     * Reads all files of a directory; files that are not in the manifest are ignored.
      *
      * @throws CorruptSnapshotException names the first file that is missing or differs
      */
-    public static void contents(Path folder, Manifest manifest) throws IOException {
+    public static void contents(Path files, Manifest manifest) throws IOException {
         for (FileSum file : manifest.files()) {
-            size(folder, file);
-            content(folder, file);
+            size(files, file);
+            content(files, file);
         }
     }
 
-    static void size(Path folder, FileSum file) throws IOException {
+    static void size(Path files, FileSum file) throws IOException {
         BasicFileAttributes attributes;
         try {
-            attributes = DurableFiles.attributes(folder.resolve(file.name()));
+            attributes = DurableFiles.attributes(files.resolve(file.name()));
         } catch (NoSuchFileException e) {
             throw new CorruptSnapshotException(file.name(), "is missing", e);
         }
@@ -77,8 +77,8 @@ public final class Verification {
         }
     }
 
-    static void content(Path folder, FileSum file) throws IOException {
-        int crc32c = Checksums.crc32c(folder.resolve(file.name()));
+    static void content(Path files, FileSum file) throws IOException {
+        int crc32c = Checksums.crc32c(files.resolve(file.name()));
         if (crc32c != file.crc32c()) {
             throw new CorruptSnapshotException(
                     file.name(), String.format("has CRC32C %08x, the manifest says %08x", crc32c, file.crc32c()));

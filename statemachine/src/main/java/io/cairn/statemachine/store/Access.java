@@ -45,21 +45,21 @@ final class Access {
 
     /** Returns why a logged command is denied, or null if it is allowed. */
     @Nullable
-    Reason refuse(State state, Command command) {
+    Reason denial(State state, Command command) {
         if (tokenKey == null) {
             return null;
         }
-        if (command instanceof UserCommand asked) {
-            return refuse(state, asked.by(), RequiredPermission.of(asked.command()));
+        if (command instanceof UserCommand userCommand) {
+            return denial(state, userCommand.by(), RequiredPermission.of(userCommand.command()));
         }
-        return isOfPeers(command) ? null : refuse(state, null, RequiredPermission.of(command));
+        return isInternal(command) ? null : denial(state, null, RequiredPermission.of(command));
     }
 
     /**
      * Whether the command comes from a peer or the embedding application. Membership changes come from operators, but
      * are authorized before the leader starts them.
      */
-    private static boolean isOfPeers(Command command) {
+    private static boolean isInternal(Command command) {
         if (command instanceof SetAlarm set) {
             return set.alarm().automatic();
         }
@@ -75,35 +75,37 @@ final class Access {
      * Returns why access is denied, or null if it is allowed.
      *
      * @param state must hold the users and roles that this instance was created for
-     * @param who null if unauthenticated
+     * @param principal null if unauthenticated
      */
     @Nullable
-    Reason refuse(State state, @Nullable Principal who, RequiredPermission right) {
+    Reason denial(State state, @Nullable Principal principal, RequiredPermission permission) {
         if (tokenKey == null) {
             return null;
         }
-        UserRights rights = who == null ? UserRights.NONE : rights(state, who.user());
-        if (who != null && who.password() != 0 && (rights == null || rights.password() != who.password())) {
+        UserRights rights = principal == null ? UserRights.NONE : rights(state, principal.user());
+        if (principal != null
+                && principal.password() != 0
+                && (rights == null || rights.password() != principal.password())) {
             return Reason.LOGGED_OUT;
         }
-        if (rights != null && allows(rights, who, right, state.leases())) {
+        if (rights != null && allows(rights, principal, permission, state.leases())) {
             return null;
         }
-        return who == null ? Reason.NO_USER : Reason.PERMISSION_DENIED;
+        return principal == null ? Reason.NO_USER : Reason.PERMISSION_DENIED;
     }
 
     private static boolean allows(
-            UserRights rights, @Nullable Principal who, RequiredPermission right, LeaseTable leases) {
-        if (right instanceof RequiredPermission.Execute execute) {
+            UserRights rights, @Nullable Principal principal, RequiredPermission permission, LeaseTable leases) {
+        if (permission instanceof RequiredPermission.Execute execute) {
             return rights.allow(execute.operation(), leases);
         }
-        if (who == null || right instanceof RequiredPermission.Admin) {
+        if (principal == null || permission instanceof RequiredPermission.Admin) {
             return rights.admin();
         }
-        if (right instanceof RequiredPermission.WriteLease lease) {
+        if (permission instanceof RequiredPermission.WriteLease lease) {
             return rights.mayWriteAll(lease.id(), leases);
         }
-        return !(right instanceof RequiredPermission.ReadLease lease) || rights.mayReadAll(lease.id(), leases);
+        return !(permission instanceof RequiredPermission.ReadLease lease) || rights.mayReadAll(lease.id(), leases);
     }
 
     private @Nullable UserRights rights(State state, String user) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class AlarmRules {
     private AlarmRules() {}
 
-    static @Nullable Reason refuse(Membership membership, Command command) {
+    static @Nullable Reason rejection(Membership membership, Command command) {
         if (membership.alarms().isEmpty()) {
             return null;
         }

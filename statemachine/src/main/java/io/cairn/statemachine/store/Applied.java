@@ -9,10 +9,10 @@ public sealed interface Applied {
     record Executed(List<Outcome> outcomes) implements Applied {}
 
     /** This copy of the batch was ignored and changed nothing. */
-    record Skipped(Why why) implements Applied {}
+    record Skipped(SkipReason reason) implements Applied {}
 
     /** Why a batch was skipped. */
-    enum Why {
+    enum SkipReason {
         /** The store already covers this index (replay after a restart or an install). */
         COVERED,
         /** This sequence number, or a later one, was executed before. */

@@ -30,21 +30,21 @@ final class AuthRules {
 
     private final MetaOverlay state;
     private final AuthTable table;
-    private final LongConsumer held;
+    private final LongConsumer budget;
 
-    private AuthRules(MetaOverlay state, LongConsumer held) {
+    private AuthRules(MetaOverlay state, LongConsumer budget) {
         this.state = state;
         this.table = new AuthTable(state);
-        this.held = held;
+        this.budget = budget;
     }
 
     /**
      * @param revision the store's revision, which these commands do not change
-     * @param held charged with the heap bytes that the command is about to use; may throw
+     * @param budget charged with the heap bytes that the command is about to use; may throw
      */
-    static Outcome run(MetaOverlay state, AuthCommand command, long revision, LongConsumer held) {
-        Reason refused = new AuthRules(state, held).run(command);
-        return refused == null ? new Outcome.AuthChanged(revision) : new Outcome.Rejected(revision, refused);
+    static Outcome run(MetaOverlay state, AuthCommand command, long revision, LongConsumer budget) {
+        Reason rejected = new AuthRules(state, budget).run(command);
+        return rejected == null ? new Outcome.AuthChanged(revision) : new Outcome.Rejected(revision, rejected);
     }
 
     private @Nullable Reason run(AuthCommand command) {
@@ -91,7 +91,7 @@ final class AuthRules {
         if (command instanceof DisableAuth) {
             return disable();
         }
-        throw new FaultException("no meaning for " + command.getClass());
+        throw new FaultException("unsupported command or operation: " + command.getClass());
     }
 
     /** As in etcd, disabling increments the auth revision, but enabling does not. */
@@ -197,7 +197,7 @@ final class AuthRules {
 
     /** Charges the row to the entry's heap budget: rows grow with every grant, and nothing else bounds them. */
     private void keep(Bytes key, byte[] row) {
-        held.accept(ROW_COPIES * (key.length() + row.length));
+        budget.accept(ROW_COPIES * (key.length() + row.length));
         state.put(key, row);
     }
 

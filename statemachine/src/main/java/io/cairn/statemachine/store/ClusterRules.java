@@ -7,7 +7,7 @@ import io.cairn.statemachine.Member;
 import io.cairn.statemachine.command.ClusterCommand;
 import io.cairn.statemachine.command.ClusterCommand.AddMember;
 import io.cairn.statemachine.command.ClusterCommand.ClaimMember;
-import io.cairn.statemachine.command.ClusterCommand.NoteBackup;
+import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.ClusterCommand.RemoveMember;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.ClusterCommand.UpdateMember;
@@ -28,19 +28,19 @@ record ClusterRules(Membership membership, Outcome outcome) {
         if (command instanceof SetAlarm set) {
             return set(before, set, revision);
         }
-        if (command instanceof NoteBackup backup) {
+        if (command instanceof RecordBackup backup) {
             return new ClusterRules(
-                    before.with(backup.note().after(before.backups())), new Outcome.Published(revision));
+                    before.with(backup.status().after(before.backups())), new Outcome.Published(revision));
         }
-        Reason reason = refuse(before, command);
+        Reason reason = rejection(before, command);
         return reason != null
                 ? new ClusterRules(before, new Outcome.Rejected(revision, reason))
                 : new ClusterRules(change(before, command), new Outcome.Published(revision));
     }
 
-    private static @Nullable Reason refuse(Membership before, ClusterCommand command) {
+    private static @Nullable Reason rejection(Membership before, ClusterCommand command) {
         if (command instanceof AddMember add) {
-            return refuse(before, add);
+            return rejection(before, add);
         }
         if (command instanceof ClaimMember claim) {
             Invitation invitation = before.invitation(claim.id());
@@ -57,14 +57,14 @@ record ClusterRules(Membership membership, Outcome outcome) {
             return before.invitation(remove.id()) == null ? Reason.MEMBER_NOT_FOUND : null;
         }
         UpdateMember update = (UpdateMember) command;
-        if (before.everybody().stream().noneMatch(m -> m.id() == update.id())) {
+        if (before.allMembers().stream().noneMatch(m -> m.id() == update.id())) {
             return Reason.MEMBER_NOT_FOUND;
         }
         return isUsed(before, update.peerUrls(), update.id()) ? Reason.PEER_URL_EXISTS : null;
     }
 
-    private static @Nullable Reason refuse(Membership before, AddMember add) {
-        if (before.everybody().stream().anyMatch(m -> m.id() == add.id())) {
+    private static @Nullable Reason rejection(Membership before, AddMember add) {
+        if (before.allMembers().stream().anyMatch(m -> m.id() == add.id())) {
             return Reason.MEMBER_ID_EXISTS;
         }
         if (isUsed(before, add.peerUrls(), add.id())) {
@@ -74,7 +74,7 @@ record ClusterRules(Membership membership, Outcome outcome) {
     }
 
     private static boolean isUsed(Membership membership, List<String> urls, long except) {
-        return membership.everybody().stream()
+        return membership.allMembers().stream()
                 .anyMatch(m -> m.id() != except && !Collections.disjoint(m.peerUrls(), urls));
     }
 
@@ -101,7 +101,7 @@ record ClusterRules(Membership membership, Outcome outcome) {
             invitations.replaceAll(i -> i.id() == update.id() ? i.at(update.peerUrls()) : i);
             return before.withInvitations(invitations).withMembers(moved(before.members(), update));
         } else {
-            throw new FaultException("no meaning for " + command.getClass());
+            throw new FaultException("unsupported command or operation: " + command.getClass());
         }
         return before.withInvitations(invitations);
     }

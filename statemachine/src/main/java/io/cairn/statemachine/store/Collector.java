@@ -39,22 +39,22 @@ final class Collector implements AutoCloseable {
         }
         try (WriteBatch batch = new WriteBatch();
                 WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
-            int looked = scan(from, maxRows, batch);
+            int examined = scan(from, maxRows, batch);
             database.rocks().write(unlogged, batch);
-            return looked;
+            return examined;
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
         }
     }
 
     private int scan(CollectorRow from, int maxRows, WriteBatch batch) throws RocksDBException {
-        int looked = 0;
+        int examined = 0;
         CollectorRow reached = new CollectorRow(from.target(), from.target() + 1, 0);
         try (Scan history = rows.scan(Family.HISTORY, RowKeys.history(from.target() + 1, 0, false));
                 Scan index = rows.scan(Family.INDEX, null)) {
             boolean more = history.seek(RowKeys.history(from.main(), from.sub(), false));
-            while (more && looked < maxRows) {
-                looked += 1 + collectKey(history, index, from.target(), batch);
+            while (more && examined < maxRows) {
+                examined += 1 + collectKey(history, index, from.target(), batch);
                 more = history.next();
             }
             if (more) {
@@ -63,7 +63,7 @@ final class Collector implements AutoCloseable {
             }
         }
         batch.put(database.handle(Family.META), MetaRows.COLLECTED, reached.encode());
-        return Math.max(looked, 1);
+        return Math.max(examined, 1);
     }
 
     /** Keeps or deletes the scan's current row; returns the number of older rows deleted. */
@@ -84,7 +84,7 @@ final class Collector implements AutoCloseable {
                     : 0;
         }
         if (RowKeys.isTombstone(row) && isPast(main, target)) {
-            delete(index, batch, key);
+            delete(index, batch);
         }
         return deleteOlder(index, batch, key);
     }
@@ -99,7 +99,7 @@ final class Collector implements AutoCloseable {
         byte[] start = RowKeys.indexStart(key);
         int older = 0;
         while (index.next() && RowKeys.isOfKey(index.key(), start)) {
-            delete(index, batch, key);
+            delete(index, batch);
             older++;
         }
         return older;
@@ -110,7 +110,7 @@ final class Collector implements AutoCloseable {
         return revision < target;
     }
 
-    private void delete(Scan index, WriteBatch batch, Bytes key) throws RocksDBException {
+    private void delete(Scan index, WriteBatch batch) throws RocksDBException {
         byte[] row = index.key();
         boolean deleted = index.value()[0] == IndexValue.DELETE;
         batch.delete(database.handle(Family.INDEX), row);

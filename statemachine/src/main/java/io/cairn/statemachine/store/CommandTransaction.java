@@ -32,35 +32,35 @@ final class CommandTransaction implements Transaction {
 
     private final Overlay state;
     private final Overlay changes;
-    private final LongConsumer held;
-    private final boolean refusalIsFinal;
-    private @Nullable Refusal refusal;
+    private final LongConsumer budget;
+    private final boolean rejectionIsFinal;
+    private @Nullable RejectionException rejection;
     private @Nullable FaultException fault;
     private volatile boolean ended;
 
     /**
      * @param state the entry's overlay
-     * @param held charged with the heap bytes that a change is about to use; may throw a {@link Refusal}
-     * @param refusalIsFinal false for entries of earlier builds, in which a command could catch a refusal and succeed
+     * @param budget charged with the heap bytes that a change is about to use; may throw a {@link RejectionException}
+     * @param rejectionIsFinal false for entries of earlier builds, in which a command could catch a rejection and succeed
      */
-    CommandTransaction(Overlay state, LongConsumer held, boolean refusalIsFinal) {
+    CommandTransaction(Overlay state, LongConsumer budget, boolean rejectionIsFinal) {
         this.state = state;
         this.changes = new Overlay(state);
-        this.held = held;
-        this.refusalIsFinal = refusalIsFinal;
+        this.budget = budget;
+        this.rejectionIsFinal = rejectionIsFinal;
     }
 
     /**
      * Calls the application, without committing.
      *
-     * @return {@link Outcome.Answered} or {@link Outcome.Failed}
+     * @return {@link Outcome.ApplicationResult} or {@link Outcome.Failed}
      * @throws FaultException if the store or the JVM failed, which other peers may not see
      */
     Outcome run(StateMachine application, Bytes command) {
         Outcome outcome;
         try {
-            Bytes answer = Objects.requireNonNull(application.apply(command, this), "apply returned null");
-            outcome = new Outcome.Answered(state.revision(), answer);
+            Bytes result = Objects.requireNonNull(application.apply(command, this), "apply returned null");
+            outcome = new Outcome.ApplicationResult(state.revision(), result);
         } catch (Throwable thrown) {
             outcome = failed(thrown);
         } finally {
@@ -69,8 +69,8 @@ final class CommandTransaction implements Transaction {
         if (fault != null) {
             throw fault;
         }
-        if (refusal != null && (refusalIsFinal || outcome instanceof Outcome.Failed)) {
-            throw refusal;
+        if (rejection != null && (rejectionIsFinal || outcome instanceof Outcome.Failed)) {
+            throw rejection;
         }
         return outcome;
     }
@@ -97,9 +97,9 @@ final class CommandTransaction implements Transaction {
         }
         try {
             return step.get();
-        } catch (Refusal refused) {
-            refusal = refused;
-            throw refused;
+        } catch (RejectionException rejected) {
+            rejection = rejected;
+            throw rejected;
         } catch (FaultException failure) {
             fault = failure;
             throw failure;
@@ -108,7 +108,7 @@ final class CommandTransaction implements Transaction {
 
     private void charge(long bytes) {
         access(() -> {
-            held.accept(bytes);
+            budget.accept(bytes);
             return null;
         });
     }

@@ -37,7 +37,7 @@ final class Database {
      * @throws IOException when it is locked by another process, unreadable, or made by a newer build
      */
     static Database open(Path directory, StoreOptions options, boolean create) throws IOException {
-        boolean exists = refuseUnknownFamilies(directory);
+        boolean exists = requireKnownFamilies(directory);
         try (Tuning tuning = new Tuning(options, create && !exists)) {
             return open(directory, tuning);
         } catch (RocksDBException e) {
@@ -55,7 +55,7 @@ final class Database {
         return new Database(RocksDB.open(database, directory.toString(), families, handles), List.copyOf(handles));
     }
 
-    private static boolean refuseUnknownFamilies(Path directory) throws IOException {
+    private static boolean requireKnownFamilies(Path directory) throws IOException {
         try (Options options = new Options()) {
             List<byte[]> labels = RocksDB.listColumnFamilies(options, directory.toString());
             for (byte[] label : labels) {

@@ -16,18 +16,18 @@ record DedupTable(Map<Long, DedupEntry> rows) {
     }
 
     /** Returns why the batch must be skipped, or null to execute it. */
-    Applied.@Nullable Why refuse(Batch batch) {
+    Applied.@Nullable SkipReason skipReason(Batch batch) {
         DedupEntry row = row(batch.origin());
         if (row == null) {
-            return Applied.Why.UNKNOWN_ORIGIN;
+            return Applied.SkipReason.UNKNOWN_ORIGIN;
         }
         if (batch.incarnation() != row.incarnation()) {
-            return batch.incarnation() < row.incarnation() ? Applied.Why.OLD_INCARNATION : null;
+            return batch.incarnation() < row.incarnation() ? Applied.SkipReason.OLD_INCARNATION : null;
         }
         if (batch.nonce() != row.nonce()) {
-            return Applied.Why.CLONED;
+            return Applied.SkipReason.CLONED;
         }
-        return batch.sequence() <= row.sequence() ? Applied.Why.DUPLICATE : null;
+        return batch.sequence() <= row.sequence() ? Applied.SkipReason.DUPLICATE : null;
     }
 
     DedupTable with(DedupEntry row) {

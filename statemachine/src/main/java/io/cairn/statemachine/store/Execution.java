@@ -102,15 +102,19 @@ final class Execution {
         Overlay.Savepoint savepoint = state.begin();
         bytesBefore = bytes;
         try {
-            return runAs(command instanceof UserCommand asked ? asked.by().user() : "", admitted(command));
-        } catch (Refusal refusal) {
+            return runAs(
+                    command instanceof UserCommand userCommand
+                            ? userCommand.by().user()
+                            : "",
+                    authorize(command));
+        } catch (RejectionException refusal) {
             undoTo(savepoint);
             return new Outcome.Rejected(state.revision(), refusal.reason());
         } catch (FaultException fault) {
             throw fault;
         } catch (RuntimeException e) {
             LOG.error(
-                    "a {} failed, as it does on every peer; it changes nothing",
+                    "a {} failed, as it does on every peer; it was rolled back",
                     command.getClass().getSimpleName(),
                     e);
             undoTo(savepoint);
@@ -126,7 +130,8 @@ final class Execution {
     /** Charges the heap budget. Call before retaining memory until the end of the entry. */
     private void take(long more) {
         if (bytes + more > limit.bytes()) {
-            throw new Refusal(bytes + more - bytesBefore > limit.bytes() ? Reason.TOO_LARGE : Reason.CROWDED);
+            throw new RejectionException(
+                    bytes + more - bytesBefore > limit.bytes() ? Reason.TOO_LARGE : Reason.ENTRY_FULL);
         }
         bytes += more;
     }
@@ -147,18 +152,18 @@ final class Execution {
     }
 
     /** Authorizes the command and returns it without its user wrapper. */
-    private Command admitted(Command command) {
-        Reason refused = access.refuse(state, command);
-        if (refused != null) {
-            throw new Refusal(refused);
+    private Command authorize(Command command) {
+        Reason rejected = access.denial(state, command);
+        if (rejected != null) {
+            throw new RejectionException(rejected);
         }
-        return command instanceof UserCommand asked ? asked.command() : command;
+        return command instanceof UserCommand userCommand ? userCommand.command() : command;
     }
 
     /** Checks sessions before alarms, so a logged retry gets the original outcome even if space has since run out. */
     private Outcome runAs(String user, Command command) {
-        if (command instanceof SessionWrite once) {
-            return new Sessions(state, this::take).write(once.id(), user, () -> run(once.write()));
+        if (command instanceof SessionWrite sessionWrite) {
+            return new Sessions(state, this::take).write(sessionWrite.id(), user, () -> run(sessionWrite.write()));
         }
         if (command instanceof OpenSession open) {
             return new Sessions(state, this::take).open(open, user);
@@ -167,9 +172,9 @@ final class Execution {
     }
 
     private Outcome run(Command command) {
-        Reason alarm = AlarmRules.refuse(membership, command);
+        Reason alarm = AlarmRules.rejection(membership, command);
         if (alarm != null) {
-            throw new Refusal(alarm);
+            throw new RejectionException(alarm);
         }
         if (command instanceof Put put) {
             return put(put);
@@ -202,12 +207,12 @@ final class Execution {
             return outcome;
         }
         if (command instanceof ApplicationCommand own) {
-            return answer(own);
+            return runApplication(own);
         }
         return runLease(command);
     }
 
-    private Outcome answer(ApplicationCommand command) {
+    private Outcome runApplication(ApplicationCommand command) {
         if (application == null) {
             throw new FaultException(
                     "the log has a command of an embedding program, and this peer was started without its state"
@@ -215,13 +220,13 @@ final class Execution {
         }
         CommandTransaction transaction = new CommandTransaction(state, this::take, limit.published());
         Outcome outcome = transaction.run(application, command.body());
-        if (outcome instanceof Outcome.Answered answered) {
-            takeIfPublished(answered.answer().length());
+        if (outcome instanceof Outcome.ApplicationResult applied) {
+            takeIfPublished(applied.result().length());
             if (!command.mayPut() && transaction.puts()) {
-                throw new Refusal(Reason.NO_SPACE);
+                throw new RejectionException(Reason.NO_SPACE);
             }
             transaction.commit();
-            return new Outcome.Answered(state.revision(), answered.answer());
+            return new Outcome.ApplicationResult(state.revision(), applied.result());
         }
         bytes = bytesBefore;
         return outcome;
@@ -237,12 +242,12 @@ final class Execution {
         if (command instanceof LeaseExpire expire) {
             return expire(expire);
         }
-        throw new FaultException("no meaning for " + command.getClass());
+        throw new FaultException("unsupported command or operation: " + command.getClass());
     }
 
     private Outcome grant(LeaseGrant grant) {
         if (state.leases().get(grant.id()) != null) {
-            throw new Refusal(Reason.LEASE_EXISTS);
+            throw new RejectionException(Reason.LEASE_EXISTS);
         }
         Lease lease = new Lease(grant.id(), grant.ttlSeconds(), position.index());
         state.leases().add(lease);
@@ -251,11 +256,11 @@ final class Execution {
 
     private Outcome expire(LeaseExpire expire) {
         if (expire.term() != position.term()) {
-            throw new Refusal(Reason.OLD_TERM);
+            throw new RejectionException(Reason.OLD_TERM);
         }
         Lease lease = lease(expire.id());
         if (lease.granted() != expire.granted()) {
-            throw new Refusal(Reason.LEASE_NOT_FOUND);
+            throw new RejectionException(Reason.LEASE_NOT_FOUND);
         }
         return revoke(lease);
     }
@@ -263,7 +268,7 @@ final class Execution {
     private Lease lease(long id) {
         Lease lease = state.leases().get(id);
         if (lease == null) {
-            throw new Refusal(Reason.LEASE_NOT_FOUND);
+            throw new RejectionException(Reason.LEASE_NOT_FOUND);
         }
         return lease;
     }
@@ -287,9 +292,9 @@ final class Execution {
 
     private Outcome txn(Txn txn) {
         TxnPlan plan = TxnPlan.of(state, txn);
-        Reason reason = plan.refuse(state);
+        Reason reason = plan.rejection(state);
         if (reason != null) {
-            throw new Refusal(reason);
+            throw new RejectionException(reason);
         }
         return run(plan);
     }
@@ -315,26 +320,26 @@ final class Execution {
         if (operation instanceof Range range) {
             return Query.run(state, range, this::take);
         }
-        throw new FaultException("no meaning for " + operation.getClass());
+        throw new FaultException("unsupported command or operation: " + operation.getClass());
     }
 
     private Outcome put(Put put) {
         if (put.lease() != 0 && state.leases().get(put.lease()) == null) {
-            throw new Refusal(Reason.LEASE_NOT_FOUND);
+            throw new RejectionException(Reason.LEASE_NOT_FOUND);
         }
         KeyValue previous = state.get(put.key(), state.revision());
         if (previous == null && (put.ignoreValue() || put.ignoreLease())) {
-            throw new Refusal(Reason.KEY_NOT_FOUND);
+            throw new RejectionException(Reason.KEY_NOT_FOUND);
         }
-        boolean keepsValue = previous != null && put.ignoreValue();
-        if (keepsValue) {
+        Bytes value = put.value();
+        if (previous != null && put.ignoreValue()) {
+            value = previous.value();
             // Held in the change and its row. A value carried by the command is already bounded by the entry's size.
-            take(2L * previous.value().length());
+            take(2L * value.length());
         }
         if (previous != null && put.prevKv()) {
             take(previous);
         }
-        Bytes value = keepsValue ? previous.value() : put.value();
         long lease = previous != null && put.ignoreLease() ? previous.lease() : put.lease();
         state.put(put.key(), value, lease, previous);
         return new Outcome.Put(state.revision(), put.prevKv() ? previous : null);
@@ -372,10 +377,10 @@ final class Execution {
 
     private Outcome compact(Compact compact) {
         if (compact.revision() <= state.compactedRevision()) {
-            throw new Refusal(Reason.COMPACTED);
+            throw new RejectionException(Reason.COMPACTED);
         }
         if (compact.revision() > state.revision()) {
-            throw new Refusal(Reason.FUTURE_REVISION);
+            throw new RejectionException(Reason.FUTURE_REVISION);
         }
         state.compact(compact.revision());
         return new Outcome.Compacted(state.revision());

@@ -31,14 +31,18 @@ final class Generations {
         Files.createDirectories(directory);
         Path pointer = directory.resolve(POINTER);
         if (!Files.exists(pointer)) {
-            refuseData(directory);
+            requireNoData(directory);
             Generations first = new Generations(directory, 1);
             Files.createDirectories(first.live());
             DurableFiles.sync(directory);
             first.writePointer(1);
             return first;
         }
-        Generations generations = new Generations(directory, readPointer(pointer));
+        return read(directory);
+    }
+
+    private static Generations read(Path directory) throws IOException {
+        Generations generations = new Generations(directory, readPointer(directory.resolve(POINTER)));
         if (!Files.isDirectory(generations.live())) {
             throw FaultException.damage(
                     "store in " + directory + " is corrupt: " + generations.live() + " is missing", null);
@@ -52,15 +56,11 @@ final class Generations {
         if (!Files.exists(pointer)) {
             throw new IOException("there is no store in " + directory);
         }
-        Path live = new Generations(directory, readPointer(pointer)).live();
-        if (!Files.isDirectory(live)) {
-            throw FaultException.damage("store in " + directory + " is corrupt: " + live + " is missing", null);
-        }
-        return live;
+        return read(directory).live();
     }
 
     /** Without the pointer the live generation is unknown, and starting an empty one would delete the others. */
-    private static void refuseData(Path directory) throws IOException {
+    private static void requireNoData(Path directory) throws IOException {
         for (Path entry : DurableFiles.list(directory)) {
             if (entry.getFileName().toString().startsWith(PREFIX) && hasTables(entry)) {
                 throw FaultException.damage(
@@ -75,7 +75,7 @@ final class Generations {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw FaultException.damage("store is corrupt: " + pointer + " holds no number", e);
+            throw FaultException.damage("store is corrupt: " + pointer + " does not contain a number", e);
         }
     }
 
@@ -108,7 +108,7 @@ final class Generations {
      *
      * @throws IOException when another process installed a new generation just before
      */
-    void settle() throws IOException {
+    void removeOthers() throws IOException {
         if (readPointer(directory.resolve(POINTER)) != current) {
             throw new IOException("the store in " + directory + " is in use by another process");
         }

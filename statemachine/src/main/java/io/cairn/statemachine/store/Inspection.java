@@ -30,7 +30,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      */
     public static Inspection of(Path files) throws IOException {
         if (!Files.isDirectory(files)) {
-            throw new IOException(files + " is no directory");
+            throw new IOException(files + " is not a directory");
         }
         return ReadOnlyStore.inspect(files);
     }

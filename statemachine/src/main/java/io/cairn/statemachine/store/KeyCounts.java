@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * change, so nothing has to be invalidated. Thread-safe.
  */
 final class KeyCounts {
-    /** Lists that can be under way at once. The least recently used one is dropped, and counts again. */
+    /** Lists that can be in progress at once. The least recently used one is dropped, and counts again. */
     static final int LISTS_MAX = 64;
 
     /** Keys between two marks: about half a page of Kubernetes. */
@@ -57,7 +57,7 @@ final class KeyCounts {
      * @param revision must be complete, which that of a running transaction is not
      */
     long count(Function<KeyRange, State.Cursor> keys, KeyRange range, long revision) {
-        for (Counted known : lists.get()) {
+        for (Counted known : Objects.requireNonNull(lists.get())) {
             if (known.covers(range, revision)) {
                 putFirst(known);
                 return known.count(keys, range.start());
@@ -91,7 +91,7 @@ final class KeyCounts {
     private static Counted mark(Function<KeyRange, State.Cursor> keys, KeyRange range, long revision) {
         NavigableMap<Bytes, Long> marks = new TreeMap<>();
         Bytes end = range.end();
-        long bytes = range.start().length() + (end == null ? 0 : end.length());
+        long bytes = (long) range.start().length() + (end == null ? 0 : end.length());
         long total = 0;
         try (State.Cursor cursor = keys.apply(range)) {
             for (; cursor.next(); total++) {

@@ -21,7 +21,7 @@ final class KeyHistory {
             boolean found = scan.seek(RowKeys.indexAt(key, revision));
             while (found && changes.size() < limit) {
                 KeyChange change = change(rows, scan);
-                // Compacted rows stay until the collector gets to them; the answer must not depend on that.
+                // Compacted rows stay until the collector gets to them; the result must not depend on that.
                 boolean compacted = change.revision() <= rows.compactedRevision();
                 if (!compacted || !change.deleted()) {
                     changes.add(change);

@@ -51,7 +51,7 @@ final class KeyValueRow {
         try {
             return new KeyValueRow(row).read();
         } catch (IndexOutOfBoundsException e) {
-            throw new FaultException("the store has a row that is cut short", e);
+            throw new FaultException("the store has a truncated row", e);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Invitation;
@@ -27,9 +27,9 @@ record Membership(
         List<Member> members,
         List<Invitation> invitations,
         List<Alarm> alarms,
-        BackupNote backups) {
+        BackupStatus backups) {
     static final Membership NONE =
-            new Membership(Configuration.EMPTY, List.of(), List.of(), List.of(), BackupNote.NONE);
+            new Membership(Configuration.EMPTY, List.of(), List.of(), List.of(), BackupStatus.NONE);
 
     private static final Comparator<Member> BY_ID = (a, b) -> Long.compareUnsigned(a.id(), b.id());
 
@@ -99,12 +99,12 @@ record Membership(
         return new Membership(configuration, members, invitations, rows, backups);
     }
 
-    Membership with(BackupNote note) {
-        return new Membership(configuration, members, invitations, alarms, note);
+    Membership with(BackupStatus status) {
+        return new Membership(configuration, members, invitations, alarms, status);
     }
 
     /** Current and invited members, sorted by unsigned id. */
-    List<Member> everybody() {
+    List<Member> allMembers() {
         List<Member> rows = new ArrayList<>(
                 members.stream().filter(m -> configuration.includes(m.id())).toList());
         for (Invitation invitation : pending()) {

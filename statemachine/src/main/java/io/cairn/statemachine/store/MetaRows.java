@@ -98,6 +98,7 @@ final class MetaRows {
     }
 
     /** Adds the changed rows to the batch, and always the applied row. */
+    @SuppressWarnings("ReferenceEquality") // Unchanged parts are the same objects, and this runs for every entry.
     static void write(WriteBatch batch, ColumnFamilyHandle meta, StoreMetadata before, StoreMetadata after)
             throws RocksDBException {
         batch.put(meta, APPLIED, applied(after));

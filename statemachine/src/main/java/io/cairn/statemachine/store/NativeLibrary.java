@@ -1,5 +1,6 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,12 +43,7 @@ final class NativeLibrary {
         try {
             Path directory = Files.createTempDirectory("cairn-rocksdb-");
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
-            try (var files = Files.newDirectoryStream(directory)) {
-                for (Path file : files) {
-                    Files.delete(file);
-                }
-            }
-            Files.delete(directory);
+            DurableFiles.delete(directory);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot unpack RocksDB's native library into the temporary directory", e);
         }

@@ -5,9 +5,7 @@ import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.command.Outcome;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 
 /** Encodes the outcome cached in a session: a tag, the revision, then the other fields in order. */
 final class OutcomeCodec {
@@ -78,20 +76,12 @@ final class OutcomeCodec {
                 new Outcome.Put(revision, readKeys(in).stream().findFirst().orElse(null));
             case DELETED -> new Outcome.Deleted(revision, in.readVarint(), readKeys(in));
             case RANGE -> new Outcome.Range(revision, readKeys(in), in.readByte() != 0, in.readVarint());
-            case TXN -> new Outcome.Txn(revision, in.readByte() != 0, readList(in, () -> read(in)));
+            case TXN -> new Outcome.Txn(revision, in.readByte() != 0, in.readList(() -> read(in)));
             default -> throw new IllegalArgumentException("outcome with unknown tag " + tag);
         };
     }
 
     private static List<KeyValue> readKeys(ByteReader in) {
-        return readList(in, () -> KeyValueRow.decode(in.readBytes().unsafeArray()));
-    }
-
-    private static <T> List<T> readList(ByteReader in, Supplier<T> element) {
-        List<T> list = new ArrayList<>();
-        for (int left = in.readCount(); left > 0; left--) {
-            list.add(element.get());
-        }
-        return list;
+        return in.readList(() -> KeyValueRow.decode(in.readBytes().unsafeArray()));
     }
 }

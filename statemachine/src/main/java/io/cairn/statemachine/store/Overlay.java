@@ -77,7 +77,7 @@ final class Overlay implements State {
         compactedRevision = savepoint.compactedRevision();
     }
 
-    /** Includes the revision of the command under way as soon as it has changed something. */
+    /** Includes the revision of the current command as soon as it has changed something. */
     @Override
     public long revision() {
         return revision;

@@ -2,7 +2,7 @@ package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
@@ -74,15 +74,15 @@ final class PinnedView implements View {
     @Override
     public Outcome branch(Txn txn) {
         TxnPlan plan = TxnPlan.of(rows(), txn);
-        Outcome.Reason reason = plan.refuse(rows);
+        Outcome.Reason reason = plan.rejection(rows);
         return reason == null
                 ? new Outcome.Txn(revision(), plan.succeeded(), List.of())
                 : new Outcome.Rejected(revision(), reason);
     }
 
     @Override
-    public Outcome.@Nullable Reason refuse(@Nullable Principal who, RequiredPermission right) {
-        return access.refuse(rows(), who, right);
+    public Outcome.@Nullable Reason denial(@Nullable Principal principal, RequiredPermission permission) {
+        return access.denial(rows(), principal, permission);
     }
 
     @Override
@@ -145,7 +145,7 @@ final class PinnedView implements View {
 
     @Override
     public List<Member> members() {
-        return metadata.membership().everybody();
+        return metadata.membership().allMembers();
     }
 
     @Override
@@ -159,7 +159,7 @@ final class PinnedView implements View {
     }
 
     @Override
-    public BackupNote backups() {
+    public BackupStatus backups() {
         return metadata.membership().backups();
     }
 

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Answers one {@link Range} over a state, by etcd's rules. */
+/** Evaluates one {@link Range} over a state, by etcd's rules. */
 final class Query {
     private final State state;
     private final Range range;

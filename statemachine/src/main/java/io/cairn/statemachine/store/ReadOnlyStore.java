@@ -17,23 +17,23 @@ import org.rocksdb.RocksDBException;
 /** Read-only access to a database. */
 final class ReadOnlyStore {
     static {
-        RocksDB.loadLibrary();
+        NativeLibrary.load();
     }
 
-    private static final List<byte[]> FEW = List.of(Family.DEFAULT.label(), Family.META.label());
+    private static final List<byte[]> META_FAMILIES = List.of(Family.DEFAULT.label(), Family.META.label());
 
     private ReadOnlyStore() {}
 
-    private interface Look<T> {
-        T into(RocksDB rocks, ColumnFamilyHandle meta) throws RocksDBException;
+    private interface Reader<T> {
+        T read(RocksDB rocks, ColumnFamilyHandle meta) throws RocksDBException;
     }
 
     static StoredState state(Path files) throws IOException {
-        return poll(files, FEW, ReadOnlyStore::state);
+        return read(files, META_FAMILIES, ReadOnlyStore::state);
     }
 
     static Inspection inspect(Path files) throws IOException {
-        return poll(files, FEW, (rocks, meta) -> new Inspection(state(rocks, meta), membership(rocks, meta)));
+        return read(files, META_FAMILIES, (rocks, meta) -> new Inspection(state(rocks, meta), membership(rocks, meta)));
     }
 
     private static StoredState state(RocksDB rocks, ColumnFamilyHandle meta) throws RocksDBException {
@@ -57,20 +57,20 @@ final class ReadOnlyStore {
         } catch (RocksDBException e) {
             throw RocksFailures.opening(files, e);
         }
-        poll(files, all, (rocks, first) -> {
+        read(files, all, (rocks, first) -> {
             rocks.verifyChecksum();
             return files;
         });
     }
 
     /** @param labels of the families to open; the last is that of the meta rows, if it matters */
-    private static <T> T poll(Path files, List<byte[]> labels, Look<T> poll) throws IOException {
+    private static <T> T read(Path files, List<byte[]> labels, Reader<T> reader) throws IOException {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         // Pass options to every descriptor; otherwise it allocates its own, which leak.
         try (DBOptions options = new DBOptions();
                 ColumnFamilyOptions plain = new ColumnFamilyOptions();
                 RocksDB rocks = RocksDB.openReadOnly(options, files.toString(), families(labels, plain), handles)) {
-            return poll.into(rocks, handles.get(handles.size() - 1));
+            return reader.read(rocks, handles.get(handles.size() - 1));
         } catch (RocksDBException e) {
             throw RocksFailures.opening(files, e);
         }

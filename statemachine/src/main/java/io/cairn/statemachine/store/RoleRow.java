@@ -39,7 +39,7 @@ record RoleRow(List<Permission> permissions) {
         for (int i = 0; i < permissions.size(); i++) {
             Permission known = permissions.get(i);
             if (known.key().compareTo(granted.key()) >= 0) {
-                return known.isAbout(granted.key(), granted.end()) ? i : -1;
+                return known.hasRange(granted.key(), granted.end()) ? i : -1;
             }
         }
         return -1;
@@ -47,7 +47,7 @@ record RoleRow(List<Permission> permissions) {
 
     RoleRow without(Bytes key, Bytes end) {
         return new RoleRow(
-                permissions.stream().filter(p -> !p.isAbout(key, end)).toList());
+                permissions.stream().filter(p -> !p.hasRange(key, end)).toList());
     }
 
     byte[] encode() {

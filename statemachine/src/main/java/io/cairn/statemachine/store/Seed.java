@@ -1,7 +1,7 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Position;
@@ -61,8 +61,8 @@ public final class Seed {
      * @param restore gives the first revision, and is added to the lineage
      * @param compact whether to mark all earlier revisions as compacted, so that watches on them are notified
      */
-    public record Beginning(List<Member> members, Configuration configuration, Restore restore, boolean compact) {
-        public Beginning {
+    public record NewCluster(List<Member> members, Configuration configuration, Restore restore, boolean compact) {
+        public NewCluster {
             members = List.copyOf(members);
         }
     }
@@ -70,30 +70,30 @@ public final class Seed {
     /**
      * Converts the store for a new cluster: keeps keys, leases and users, and resets members, invitations, alarms and
      * batch deduplication state. The index is kept and the term is reset to 1, so the new log must start after that
-     * index: a peer without this state cannot replay the log and needs a checkpoint.
+     * index: a peer without this state cannot replay the log and needs a snapshot.
      *
      * @return the new position and revisions
      */
-    public static StoredState begin(Path directory, Beginning beginning) throws IOException {
+    public static StoredState initialize(Path directory, NewCluster cluster) throws IOException {
         Path live = Generations.open(directory).live();
         Database database = Database.open(live, StoreOptions.DEFAULTS, false);
         try {
-            return begin(database, live, beginning);
+            return initialize(database, live, cluster);
         } finally {
             database.release();
         }
     }
 
     /** The changes are flushed before this returns. */
-    static StoredState begin(Database database, Path live, Beginning beginning) throws IOException {
+    static StoredState initialize(Database database, Path live, NewCluster cluster) throws IOException {
         try (Writer writer = new Writer();
                 ReadOptions lookups = new ReadOptions()) {
             Rows rows = new Rows(database, lookups, null, 0, 0);
             MetaRows.checkFormat(rows, live.toString());
             StoreMetadata before = MetaRows.read(rows);
-            StoreMetadata after = after(before, beginning);
+            StoreMetadata after = after(before, cluster);
             writer.write(database, null, before, after);
-            writer.writeMeta(database, LineageRow.KEY, LineageRow.encode(beginning.restore(), LineageRow.read(rows)));
+            writer.writeMeta(database, LineageRow.KEY, LineageRow.encode(cluster.restore(), LineageRow.read(rows)));
             database.flush();
             return new StoredState(after.position(), after.revision(), after.compactedRevision());
         } catch (RocksDBException e) {
@@ -101,16 +101,16 @@ public final class Seed {
         }
     }
 
-    private static StoreMetadata after(StoreMetadata before, Beginning beginning) {
+    private static StoreMetadata after(StoreMetadata before, NewCluster cluster) {
         // Keep the backup status, so that missing backups of the new cluster get reported.
-        BackupNote backups = before.membership().backups();
+        BackupStatus backups = before.membership().backups();
         Membership membership =
-                new Membership(beginning.configuration(), beginning.members(), List.of(), List.of(), backups);
-        long revision = beginning.restore().firstRevision();
+                new Membership(cluster.configuration(), cluster.members(), List.of(), List.of(), backups);
+        long revision = cluster.restore().firstRevision();
         return new StoreMetadata(
                 new Position(FIRST_TERM, Math.max(1, before.position().index())),
                 revision,
-                beginning.compact() ? revision : before.compactedRevision(),
+                cluster.compact() ? revision : before.compactedRevision(),
                 membership,
                 DedupTable.NONE.with(membership));
     }

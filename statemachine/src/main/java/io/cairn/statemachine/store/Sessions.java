@@ -30,12 +30,12 @@ final class Sessions {
     private static final Bytes NEXT = Bytes.utf8("session.next");
 
     private final Overlay state;
-    private final LongConsumer held;
+    private final LongConsumer budget;
 
-    /** @param held charged with the heap bytes that a row is about to use; may throw */
-    Sessions(Overlay state, LongConsumer held) {
+    /** @param budget charged with the heap bytes that a row is about to use; may throw */
+    Sessions(Overlay state, LongConsumer budget) {
         this.state = state;
-        this.held = held;
+        this.budget = budget;
     }
 
     /** Whether a session was ever opened. */
@@ -55,7 +55,7 @@ final class Sessions {
     /**
      * Applies a write unless the session has seen it.
      *
-     * @param apply throws if it refuses the write, which is then not remembered
+     * @param apply throws if it rejects the write, which is then not remembered
      */
     Outcome write(RequestId id, String user, Supplier<Outcome> apply) {
         Row row = load(id.slot());
@@ -76,13 +76,13 @@ final class Sessions {
         if (row == null) {
             return null;
         }
-        held.accept(row.length);
+        budget.accept(row.length);
         return MetaRows.parse(row, Row::read);
     }
 
     private void save(long slot, Row row) {
         byte[] bytes = row.encode();
-        held.accept(bytes.length);
+        budget.accept(bytes.length);
         state.meta().put(key(slot), bytes);
     }
 
@@ -95,8 +95,8 @@ final class Sessions {
             String user,
             long sequence,
             @Nullable Outcome outcome) {
-        boolean admits(RequestId id, String asking) {
-            return id.nonce() == nonce && asking.equals(user) && id.sequence() >= Math.max(1, sequence);
+        boolean admits(RequestId id, String caller) {
+            return id.nonce() == nonce && caller.equals(user) && id.sequence() >= Math.max(1, sequence);
         }
 
         static Row read(ByteReader in) {

@@ -78,7 +78,7 @@ public final class Store implements AutoCloseable {
         boolean create = !Generations.hasTables(generations.live());
         Database database = Database.open(generations.live(), options, create);
         try {
-            generations.settle();
+            generations.removeOthers();
             return new Store(options, entryBytesMax, generations, database);
         } catch (IOException | RuntimeException | Error e) {
             database.release();
@@ -123,7 +123,7 @@ public final class Store implements AutoCloseable {
      */
     public List<Applied> apply(Position position, List<Batch> batches) {
         if (covers(position)) {
-            return Collections.nCopies(batches.size(), new Applied.Skipped(Applied.Why.COVERED));
+            return Collections.nCopies(batches.size(), new Applied.Skipped(Applied.SkipReason.COVERED));
         }
         Overlay overlay =
                 new Overlay(new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision()));
@@ -132,9 +132,9 @@ public final class Store implements AutoCloseable {
         DedupTable origins = metadata.origins();
         List<Applied> applied = new ArrayList<>(batches.size());
         for (Batch batch : batches) {
-            Applied.Why refused = origins.refuse(batch);
-            if (refused != null) {
-                applied.add(new Applied.Skipped(refused));
+            Applied.SkipReason rejected = origins.skipReason(batch);
+            if (rejected != null) {
+                applied.add(new Applied.Skipped(rejected));
             } else {
                 applied.add(new Applied.Executed(execution.execute(batch)));
                 origins = origins.with(
@@ -185,25 +185,25 @@ public final class Store implements AutoCloseable {
         published = next;
         if (last != null) {
             last.pin().release();
-            tell(last, next);
+            notifyListener(last, next);
         }
     }
 
-    private void tell(Published last, Published next) {
+    private void notifyListener(Published last, Published next) {
         StoreMetadata before = last.metadata();
         StoreMetadata after = next.metadata();
-        PublishListener told = listener;
+        PublishListener current = listener;
         boolean changed = before.revision() != after.revision()
                 || before.compactedRevision() != after.compactedRevision()
                 || last.access() != next.access();
-        if (told != null && changed) {
-            told.published(after.revision(), after.compactedRevision());
+        if (current != null && changed) {
+            current.published(after.revision(), after.compactedRevision());
         }
     }
 
     /** Sets the listener for new revisions and compactions, replacing any previous one. */
-    public void listen(PublishListener who) {
-        listener = who;
+    public void listen(PublishListener listener) {
+        this.listener = listener;
     }
 
     /** The newest published state, to be closed by the caller. */
@@ -256,7 +256,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** A peer's batch deduplication row in the newest published state; null if it is not a member. */
-    public @Nullable DedupEntry origin(long id) {
+    public @Nullable DedupEntry dedupEntry(long id) {
         return current().metadata().origins().row(id);
     }
 
@@ -293,9 +293,9 @@ public final class Store implements AutoCloseable {
      * @throws IOException if the files are unusable; the store keeps its current state
      */
     public boolean install(Path files) throws IOException {
-        Position theirs = readPosition(files);
-        if (theirs.index() <= metadata.position().index()) {
-            LOG.info("not installing files at {}: the store is at {}", theirs, metadata.position());
+        Position offered = readPosition(files);
+        if (offered.index() <= metadata.position().index()) {
+            LOG.info("not installing files at {}: the store is at {}", offered, metadata.position());
             return false;
         }
         Path next = generations.next();
@@ -358,13 +358,13 @@ public final class Store implements AutoCloseable {
     /**
      * Like {@link #collectGarbage(int)}, but does nothing while events of compacted revisions are still unread.
      *
-     * @param told the revision up to which events have been read
+     * @param delivered the revision up to which events have been read
      * @return -1 if such events are still unread
      */
-    public int collectGarbage(int maxRows, LongSupplier told) {
+    public int collectGarbage(int maxRows, LongSupplier delivered) {
         try (PinnedView view = pinned();
                 Collector collector = new Collector(view)) {
-            return told.getAsLong() < view.compactedRevision() ? -1 : collector.collect(maxRows);
+            return delivered.getAsLong() < view.compactedRevision() ? -1 : collector.collect(maxRows);
         }
     }
 
@@ -427,7 +427,7 @@ public final class Store implements AutoCloseable {
     /** As {@link #readPosition}, with the revisions. */
     public static StoredState readState(Path files) throws IOException {
         if (!Files.isDirectory(files)) {
-            throw new IOException(files + " is no directory");
+            throw new IOException(files + " is not a directory");
         }
         return ReadOnlyStore.state(files);
     }

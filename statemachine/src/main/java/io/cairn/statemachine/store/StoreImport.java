@@ -23,7 +23,7 @@ import org.rocksdb.WriteOptions;
 
 /**
  * Builds a store from etcd data. Changes are copied byte for byte, preserving revisions and hashes. The store has no
- * members until {@link Seed#begin}, and is unusable until {@link #finish} returns. Not thread-safe.
+ * members until {@link Seed#initialize}, and is unusable until {@link #finish} returns. Not thread-safe.
  */
 public final class StoreImport implements AutoCloseable {
     /** Large enough to amortize the cost of a write, yet small relative to any heap. */
@@ -89,7 +89,7 @@ public final class StoreImport implements AutoCloseable {
         }
     }
 
-    /** Leaves out the lease of a migration that was under way in the old cluster. */
+    /** Leaves out the lease of a migration that was in progress in the old cluster. */
     public void lease(long id, long ttlSeconds) {
         if (id != Lease.MIGRATION.id()) {
             add(new Lease(id, ttlSeconds, POSITION.index()));

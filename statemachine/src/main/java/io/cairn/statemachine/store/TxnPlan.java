@@ -38,16 +38,16 @@ record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nest
 
     /** Returns why the transaction is rejected, or null. As in etcd 3.7, the first failing operation decides. */
     @Nullable
-    Reason refuse(State before) {
+    Reason rejection(State before) {
         Iterator<TxnPlan> plans = nested.iterator();
         for (Operation operation : operations) {
             Reason reason = null;
             if (operation instanceof Put put) {
-                reason = refuse(put, before);
+                reason = rejection(put, before);
             } else if (operation instanceof Range range) {
-                reason = refuse(range, before);
+                reason = rejection(range, before);
             } else if (operation instanceof Txn) {
-                reason = plans.next().refuse(before);
+                reason = plans.next().rejection(before);
             }
             if (reason != null) {
                 return reason;
@@ -56,7 +56,7 @@ record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nest
         return null;
     }
 
-    private static @Nullable Reason refuse(Put put, State state) {
+    private static @Nullable Reason rejection(Put put, State state) {
         if (put.lease() != 0 && state.leases().get(put.lease()) == null) {
             return Reason.LEASE_NOT_FOUND;
         }
@@ -64,7 +64,7 @@ record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nest
         return needsKey && state.get(put.key(), state.revision()) == null ? Reason.KEY_NOT_FOUND : null;
     }
 
-    private static @Nullable Reason refuse(Range range, State before) {
+    private static @Nullable Reason rejection(Range range, State before) {
         if (range.revision() > before.revision()) {
             return Reason.FUTURE_REVISION;
         }

@@ -3,7 +3,6 @@ package io.cairn.statemachine.store;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Permission;
-import io.cairn.statemachine.Permission.Type;
 import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Operation.Compare;
 import io.cairn.statemachine.command.Operation.DeleteRange;
@@ -39,10 +38,10 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
             List<Permission> permissions = table.permissionsOf(role);
             for (Permission permission : permissions == null ? List.<Permission>of() : permissions) {
                 KeyRange range = KeyRange.of(permission.key(), permission.end());
-                if (permission.type() != Type.WRITE) {
+                if (permission.type() != Permission.Type.WRITE) {
                     readable.add(range);
                 }
-                if (permission.type() != Type.READ) {
+                if (permission.type() != Permission.Type.READ) {
                     writable.add(range);
                 }
             }

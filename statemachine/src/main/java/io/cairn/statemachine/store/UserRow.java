@@ -38,18 +38,13 @@ record UserRow(boolean noPassword, PasswordHash password, List<String> roles) {
 
     byte[] encode() {
         ByteWriter out = new ByteWriter().writeByte(noPassword ? NO_PASSWORD : 0);
-        out.writeBytes(password.bytes()).writeVarint(roles.size());
-        roles.forEach(out::writeText);
+        out.writeBytes(password.bytes()).writeTexts(roles);
         return out.toArray();
     }
 
     static UserRow decode(ByteReader in) {
         boolean noPassword = in.readByte() == NO_PASSWORD;
         PasswordHash password = new PasswordHash(in.readBytes());
-        List<String> roles = new ArrayList<>();
-        for (int left = in.readCount(); left > 0; left--) {
-            roles.add(in.readText());
-        }
-        return new UserRow(noPassword, password, roles);
+        return new UserRow(noPassword, password, in.readTexts());
     }
 }

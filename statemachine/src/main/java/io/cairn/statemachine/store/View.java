@@ -2,7 +2,7 @@ package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
@@ -68,9 +68,9 @@ public interface View extends AutoCloseable {
      * Returns why this view's users and roles deny access, or null if it is allowed or authentication is off. No other
      * method checks permissions.
      *
-     * @param who null if unauthenticated
+     * @param principal null if unauthenticated
      */
-    Outcome.@Nullable Reason refuse(@Nullable Principal who, RequiredPermission right);
+    Outcome.@Nullable Reason denial(@Nullable Principal principal, RequiredPermission permission);
 
     /** An identity token for this view's users and roles, replaced whenever they may have changed. Cheap. */
     Object usersAndRoles();
@@ -129,7 +129,7 @@ public interface View extends AutoCloseable {
     List<Alarm> alarms();
 
     /** The status of scheduled backups. */
-    BackupNote backups();
+    BackupStatus backups();
 
     /** The most recent restores that led to this cluster, newest first; empty if it began without data. */
     List<Restore> lineage();

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
@@ -28,7 +28,7 @@ import io.cairn.statemachine.command.BatchCodec.MalformedBatchException;
 import io.cairn.statemachine.command.BatchCodec.UnknownCommandException;
 import io.cairn.statemachine.command.ClusterCommand.AddMember;
 import io.cairn.statemachine.command.ClusterCommand.ClaimMember;
-import io.cairn.statemachine.command.ClusterCommand.NoteBackup;
+import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.ClusterCommand.RemoveMember;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.ClusterCommand.UpdateMember;
@@ -95,7 +95,7 @@ class BatchCodecTest {
                     new PublishEntryLimit(-1, 24 << 20),
                     new SetAlarm(new Alarm(-1, Alarm.Type.CORRUPT, true), false),
                     new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, false), true),
-                    new NoteBackup(new BackupNote(1_700_000_000_000L, 0)),
+                    new RecordBackup(new BackupStatus(1_700_000_000_000L, 0)),
                     new AddUser("näme", true, PasswordHash.NONE),
                     new AddUser("", false, new PasswordHash(ZERO)),
                     new DeleteUser("u"),
@@ -278,7 +278,7 @@ class BatchCodecTest {
                         new RemoveMember(10),
                         new UpdateMember(10, List.of("b")),
                         new SetAlarm(new Alarm(12, Alarm.Type.NOSPACE, true), true),
-                        new NoteBackup(new BackupNote(128, 5))));
+                        new RecordBackup(new BackupStatus(128, 5))));
         assertEquals(batch, BatchCodec.decode(HexFormat.of().parseHex(bytes)));
         assertEquals(bytes, HexFormat.of().formatHex(BatchCodec.encode(batch)));
     }

@@ -212,9 +212,9 @@ class AccessTest {
         assertEquals(Reason.LEASE_NOT_FOUND, by(EVE, new LeaseRevoke(9)));
         assertNull(by(EVE, new LeaseGrant(9, 10)));
         try (View view = fixture.store.view()) {
-            assertEquals(Reason.PERMISSION_DENIED, view.refuse(EVE, new RequiredPermission.ReadLease(7)));
-            assertNull(view.refuse(EVE, new RequiredPermission.ReadLease(9)));
-            assertNull(view.refuse(ROOT, new RequiredPermission.ReadLease(7)));
+            assertEquals(Reason.PERMISSION_DENIED, view.denial(EVE, new RequiredPermission.ReadLease(7)));
+            assertNull(view.denial(EVE, new RequiredPermission.ReadLease(9)));
+            assertNull(view.denial(ROOT, new RequiredPermission.ReadLease(7)));
         }
     }
 
@@ -261,15 +261,15 @@ class AccessTest {
             fixture.applyOne(ENABLE);
             try (View then = fixture.store.view()) {
                 by(ROOT, new DeleteUser("eve"));
-                assertNull(before.refuse(null, RequiredPermission.read(KeyRange.all())));
-                assertNull(then.refuse(EVE, RequiredPermission.read(new KeyRange(E, F))));
-                assertEquals(Reason.NO_USER, then.refuse(null, RequiredPermission.read(KeyRange.single(E))));
-                assertEquals(Reason.PERMISSION_DENIED, then.refuse(EVE, RequiredPermission.ADMIN));
+                assertNull(before.denial(null, RequiredPermission.read(KeyRange.all())));
+                assertNull(then.denial(EVE, RequiredPermission.read(new KeyRange(E, F))));
+                assertEquals(Reason.NO_USER, then.denial(null, RequiredPermission.read(KeyRange.single(E))));
+                assertEquals(Reason.PERMISSION_DENIED, then.denial(EVE, RequiredPermission.ADMIN));
             }
         }
         try (View after = fixture.store.view()) {
-            assertEquals(Reason.LOGGED_OUT, after.refuse(EVE, RequiredPermission.read(new KeyRange(E, F))));
-            assertEquals(Reason.LOGGED_OUT, after.refuse(EVE, RequiredPermission.USER));
+            assertEquals(Reason.LOGGED_OUT, after.denial(EVE, RequiredPermission.read(new KeyRange(E, F))));
+            assertEquals(Reason.LOGGED_OUT, after.denial(EVE, RequiredPermission.USER));
         }
     }
 
@@ -313,8 +313,8 @@ class AccessTest {
         assertEquals(ENABLE.key(), fixture.store.tokenKey());
         assertNotNull(steady.store.tokenKey());
         try (View view = fixture.store.view()) {
-            assertNull(view.refuse(EVE, RequiredPermission.read(KeyRange.single(E))));
-            assertEquals(Reason.PERMISSION_DENIED, view.refuse(EVE, RequiredPermission.read(KeyRange.single(W))));
+            assertNull(view.denial(EVE, RequiredPermission.read(KeyRange.single(E))));
+            assertEquals(Reason.PERMISSION_DENIED, view.denial(EVE, RequiredPermission.read(KeyRange.single(W))));
         }
         steady.close();
         restarting.close();

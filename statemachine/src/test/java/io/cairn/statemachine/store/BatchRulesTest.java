@@ -48,7 +48,7 @@ class BatchRulesTest {
         return fixture.store.apply(fixture.next(), batch);
     }
 
-    private static Applied skipped(Applied.Why why) {
+    private static Applied skipped(Applied.SkipReason why) {
         return new Applied.Skipped(why);
     }
 
@@ -60,24 +60,24 @@ class BatchRulesTest {
         Batch stranger = new Batch(99, 1, 1, 1, List.of(put("k", "never")));
         List<Applied> applied = fixture.store.apply(fixture.next(), List.of(first, first, stranger, second));
         assertInstanceOf(Applied.Executed.class, applied.get(0));
-        assertEquals(skipped(Applied.Why.DUPLICATE), applied.get(1));
-        assertEquals(skipped(Applied.Why.UNKNOWN_ORIGIN), applied.get(2));
+        assertEquals(skipped(Applied.SkipReason.DUPLICATE), applied.get(1));
+        assertEquals(skipped(Applied.SkipReason.UNKNOWN_ORIGIN), applied.get(2));
         Applied.Executed last = assertInstanceOf(Applied.Executed.class, applied.get(3));
         assertEquals(3, last.outcomes().get(0).revision(), "one revision for each put that counted");
-        assertEquals(skipped(Applied.Why.DUPLICATE), apply(ORIGIN, 2, NONCE, 2));
+        assertEquals(skipped(Applied.SkipReason.DUPLICATE), apply(ORIGIN, 2, NONCE, 2));
     }
 
     @Test
     void shouldExecuteEachBatchOnce() {
-        assertEquals(skipped(Applied.Why.UNKNOWN_ORIGIN), apply(99, 1, 1, 1));
+        assertEquals(skipped(Applied.SkipReason.UNKNOWN_ORIGIN), apply(99, 1, 1, 1));
         assertInstanceOf(Applied.Executed.class, apply(ORIGIN, 2, NONCE, 1));
-        assertEquals(skipped(Applied.Why.DUPLICATE), apply(ORIGIN, 2, NONCE, 1));
-        assertEquals(skipped(Applied.Why.OLD_INCARNATION), apply(ORIGIN, 1, NONCE, 7));
-        assertEquals(skipped(Applied.Why.CLONED), apply(ORIGIN, 2, NONCE + 1, 2));
+        assertEquals(skipped(Applied.SkipReason.DUPLICATE), apply(ORIGIN, 2, NONCE, 1));
+        assertEquals(skipped(Applied.SkipReason.OLD_INCARNATION), apply(ORIGIN, 1, NONCE, 7));
+        assertEquals(skipped(Applied.SkipReason.CLONED), apply(ORIGIN, 2, NONCE + 1, 2));
         assertInstanceOf(Applied.Executed.class, apply(ORIGIN, 2, NONCE, 5));
-        assertEquals(skipped(Applied.Why.DUPLICATE), apply(ORIGIN, 2, NONCE, 4));
+        assertEquals(skipped(Applied.SkipReason.DUPLICATE), apply(ORIGIN, 2, NONCE, 4));
         assertInstanceOf(Applied.Executed.class, apply(ORIGIN, 3, NONCE + 1, 1));
-        assertEquals(new DedupEntry(ORIGIN, 3, NONCE + 1, 1), fixture.store.origin(ORIGIN));
+        assertEquals(new DedupEntry(ORIGIN, 3, NONCE + 1, 1), fixture.store.dedupEntry(ORIGIN));
         assertEquals(4, fixture.all().get(0).modRevision(), "three puts");
         assertEquals(new Position(1, fixture.index), fixture.store.position(), "skipped ones count as applied");
     }
@@ -87,9 +87,9 @@ class BatchRulesTest {
         Position position = fixture.next();
         fixture.store.apply(position, fixture.batch(put("k", "1")));
         long hash = fixture.hash(0);
-        assertEquals(skipped(Applied.Why.COVERED), fixture.store.apply(position, fixture.batch(put("k", "2"))));
+        assertEquals(skipped(Applied.SkipReason.COVERED), fixture.store.apply(position, fixture.batch(put("k", "2"))));
         fixture.store.applyConfiguration(position, Fixture.configuration(5));
-        assertNull(fixture.store.origin(5));
+        assertNull(fixture.store.dedupEntry(5));
         fixture.close();
         fixture = new Fixture(directory);
         assertEquals(position, fixture.store.position());
@@ -128,12 +128,12 @@ class BatchRulesTest {
         fixture.store.applyConfiguration(fixture.next(), joint);
         assertEquals(List.of(5L, 6L, ORIGIN), members().stream().map(Member::id).toList());
         assertEquals(List.of("http://host5:2380"), members().get(0).peerUrls());
-        assertEquals(new DedupEntry(6, 0, 0, 0), fixture.store.origin(6));
+        assertEquals(new DedupEntry(6, 0, 0, 0), fixture.store.dedupEntry(6));
         assertInstanceOf(Applied.Executed.class, apply(6, 1, 1, 1));
 
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(ORIGIN, 5));
-        assertNull(fixture.store.origin(6));
-        assertEquals(skipped(Applied.Why.UNKNOWN_ORIGIN), apply(6, 1, 1, 2));
+        assertNull(fixture.store.dedupEntry(6));
+        assertEquals(skipped(Applied.SkipReason.UNKNOWN_ORIGIN), apply(6, 1, 1, 2));
         assertEquals(member(ORIGIN, "n1", true), members().get(1), "published rows stay");
     }
 
@@ -144,20 +144,20 @@ class BatchRulesTest {
         fixture.store.applyConfiguration(
                 fixture.next(), new Configuration(Fixture.participants(ORIGIN), Fixture.participants(ORIGIN, 6)));
         assertEquals(List.of(6L, ORIGIN), members().stream().map(Member::id).toList());
-        assertEquals(skipped(Applied.Why.DUPLICATE), apply(5, 1, 1, 1));
+        assertEquals(skipped(Applied.SkipReason.DUPLICATE), apply(5, 1, 1, 1));
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(ORIGIN));
-        assertEquals(skipped(Applied.Why.UNKNOWN_ORIGIN), apply(5, 1, 1, 1));
+        assertEquals(skipped(Applied.SkipReason.UNKNOWN_ORIGIN), apply(5, 1, 1, 1));
     }
 
     @Test
     void shouldKeepMembersAndOriginsOverARestart() throws Exception {
         fixture.applyOne(publish(ORIGIN, "n1"));
         List<Member> before = members();
-        DedupEntry row = fixture.store.origin(ORIGIN);
+        DedupEntry row = fixture.store.dedupEntry(ORIGIN);
         fixture.close();
         fixture = new Fixture(directory);
         assertEquals(before, members());
-        assertEquals(row, fixture.store.origin(ORIGIN));
+        assertEquals(row, fixture.store.dedupEntry(ORIGIN));
     }
 
     private List<Member> members() {

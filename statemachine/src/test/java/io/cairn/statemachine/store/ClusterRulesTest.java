@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.Configuration;
@@ -15,7 +15,7 @@ import io.cairn.statemachine.Member;
 import io.cairn.statemachine.command.ClusterCommand;
 import io.cairn.statemachine.command.ClusterCommand.AddMember;
 import io.cairn.statemachine.command.ClusterCommand.ClaimMember;
-import io.cairn.statemachine.command.ClusterCommand.NoteBackup;
+import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.ClusterCommand.RemoveMember;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.ClusterCommand.UpdateMember;
@@ -167,7 +167,7 @@ class ClusterRulesTest {
         assertEquals(List.of(alarm), fixture.store.alarms());
     }
 
-    private BackupNote backups() {
+    private BackupStatus backups() {
         try (View view = fixture.store.view()) {
             return view.backups();
         }
@@ -175,15 +175,15 @@ class ClusterRulesTest {
 
     @Test
     void shouldKnowTheLastBackupAfterARestart() throws IOException {
-        assertEquals(BackupNote.NONE, backups());
-        accept(new NoteBackup(new BackupNote(2000, 60)));
+        assertEquals(BackupStatus.NONE, backups());
+        accept(new RecordBackup(new BackupStatus(2000, 60)));
         // After the clock is set back, the latest note still wins.
-        accept(new NoteBackup(new BackupNote(1000, 60)));
-        accept(new NoteBackup(new BackupNote(0, 90)));
+        accept(new RecordBackup(new BackupStatus(1000, 60)));
+        accept(new RecordBackup(new BackupStatus(0, 90)));
         accept(add(NEW, true, "http://b:2380"));
         fixture.close();
         fixture = new Fixture(directory);
-        assertEquals(new BackupNote(1000, 90), backups(), "a new interval does not make the last backup forgotten");
+        assertEquals(new BackupStatus(1000, 90), backups(), "a new interval does not make the last backup forgotten");
     }
 
     @Test
@@ -201,7 +201,7 @@ class ClusterRulesTest {
         assertEquals(List.of(new Member(7, "n1", List.of(), List.of(), true)), read.members());
         assertEquals(List.of(), read.invitations());
         assertEquals(List.of(), read.alarms());
-        assertEquals(BackupNote.NONE, read.backups());
+        assertEquals(BackupStatus.NONE, read.backups());
     }
 
     @Test

@@ -121,7 +121,7 @@ class EntryBoundTest {
         putKeys("v", 0);
         List<Outcome> outcomes = fixture.apply(deletion(0, 10), deletion(10, KEYS), delete(key(10)), put(key(11), "w"));
         assertInstanceOf(Outcome.Deleted.class, outcomes.get(0));
-        assertRefused(Reason.CROWDED, outcomes.get(1));
+        assertRefused(Reason.ENTRY_FULL, outcomes.get(1));
         assertEquals(1, assertInstanceOf(Outcome.Deleted.class, outcomes.get(2)).deleted(), "bounded by its own bytes");
         assertInstanceOf(Outcome.Put.class, outcomes.get(3));
         assertEquals(
@@ -161,7 +161,7 @@ class EntryBoundTest {
         fixture.apply(put("large", "v".repeat((int) BYTES_MAX / 2)));
         Put kept = new Put(Bytes.utf8("large"), Bytes.EMPTY, 0, false, true, false);
         assertEquals(
-                List.of(new Outcome.Put(3, null), new Outcome.Rejected(3, Reason.CROWDED)),
+                List.of(new Outcome.Put(3, null), new Outcome.Rejected(3, Reason.ENTRY_FULL)),
                 fixture.apply(kept, kept).stream().toList());
     }
 
@@ -205,7 +205,7 @@ class EntryBoundTest {
         fixture.apply(new AddRole("r"), new AddRole("s"));
         List<Outcome> outcomes = fixture.apply(permission("r", "a"), permission("s", "a"));
         assertInstanceOf(Outcome.AuthChanged.class, outcomes.get(0));
-        assertRefused(Reason.CROWDED, outcomes.get(1));
+        assertRefused(Reason.ENTRY_FULL, outcomes.get(1));
         assertRefused(Reason.TOO_LARGE, fixture.applyOne(permission("r", "b")));
         assertInstanceOf(Outcome.AuthChanged.class, fixture.applyOne(permission("s", "a")));
     }

@@ -43,7 +43,7 @@ final class Fixture implements AutoCloseable {
         if (index == 0) {
             store.applyConfiguration(next(), configuration(ORIGIN));
         } else {
-            DedupEntry row = store.origin(ORIGIN);
+            DedupEntry row = store.dedupEntry(ORIGIN);
             sequence = row == null ? 0 : row.sequence();
         }
     }

@@ -75,7 +75,7 @@ class ModelTest {
             Entry copy = log.get(dice.random.nextInt(log.size()));
             Position next = new Position(1, entry.position().index() + 1);
             assertEquals(
-                    new Applied.Skipped(Applied.Why.DUPLICATE),
+                    new Applied.Skipped(Applied.SkipReason.DUPLICATE),
                     store.apply(next, BatchCodec.decode(copy.batch())),
                     where);
         }

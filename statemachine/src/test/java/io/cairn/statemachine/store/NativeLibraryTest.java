@@ -8,8 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.Options;
 
 class NativeLibraryTest {
@@ -20,16 +21,17 @@ class NativeLibraryTest {
     static final class Killed {
         private Killed() {}
 
-        public static void main(String[] args) {
-            NativeLibrary.load();
+        public static void main(String[] args) throws ClassNotFoundException {
+            Class.forName(NativeLibrary.class.getPackageName() + "." + args[0]);
             try (Options options = new Options()) {
                 Runtime.getRuntime().halt(options.createIfMissing() ? 1 : 0);
             }
         }
     }
 
-    @Test
-    void shouldLeaveNothingBehindWhenTheProcessIsKilled() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"Database", "ReadOnlyStore"})
+    void shouldLeaveNothingBehindWhenTheProcessIsKilled(String firstUser) throws Exception {
         Path output = directory.resolve("output");
         Path temporary = Files.createDirectory(directory.resolve("temporary"));
         Process process = new ProcessBuilder(
@@ -38,7 +40,8 @@ class NativeLibraryTest {
                         "-XX:-UsePerfData",
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        Killed.class.getName())
+                        Killed.class.getName(),
+                        firstUser)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

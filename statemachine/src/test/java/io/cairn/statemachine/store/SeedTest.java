@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Seeding a new cluster with existing data. */
 class SeedTest {
     private static final Restore RESTORE = new Restore(5, 2, 102, 1000);
-    private static final Seed.Beginning BEGINNING =
-            new Seed.Beginning(List.of(), Fixture.configuration(7), RESTORE, true);
+    private static final Seed.NewCluster BEGINNING =
+            new Seed.NewCluster(List.of(), Fixture.configuration(7), RESTORE, true);
 
     /** More file numbers than RocksDB has allocated in a store this new. */
     private static final int TABLES = 100;
@@ -37,7 +37,7 @@ class SeedTest {
     @Test
     void shouldBeginInTheFirstTermWithRevisionsThatNobodySaw() throws Exception {
         Path store = store();
-        StoredState state = Seed.begin(store, BEGINNING);
+        StoredState state = Seed.initialize(store, BEGINNING);
         assertEquals(new StoredState(new Position(1, 2), 102, 102), state);
         assertEquals(state, Store.readState(Inspection.live(store)));
     }
@@ -48,7 +48,7 @@ class SeedTest {
         List<Restore> all = new ArrayList<>();
         for (int i = 1; i <= 33; i++) {
             all.add(0, new Restore(i, i, 100 + i, i));
-            Seed.begin(store, new Seed.Beginning(List.of(), Fixture.configuration(7), all.get(0), true));
+            Seed.initialize(store, new Seed.NewCluster(List.of(), Fixture.configuration(7), all.get(0), true));
         }
 
         try (Store opened = Store.open(store, StoreOptions.DEFAULTS);
@@ -71,7 +71,7 @@ class SeedTest {
                     Files.createDirectory(table);
                 }
             }
-            assertThrows(IOException.class, () -> Seed.begin(database, live, BEGINNING));
+            assertThrows(IOException.class, () -> Seed.initialize(database, live, BEGINNING));
         } finally {
             database.release();
         }

@@ -82,7 +82,7 @@ class StateMachineTest {
             keys.delete(Bytes.utf8("none"));
             return Bytes.utf8("done");
         });
-        assertEquals(new Outcome.Answered(4, Bytes.utf8("done")), outcome);
+        assertEquals(new Outcome.ApplicationResult(4, Bytes.utf8("done")), outcome);
         assertEquals("[a=3@4v2, c=command@4v1]", state());
         assertEquals("[command, null]", seen.toString());
         try (View view = fixture.store.view()) {
@@ -130,7 +130,7 @@ class StateMachineTest {
             return A;
         }));
         assertEquals("[a=1@2v1]", state());
-        assertEquals(new Outcome.Answered(2, B), run((command, keys) -> B));
+        assertEquals(new Outcome.ApplicationResult(2, B), run((command, keys) -> B));
     }
 
     @Test
@@ -219,7 +219,7 @@ class StateMachineTest {
             keys.put(A, B);
             keys.put(B, Bytes.unsafeWrap(new byte[(int) ENTRY_BYTES_MAX]));
         });
-        assertEquals(new Outcome.Answered(2, B), run(machine), "as in logs of earlier builds");
+        assertEquals(new Outcome.ApplicationResult(2, B), run(machine), "as in logs of earlier builds");
 
         publishLimit();
 
@@ -233,7 +233,7 @@ class StateMachineTest {
             keys.put(A, B);
             return Bytes.unsafeWrap(new byte[(int) ENTRY_BYTES_MAX]);
         };
-        assertInstanceOf(Outcome.Answered.class, run(machine), "as in logs of earlier builds");
+        assertInstanceOf(Outcome.ApplicationResult.class, run(machine), "as in logs of earlier builds");
 
         publishLimit();
 
@@ -265,7 +265,7 @@ class StateMachineTest {
                 List.of(
                         new Outcome.Rejected(3, Reason.NO_SPACE),
                         new Outcome.Rejected(3, Reason.NO_SPACE),
-                        new Outcome.Answered(4, B)),
+                        new Outcome.ApplicationResult(4, B)),
                 fixture.apply(
                         new ApplicationCommand(A, false), new ApplicationCommand(B), new ApplicationCommand(B, false)));
         assertEquals("[a=1@2v1]", state());

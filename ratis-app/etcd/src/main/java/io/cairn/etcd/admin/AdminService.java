@@ -32,8 +32,8 @@ import io.cairn.log.Proposals;
 import io.cairn.log.Reads;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
-import io.cairn.statemachine.BackupNote;
-import io.cairn.statemachine.command.ClusterCommand.NoteBackup;
+import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.store.View;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -135,9 +135,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
 
     @Override
     public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
-        BackupNote note = new BackupNote(Math.max(0, request.getGoodMs()), Math.max(0, request.getIntervalMs()));
+        BackupStatus note = new BackupStatus(Math.max(0, request.getGoodMs()), Math.max(0, request.getIntervalMs()));
         replies.write(
-                proposals.propose(new NoteBackup(note), Caller.ofCall().requester()),
+                proposals.propose(new RecordBackup(note), Caller.ofCall().requester()),
                 call,
                 outcome -> NoteBackupResponse.getDefaultInstance());
     }
@@ -157,7 +157,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             response.setRevision(view.revision())
                     .setCompactRevision(view.compactedRevision())
                     .setBackupAgeMs(view.backups().ageMillis(System.currentTimeMillis()))
-                    .setBackupIntervalMs(view.backups().everyMillis());
+                    .setBackupIntervalMs(view.backups().intervalMillis());
         } catch (UnavailableException e) {
             response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);
         }

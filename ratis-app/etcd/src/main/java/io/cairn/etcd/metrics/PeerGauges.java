@@ -98,7 +98,7 @@ public final class PeerGauges {
             long millis = view.backups().ageMillis(System.currentTimeMillis());
             return millis < 0 ? Double.POSITIVE_INFINITY : millis / MILLIS_PER_SECOND;
         });
-        view("cairn_backup_interval_seconds", view -> view.backups().everyMillis() / MILLIS_PER_SECOND);
+        view("cairn_backup_interval_seconds", view -> view.backups().intervalMillis() / MILLIS_PER_SECOND);
     }
 
     private void status(String name, ToLongFunction<PeerStatusResponse> value) {

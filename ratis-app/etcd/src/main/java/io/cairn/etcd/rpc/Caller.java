@@ -76,7 +76,7 @@ public record Caller(@Nullable Principal principal, boolean unknownToken, Reques
         if (unknownToken) {
             return EtcdError.INVALID_TOKEN;
         }
-        Outcome.Reason reason = view.refuse(principal, right);
+        Outcome.Reason reason = view.denial(principal, right);
         return reason == null ? null : EtcdError.of(reason);
     }
 }

@@ -150,7 +150,7 @@ public enum EtcdError {
             case LOGGED_OUT -> INVALID_TOKEN;
             case PERMISSION_DENIED -> PERMISSION_DENIED;
             case TOO_LARGE -> ENTRY_TOO_LARGE;
-            case CROWDED -> TOO_MANY_REQUESTS;
+            case ENTRY_FULL -> TOO_MANY_REQUESTS;
             case INTERNAL, MEMBER_JOINED -> INTERNAL;
         };
     }

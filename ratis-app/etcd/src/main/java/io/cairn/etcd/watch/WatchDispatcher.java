@@ -89,7 +89,7 @@ final class WatchDispatcher {
     }
 
     private static @Nullable Refusal refuse(WatchStream stream, WatchSpec spec, View view) {
-        Outcome.Reason reason = view.refuse(stream.user(), RequiredPermission.read(spec.range()));
+        Outcome.Reason reason = view.denial(stream.user(), RequiredPermission.read(spec.range()));
         if (reason == null) {
             return null;
         }

@@ -30,9 +30,9 @@ import io.cairn.log.MemberControl.MemberChangeException;
 import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.command.ClusterCommand.NoteBackup;
+import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.Outcome;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
@@ -91,10 +91,10 @@ class AdminServiceTest {
                 .build();
         server.peer.answerWith(new Outcome.Published(FakePeer.REVISION));
         server.admin().noteBackup(request);
-        NoteBackup proposed = assertInstanceOf(NoteBackup.class, server.peer.proposed.poll());
-        assertEquals(new BackupNote(request.getGoodMs(), 60_000), proposed.note());
+        RecordBackup proposed = assertInstanceOf(RecordBackup.class, server.peer.proposed.poll());
+        assertEquals(new BackupStatus(request.getGoodMs(), 60_000), proposed.status());
         assertEquals(-1, status().getBackupAgeMs(), "none that this peer has heard of");
-        server.peer.backups = proposed.note();
+        server.peer.backups = proposed.status();
         assertEquals(60_000, status().getBackupIntervalMs());
         assertTrue(status().getBackupAgeMs() >= 5000, "age " + status().getBackupAgeMs());
     }

@@ -83,7 +83,7 @@ class KvErrorsTest {
             Map.entry(
                     Reason.TOO_LARGE,
                     "INVALID_ARGUMENT etcdserver: request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers"),
-            Map.entry(Reason.CROWDED, "UNKNOWN etcdserver: too many requests"),
+            Map.entry(Reason.ENTRY_FULL, "UNKNOWN etcdserver: too many requests"),
             Map.entry(Reason.INTERNAL, INTERNAL));
 
     private static TestServer server;

@@ -8,7 +8,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.metrics.LogMetrics;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.Compact;
@@ -59,7 +59,7 @@ class PeerMetricsTest {
     void shouldTellTheAgeOfTheLastBackup() {
         PeerGauges.register(registry, peer, peer, peer, 1000);
         // The clock has since been set back: the age is zero, not negative.
-        peer.backups = new BackupNote(System.currentTimeMillis() + 3_600_000, 90_500);
+        peer.backups = new BackupStatus(System.currentTimeMillis() + 3_600_000, 90_500);
         assertTrue(text().contains("\ncairn_backup_age_seconds 0\n"));
         assertTrue(text().contains("\ncairn_backup_interval_seconds 90.5\n"));
     }

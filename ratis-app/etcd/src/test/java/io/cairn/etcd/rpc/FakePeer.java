@@ -24,7 +24,7 @@ import io.cairn.log.SnapshotControl;
 import io.cairn.log.TransferStatus;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.BackupNote;
+import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
@@ -106,7 +106,7 @@ public final class FakePeer
     public volatile CompletableFuture<Backup> backup = new CompletableFuture<>();
     public volatile CompletableFuture<Kept> kept = new CompletableFuture<>();
     public volatile List<Alarm> alarms = List.of();
-    public volatile BackupNote backups = BackupNote.NONE;
+    public volatile BackupStatus backups = BackupStatus.NONE;
     public final Queue<MemberChange> changes = new ConcurrentLinkedQueue<>();
     public volatile @Nullable RuntimeException changeFails = null;
     public volatile List<Lease> leases = List.of();
@@ -362,7 +362,7 @@ public final class FakePeer
         }
 
         @Override
-        public Outcome.@Nullable Reason refuse(@Nullable Principal who, RequiredPermission right) {
+        public Outcome.@Nullable Reason denial(@Nullable Principal who, RequiredPermission right) {
             return null;
         }
 
@@ -433,7 +433,7 @@ public final class FakePeer
         }
 
         @Override
-        public BackupNote backups() {
+        public BackupStatus backups() {
             return backups;
         }
 

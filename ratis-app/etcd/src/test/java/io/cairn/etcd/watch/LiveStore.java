@@ -40,7 +40,7 @@ public final class LiveStore implements AutoCloseable {
     }
 
     private long sequenceNow() {
-        var row = store.origin(FakePeer.MEMBER);
+        var row = store.dedupEntry(FakePeer.MEMBER);
         sequence = row == null ? 0 : row.sequence();
         return sequence;
     }

@@ -45,7 +45,7 @@ public final class Application implements AutoCloseable {
     /**
      * Executes a command on every peer, exactly once and in log order.
      *
-     * @return {@link Outcome.Answered}, {@link Outcome.Failed} or {@link Outcome.Rejected}. Fails as in
+     * @return {@link Outcome.ApplicationResult}, {@link Outcome.Failed} or {@link Outcome.Rejected}. Fails as in
      *     {@link Proposals#propose}, or with a {@link NoStateMachineException}
      */
     public CompletableFuture<Outcome> submit(Bytes command) {

@@ -109,7 +109,7 @@ public final class Applier implements LogConsumer {
             return;
         }
         expectNext(position);
-        boolean tookPart = store.origin(identity.id()) != null;
+        boolean tookPart = store.dedupEntry(identity.id()) != null;
         store.applyConfiguration(position, configuration);
         CrashPoint.CONFIGURATION_APPLIED.reached();
         progress.deliver(position, true);
@@ -117,7 +117,7 @@ public final class Applier implements LogConsumer {
         meter.went(System.nanoTime(), more(position));
         listeners.entries().leadershipChanged();
         // Ids are never reused, so a removed member cannot reappear later in the log.
-        if (tookPart && store.origin(identity.id()) == null) {
+        if (tookPart && store.dedupEntry(identity.id()) == null) {
             removed();
         }
     }
@@ -171,7 +171,7 @@ public final class Applier implements LogConsumer {
                 opened ? "the store is now at " + store.position() : "the live store was ahead and stays");
         meter.forget();
         paused = false;
-        listeners.own().installed(store.origin(identity.id()));
+        listeners.own().installed(store.dedupEntry(identity.id()));
         progress.publish();
     }
 

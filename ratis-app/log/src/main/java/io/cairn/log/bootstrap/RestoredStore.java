@@ -61,7 +61,7 @@ final class RestoredStore {
         Path copy = path.resolve("copy");
         DurableFiles.delete(copy);
         Seed.link(Inspection.live(store()), copy);
-        StoredState state = Seed.begin(copy, beginning(cluster));
+        StoredState state = Seed.initialize(copy, beginning(cluster));
         try (Store store = Store.open(copy, options)) {
             SnapshotInfo info =
                     new SnapshotInfo(state.position(), state.revision(), System.currentTimeMillis(), clusterId);
@@ -69,10 +69,10 @@ final class RestoredStore {
         }
     }
 
-    private Seed.Beginning beginning(RestoredCluster cluster) throws IOException {
+    private Seed.NewCluster beginning(RestoredCluster cluster) throws IOException {
         RestoredData data = description();
         List<InitialMember> founders = cluster.getFoundersList();
-        return new Seed.Beginning(
+        return new Seed.NewCluster(
                 founders.stream()
                         .map(f -> new Member(
                                 f.getId(), f.getName(), List.of("http://" + f.getPeerUrl()), List.of(), true))

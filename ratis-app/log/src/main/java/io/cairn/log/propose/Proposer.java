@@ -220,7 +220,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
             current.executed(executed.outcomes());
             explain(current);
         } else if (applied instanceof Applied.Skipped skipped) {
-            skipped(current, skipped.why());
+            skipped(current, skipped.reason());
         }
         wake();
     }
@@ -236,7 +236,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
                         + " to commit and apply; copies sent: " + done.copies());
     }
 
-    private static void skipped(InFlight current, Applied.Why why) {
+    private static void skipped(InFlight current, Applied.SkipReason why) {
         switch (why) {
             // A duplicate of an executed batch, or a batch already covered by a snapshot.
             case DUPLICATE, COVERED -> {

@@ -57,7 +57,7 @@ public final class AppliedEntries implements OwnBatches, Installs, ReplicatedLog
         Applier.Listeners listeners = new Applier.Listeners(this, this, this, () -> committed);
         this.applier = new Applier(store, ME, progress, listeners, (what, cause) -> stops.add(what));
         this.last = from.index();
-        DedupEntry row = store.origin(2);
+        DedupEntry row = store.dedupEntry(2);
         this.sequence = row == null ? 0 : row.sequence();
     }
 

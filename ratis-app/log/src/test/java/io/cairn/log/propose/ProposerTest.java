@@ -26,7 +26,7 @@ import io.cairn.statemachine.command.BatchCodec;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.Applied;
-import io.cairn.statemachine.store.Applied.Why;
+import io.cairn.statemachine.store.Applied.SkipReason;
 import io.cairn.statemachine.store.DedupEntry;
 import io.cairn.testkit.Await;
 import java.time.Duration;
@@ -331,7 +331,7 @@ class ProposerTest {
         "OLD_INCARNATION, STOPPED",
         "CLONED, STOPPED"
     })
-    void shouldSayWhatASkippedCopyMeans(Why why, UnavailableException.Reason reason) throws Exception {
+    void shouldSayWhatASkippedCopyMeans(SkipReason why, UnavailableException.Reason reason) throws Exception {
         lead(5, SELF);
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
@@ -348,7 +348,7 @@ class ProposerTest {
         CompletableFuture<Outcome> outcome = put("a");
         Batch batch = appended().batch();
         proposer.applied(batch, executed(2));
-        proposer.applied(batch, new Applied.Skipped(Why.DUPLICATE));
+        proposer.applied(batch, new Applied.Skipped(SkipReason.DUPLICATE));
         assertEquals(new Outcome.Put(2, null), outcome.get(60, TimeUnit.SECONDS));
     }
 
