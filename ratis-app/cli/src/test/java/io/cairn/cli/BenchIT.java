@@ -24,7 +24,7 @@ class BenchIT {
                 // On a busy machine a run this short can end before its first response.
                 Await.passes(() -> {
                     CommandLineRun run = CommandLineRun.of(
-                            "--endpoints=" + etcd.place().clientUrl(),
+                            "--endpoints=" + etcd.address().clientUrl(),
                             "bench",
                             kind,
                             "--clients=2",
@@ -35,7 +35,7 @@ class BenchIT {
                     assertTrue(run.out().contains(" 0 errors"), run.out());
                 });
             }
-            assertRunsAsAUser("--endpoints=" + etcd.place().clientUrl());
+            assertRunsAsAUser("--endpoints=" + etcd.address().clientUrl());
         }
     }
 

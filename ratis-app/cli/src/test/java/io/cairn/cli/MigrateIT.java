@@ -74,7 +74,7 @@ class MigrateIT {
     }
 
     private static String endpoint(RealEtcd etcd) {
-        return etcd.place().host() + ":" + etcd.place().clientPort();
+        return etcd.address().host() + ":" + etcd.address().clientPort();
     }
 
     /** Migrates a source that no longer receives writes. */

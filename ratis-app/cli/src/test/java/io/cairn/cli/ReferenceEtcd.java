@@ -19,7 +19,7 @@ final class ReferenceEtcd implements AutoCloseable {
     }
 
     String endpoint() {
-        return etcd.place().host() + ":" + etcd.place().clientPort();
+        return etcd.address().host() + ":" + etcd.address().clientPort();
     }
 
     CommandLineRun etcdctl(String input, String... args) throws IOException, InterruptedException {

@@ -10,7 +10,7 @@ import io.cairn.log.bootstrap.DirectoryReset;
 import io.cairn.log.bootstrap.FirstStart;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
-import io.cairn.testkit.Place;
+import io.cairn.testkit.ServerAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** scripts/dev/test/outage.sh runs the import command on a real etcd's directory. */
 class FirstStartTest {
-    private final Place place = Place.onLoopback();
+    private final ServerAddress place = ServerAddress.onLoopback();
 
     @TempDir
     Path data;

@@ -56,7 +56,7 @@ class EtcdDataDirectoryIT {
     @MethodSource(RELEASES)
     void shouldRefuseAnEtcdThatRunsOrWasKilledWithUnsavedWrites(Path release) {
         try (RealEtcd etcd = new RealEtcd(release, folder, QUICK, HEARTBEAT, "--backend-batch-interval=1h");
-                EtcdClient client = new EtcdClient(etcd.place())) {
+                EtcdClient client = new EtcdClient(etcd.address())) {
             client.put("only-logged", "yes");
             assertRefused("an etcd is running", "");
         }
@@ -108,8 +108,8 @@ class EtcdDataDirectoryIT {
     void shouldWarnOfKeysOfTheV2Api(Path release) throws Exception {
         assumeTrue(release.toString().matches(".*/3\\.[45]/etcd"), "later releases have no v2 API");
         try (RealEtcd etcd = new RealEtcd(release, folder, QUICK, HEARTBEAT, "--enable-v2", "--snapshot-count=2");
-                EtcdClient client = new EtcdClient(etcd.place())) {
-            HttpRequest put = HttpRequest.newBuilder(URI.create(etcd.place().clientUrl() + "/v2/keys/old?value=1"))
+                EtcdClient client = new EtcdClient(etcd.address())) {
+            HttpRequest put = HttpRequest.newBuilder(URI.create(etcd.address().clientUrl() + "/v2/keys/old?value=1"))
                     .PUT(HttpRequest.BodyPublishers.noBody())
                     .build();
             assertEquals(
@@ -127,7 +127,7 @@ class EtcdDataDirectoryIT {
 
     private void run(Path release, Consumer<EtcdClient> requests) {
         try (RealEtcd etcd = new RealEtcd(release, folder, QUICK, HEARTBEAT)) {
-            try (EtcdClient client = new EtcdClient(etcd.place())) {
+            try (EtcdClient client = new EtcdClient(etcd.address())) {
                 requests.accept(client);
             }
             etcd.stop();

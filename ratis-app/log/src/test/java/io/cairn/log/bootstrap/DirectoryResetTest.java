@@ -87,7 +87,7 @@ class DirectoryResetTest {
     @Test
     void shouldQuoteAPathForTheShell() {
         String path = "/a b/it's $HOME;*";
-        assertEquals(path, Shell.tried("printf %s " + Remedy.quoted(path)).said());
+        assertEquals(path, Shell.tryRun("printf %s " + Remedy.quoted(path)).output());
     }
 
     /** The operator is told to delete the directory afterwards. */

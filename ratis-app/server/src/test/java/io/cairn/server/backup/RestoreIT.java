@@ -204,7 +204,7 @@ class RestoreIT {
     }
 
     private Path save(PeerProcess peer) throws IOException {
-        String endpoint = "127.0.0.1:" + peer.place().clientPort();
+        String endpoint = "127.0.0.1:" + peer.address().clientPort();
         try (CairnClient client = CairnClient.connect(endpoint)) {
             return client.backups()
                     .save(endpoint, folder.resolve("saved"), Await.LONG, (done, all) -> {})

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Peers move to new addresses and keep their identities. */
 class AddressChangeIT {
     private static final int MORE_WRITES = 100;
-    private static final Duration ENDS_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -56,12 +56,12 @@ class AddressChangeIT {
             return true;
         });
         moving.terminate();
-        assertEquals(0, moving.exitCode(ENDS_TIMEOUT));
+        assertEquals(0, moving.exitCode(EXIT_TIMEOUT));
         moving.flags(cluster.joinerFlags(moving));
         moving.start();
         moving.awaitReady();
-        assertEquals(id, moving.status().getId(), "who it was");
-        Await.until("listed where it is", () -> urls(through, id).equals(List.of(url)));
+        assertEquals(id, moving.status().getId(), "member id");
+        Await.until("it is listed at its new URL", () -> urls(through, id).equals(List.of(url)));
     }
 
     @Test
@@ -86,12 +86,12 @@ class AddressChangeIT {
 
         cluster.peers().forEach(PeerProcess::kill);
         cluster.start();
-        cluster.awaitLeader().client().put("k", "found each other where they are now");
+        cluster.awaitLeader().client().put("k", "written after the move");
         Cluster.assertSameState(cluster.peers());
     }
 
     @Test
-    void shouldRefuseToMoveAPeerTheOthersCannotDoWithoutAndMoveTheOneThatIsDown() {
+    void shouldRejectMovingAPeerNeededForQuorumAndMoveAStoppedOne() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess down = cluster.others(leader).get(0);
@@ -99,7 +99,7 @@ class AddressChangeIT {
         long downId = down.status().getId();
         down.kill();
         Await.until(
-                "the leader misses it",
+                "the leader notices that it is down",
                 () -> cluster.awaitLeader(leader, other).status().getToleratedFailures() == 0);
         long otherId = other.status().getId();
         StatusRuntimeException refused =
@@ -108,7 +108,7 @@ class AddressChangeIT {
         assertEquals(List.of(other.peerUrl()), urls(leader, otherId));
 
         String url = down.newPeerUrl();
-        Await.until("the others know where it will be", () -> {
+        Await.until("the new URL is committed", () -> {
             update(other, downId, url);
             return true;
         });

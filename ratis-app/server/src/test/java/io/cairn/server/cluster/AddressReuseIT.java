@@ -31,7 +31,7 @@ class AddressReuseIT {
     Path directory;
 
     @Test
-    void shouldNotCountAStrangerAtTheAddressOfAVoter() {
+    void shouldNotCountANewMemberAtAVotersAddressAsThatVoter() {
         Cluster cluster = clusters.of(3, directory, "--election-timeout=500ms").start();
         PeerProcess old = cluster.awaitLeader();
         old.client().put("x", "before");
@@ -45,7 +45,7 @@ class AddressReuseIT {
         voter.wipe();
         voter.start();
         Await.until(
-                "the stranger listens at the voter's address",
+                "the new member listens at the voter's address",
                 () -> voter.status().getId() != 0);
         assertNotEquals(forgotten, voter.status().getId(), "a new directory has a new id");
 

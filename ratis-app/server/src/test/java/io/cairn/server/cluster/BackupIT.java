@@ -9,10 +9,10 @@ import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.Member;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Backups.BackupSaved;
+import io.cairn.server.backup.BackupMain;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
-import io.cairn.testkit.PeerJvm;
 import io.cairn.testkit.PeerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class BackupIT {
     private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration VERB_TIMEOUT = Duration.ofMinutes(5);
     private static final long BUMP = 1_000_000;
 
     /** Enough that tables outweigh the small files that are new in every backup. */
@@ -46,22 +44,23 @@ class BackupIT {
     final Clusters clusters = new Clusters();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void shouldRestoreEveryKeyIntoANewClusterThatOldMembersCannotJoin() throws Exception {
-        Path backups = folder.resolve("backups");
-        Cluster cluster = clusters.of(3, folder).start();
+        Path backups = directory.resolve("backups");
+        Cluster cluster = clusters.of(3, directory).start();
         PeerProcess first = cluster.peer(1);
         write(first, "a");
         BackupSaved full = save(first, backups);
-        assertEquals(full.bytes(), full.receivedBytes(), "the first one is sent whole");
+        assertEquals(full.bytes(), full.receivedBytes(), "the first backup is sent in full");
         write(first, "b");
         BackupSaved more = save(first, backups);
         assertOnlyNewFilesMoved(full, more);
         List<KeyValue> saved = first.client().all("key-");
         int hash = first.client().hash(more.revision()).getHash();
-        assertTrue(verb("verify", "--path=" + more.directory()).contains("hash\t" + String.format("%08x", hash)));
+        assertTrue(OfflineCommand.run(BackupMain.class, directory, "verify", "--path=" + more.directory())
+                .contains("hash\t" + String.format("%08x", hash)));
         first.client().put("after", "the backup");
         long lastOld = first.client().revision();
         Set<Long> oldMembers = ids(first);
@@ -75,14 +74,14 @@ class BackupIT {
         assertEquals(saved, cluster.peer(1).client().all("key-"), "every key with its value, revisions and version");
         assertTrue(cluster.peer(1).client().revision() > lastOld, "revisions only go forward");
         assertEquals(more.revision() + BUMP, cluster.peer(1).client().revision());
-        assertTrue(Set.copyOf(oldMembers).stream().noneMatch(ids(cluster.peer(1))::contains), "nobody kept an id");
+        assertTrue(Set.copyOf(oldMembers).stream().noneMatch(ids(cluster.peer(1))::contains), "no member kept its id");
 
-        assertStaysOut(cluster, oldThird);
+        assertCannotJoin(cluster, oldThird);
         cluster.peer(3).start();
         cluster.peer(3).awaitReady();
         cluster.peer(3).client().put("new", "life");
         cluster.assertSameState();
-        assertComesBackFromNothing(cluster, cluster.peer(2));
+        assertRejoinsAfterWipe(cluster, cluster.peer(2));
     }
 
     private static void write(PeerProcess peer, String prefix) {
@@ -93,7 +92,7 @@ class BackupIT {
     }
 
     private static BackupSaved save(PeerProcess peer, Path backups) throws IOException {
-        String endpoint = "127.0.0.1:" + peer.place().clientPort();
+        String endpoint = "127.0.0.1:" + peer.address().clientPort();
         try (CairnClient client = CairnClient.connect(endpoint)) {
             return client.backups().save(endpoint, backups, SAVE_TIMEOUT, (done, all) -> {});
         }
@@ -142,54 +141,39 @@ class BackupIT {
             args.add("--member=" + peer.name() + "=" + peer.data());
             args.add("--peer=" + peer.name() + "=" + peer.peerUrl().replace("http://", ""));
         }
-        verb(args.toArray(String[]::new));
+        OfflineCommand.run(BackupMain.class, directory, args.toArray(String[]::new));
     }
 
     private Path lost(PeerProcess peer) {
-        return folder.resolve(peer.name() + ".lost");
+        return directory.resolve(peer.name() + ".lost");
     }
 
     /** Swaps the lost directory in for the restored one, and returns the latter. */
     private Path keepForLater(PeerProcess peer) throws IOException {
-        Path restored = folder.resolve(peer.name() + ".restored");
+        Path restored = directory.resolve(peer.name() + ".restored");
         Files.move(peer.data(), restored);
         Files.move(lost(peer), peer.data());
         return restored;
     }
 
-    private void assertStaysOut(Cluster cluster, Path restored) throws Exception {
+    private void assertCannotJoin(Cluster cluster, Path restored) throws Exception {
         PeerProcess old = cluster.peer(3);
         old.start();
-        Await.until("it says why it stays out", () -> old.logged().contains("another cluster answers there"));
-        assertFalse(old.status().getReady(), "an old member takes part in the new cluster");
+        Await.until("it logs why it cannot join", () -> old.logged().contains("another cluster answers there"));
+        assertFalse(old.status().getReady(), "an old member joined the new cluster");
         cluster.peer(1).client().put("while-the-old-one-runs", "x");
         old.kill();
-        Files.move(old.data(), folder.resolve("n3.old"));
+        Files.move(old.data(), directory.resolve("n3.old"));
         Files.move(restored, old.data());
     }
 
     /** A restored cluster's log starts after its state, so a peer must not replay it onto an empty store. */
-    private static void assertComesBackFromNothing(Cluster cluster, PeerProcess peer) {
+    private static void assertRejoinsAfterWipe(Cluster cluster, PeerProcess peer) {
         peer.kill();
         peer.wipe();
         peer.start();
         peer.awaitReady();
         cluster.assertSameState();
         assertEquals(2 * KEYS + 1, peer.client().all("key-").size());
-    }
-
-    /** Runs a subcommand in a separate process, as the CLI does. */
-    private String verb(String... args) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(PeerJvm.command("io.cairn.server.backup.BackupMain"));
-        command.addAll(List.of(args));
-        Path out = folder.resolve("verb.out");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(out.toFile())
-                .start();
-        assertTrue(process.waitFor(VERB_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS), "still runs");
-        String said = Files.readString(out);
-        assertEquals(0, process.exitValue(), said);
-        return said;
     }
 }

@@ -9,7 +9,7 @@ import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
 import io.cairn.testkit.Directories;
 import io.cairn.testkit.PeerProcess;
-import io.cairn.testkit.Place;
+import io.cairn.testkit.ServerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -42,13 +42,13 @@ class BadStartIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     static Path directory;
 
-    private static Cluster usual;
-    private Cluster cluster = usual;
+    private static Cluster shared;
+    private Cluster cluster = shared;
     private PeerProcess peer;
 
     @BeforeAll
-    static void found() {
-        usual = CLUSTERS.of(3, directory.resolve("usual"));
+    static void bootstrap() {
+        shared = CLUSTERS.of(3, directory.resolve("usual"));
     }
 
     /** Three peers with some data, one of which was stopped cleanly. */
@@ -73,7 +73,7 @@ class BadStartIT {
         cluster.others(peer).forEach(p -> p.client().put("others go on", because));
     }
 
-    private void assertComesBack() {
+    private void assertRecovers() {
         peer.start();
         peer.awaitReady();
         assertEquals("v7", peer.client().get("k7").getValue().toStringUtf8());
@@ -81,24 +81,24 @@ class BadStartIT {
     }
 
     @Test
-    void shouldRefuseAWrongStart() throws IOException {
+    void shouldRefuseToStartWithInvalidSettings() throws IOException {
         stopOne();
         assertRefused("snapshot-entries", "--snapshot-entrys=500");
         assertRefused("at least", "--snapshot-entries=1");
-        Place place = peer.place();
-        for (int port : List.of(place.clientPort(), place.peerPort(), place.httpPort())) {
+        ServerAddress address = peer.address();
+        for (int port : List.of(address.clientPort(), address.peerPort(), address.httpPort())) {
             try (ServerSocket busy = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 assertRefused("cannot listen on 127.0.0.1:" + busy.getLocalPort());
             }
         }
-        Path file = Files.createFile(directory.resolve("not-a-folder"));
+        Path file = Files.createFile(directory.resolve("not-a-directory"));
         assertRefused("cannot use the data directory " + file, "--data-dir=" + file);
         assertRefused("belongs to the cluster with token", "--initial-cluster-token=another");
         assertRefused(
                 "belongs to the peer '" + peer.name() + "'",
                 "--name=another",
                 "--initial-cluster=another=" + peer.peerUrl());
-        assertComesBack();
+        assertRecovers();
     }
 
     @Test
@@ -107,7 +107,7 @@ class BadStartIT {
         cluster = CLUSTERS.of(1, alone).start();
         PeerProcess first = cluster.peer(1);
         first.client().put("k", "v");
-        PeerProcess second = new PeerProcess(first.name(), alone, Place.onLoopback());
+        PeerProcess second = new PeerProcess(first.name(), alone, ServerAddress.onLoopback());
         try (second) {
             second.start("--initial-cluster=" + first.name() + "=" + second.peerUrl());
             assertEquals(REFUSED, second.exitCode(Await.LONG));
@@ -118,15 +118,16 @@ class BadStartIT {
     }
 
     @Test
-    void shouldRefuseADirectoryThatForgotWhatItPromised() throws IOException {
+    void shouldRefuseADirectoryWithoutItsIdentityOrLog() throws IOException {
         stopOne();
         Path identity = peer.data().resolve("identity");
-        byte[] whole = Files.readAllBytes(identity);
-        Files.writeString(identity, new String(whole, StandardCharsets.UTF_8).replace("incarnation=", "incarnation=9"));
+        byte[] intact = Files.readAllBytes(identity);
+        Files.writeString(
+                identity, new String(intact, StandardCharsets.UTF_8).replace("incarnation=", "incarnation=9"));
         assertRefused("is damaged");
         Files.delete(identity);
         assertRefused("has no identity");
-        Files.write(identity, whole);
+        Files.write(identity, intact);
 
         Path log = peer.data().resolve("raft");
         Path aside = directory.resolve("log-aside");
@@ -136,12 +137,12 @@ class BadStartIT {
             Directories.delete(log);
         }
         Files.move(aside, log);
-        assertComesBack();
+        assertRecovers();
     }
 
     /** Root can read everything, so when run as root the peer is started without that privilege. */
     @Test
-    void shouldRefuseADataDirectoryThatItMayNotRead() throws IOException {
+    void shouldRefuseAnUnreadableDataDirectory() throws IOException {
         assumeTrue(PeerProcess.canDropPrivilege(), "NOT RUN: as root this needs setpriv of util-linux");
         stopOne();
         for (Path unreadable : List.of(
@@ -156,25 +157,25 @@ class BadStartIT {
                 Files.setPosixFilePermissions(unreadable, before);
             }
         }
-        assertComesBack();
+        assertRecovers();
     }
 
     /** A torn tail left by a power loss is truncated; entries that were once complete are not. */
     @Test
     @Tag("slow") // On each push: OpenedStateTest, LogReaderTest
-    void shouldCutATornTailAndRefuseADamagedLog() throws IOException {
+    void shouldTruncateATornTailAndRefuseADamagedLog() throws IOException {
         stopOne();
         Path log = logFile();
         LogTail end = LogTail.of(log);
         Files.write(log, end.followedBy(Arrays.copyOf(end.nextEntry("torn"), 40), 1000));
-        assertComesBack();
+        assertRecovers();
         assertTrue(peer.logged().contains("cutting off the rest of"), peer::tail);
 
         peer.terminate();
         assertEquals(0, peer.exitCode(Await.LONG));
         Path damaged = logFile();
-        byte[] whole = Files.readAllBytes(damaged);
-        byte[] changed = whole.clone();
+        byte[] intact = Files.readAllBytes(damaged);
+        byte[] changed = intact.clone();
         changed[(int) LogTail.of(damaged).offset() / 2] ^= 1;
         Files.write(damaged, changed);
         try {
@@ -182,9 +183,9 @@ class BadStartIT {
             assertTrue(peer.errors().contains("cairn member replace " + peer.name()), peer::errors);
         } finally {
             // The other tests share these peers.
-            Files.write(damaged, whole);
+            Files.write(damaged, intact);
         }
-        assertComesBack();
+        assertRecovers();
     }
 
     private Path logFile() throws IOException {
@@ -196,19 +197,19 @@ class BadStartIT {
     }
 
     @Test
-    void shouldMendAMissingStore() {
+    void shouldRebuildAMissingStore() {
         stopOne();
         Directories.delete(peer.data().resolve("store"));
-        assertComesBack();
+        assertRecovers();
     }
 
     @Test
     @Tag("slow") // On each push: OpenedStateTest
-    void shouldDoWithoutTheNewestSnapshot() throws IOException {
+    void shouldStartWhenTheNewestSnapshotIsMissingOrDamaged() throws IOException {
         stopOne();
         Path newest = newestSnapshot();
         Directories.delete(newest);
-        assertComesBack();
+        assertRecovers();
 
         peer.terminate();
         assertEquals(0, peer.exitCode(Await.LONG));
@@ -216,13 +217,13 @@ class BadStartIT {
         byte[] bytes = Files.readAllBytes(manifest);
         bytes[bytes.length / 2] ^= 1;
         Files.write(manifest, bytes);
-        assertComesBack();
+        assertRecovers();
     }
 
     /** With the store and all snapshots gone and the log purged, there is nothing to recover from. */
     @Test
     @Tag("slow") // On each push: OpenedStateTest
-    void shouldRefuseALogThatNothingReaches() {
+    void shouldRefuseAPurgedLogWithoutStoreOrSnapshot() {
         cluster = CLUSTERS.of(3, directory.resolve("purging"), "--snapshot-log-bytes=1MiB")
                 .start();
         peer = cluster.others(cluster.awaitLeader()).get(0);
@@ -236,7 +237,7 @@ class BadStartIT {
         Directories.delete(peer.data().resolve("checkpoints"));
         assertRefused("cairn member reset ");
         peer.wipe();
-        assertComesBack();
+        assertRecovers();
     }
 
     private Path newestSnapshot() throws IOException {

@@ -11,7 +11,7 @@ import io.cairn.server.Peer;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.testkit.Await;
-import io.cairn.testkit.Place;
+import io.cairn.testkit.ServerAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,10 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three real peers, of which n2 stores another value than the others for every submitted command. */
 @Timeout(300)
 class CorruptionCheckTest {
-    private static final int ODD = 2;
+    private static final int DIVERGING = 2;
 
-    private final List<Place> places =
-            Stream.generate(Place::onLoopback).limit(3).toList();
+    private final List<ServerAddress> addresses =
+            Stream.generate(ServerAddress::onLoopback).limit(3).toList();
     private final Peer[] peers = new Peer[3];
     private final Queue<String> stops = new ConcurrentLinkedQueue<>();
     private final HttpClient http = HttpClient.newHttpClient();
@@ -49,7 +49,7 @@ class CorruptionCheckTest {
     }
 
     @Test
-    void shouldRaiseTheAlarmForTheOddPeerAndKeepItFromServingAfterARestart() throws Exception {
+    void shouldRaiseTheAlarmForADivergedPeerAndStopItAfterARestart() throws Exception {
         startAll("--corrupt-check-time=100ms");
         post("kv/put", "{\"key\":\"aw==\"}");
         restart(0);
@@ -62,10 +62,10 @@ class CorruptionCheckTest {
         restart(0);
         awaitReady(0);
         assertEquals(List.of(), List.copyOf(stops), "a majority confirms n0");
-        restart(ODD);
+        restart(DIVERGING);
         Await.until("n2 stops", () -> !stops.isEmpty());
         assertTrue(stops.peek().startsWith("n2: the initial corruption check failed"), stops.peek());
-        assertFalse(peers[ODD].info().status().getReady());
+        assertFalse(peers[DIVERGING].info().status().getReady());
     }
 
     @Test
@@ -83,7 +83,7 @@ class CorruptionCheckTest {
 
     private void awaitAlarm() {
         Await.until("the alarm is raised", () -> alarms().contains("CORRUPT"));
-        String member = Long.toUnsignedString(peers[ODD].info().memberId());
+        String member = Long.toUnsignedString(peers[DIVERGING].info().memberId());
         assertTrue(alarms().endsWith("[{\"memberID\":\"" + member + "\",\"alarm\":\"CORRUPT\"}]}"), alarms());
     }
 
@@ -92,7 +92,7 @@ class CorruptionCheckTest {
     }
 
     private String post(String path, String body) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(places.get(0).clientUrl() + "/v3/" + path))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(addresses.get(0).clientUrl() + "/v3/" + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
         return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
@@ -120,7 +120,7 @@ class CorruptionCheckTest {
     }
 
     private void start(int i, String... more) throws Exception {
-        List<String> flags = new ArrayList<>(places.get(i).flags());
+        List<String> flags = new ArrayList<>(addresses.get(i).flags());
         flags.addAll(List.of(more));
         flags.addAll(List.of(
                 "--name=n" + i,
@@ -128,9 +128,9 @@ class CorruptionCheckTest {
                 "--disk-refuse-bytes=0",
                 "--disk-reserve-bytes=0"));
         flags.add("--initial-cluster=n0=%s,n1=%s,n2=%s"
-                .formatted(places.stream().map(Place::peerUrl).toArray()));
+                .formatted(addresses.stream().map(ServerAddress::peerUrl).toArray()));
         StateMachine machine = (command, keys) -> {
-            keys.put(command, Bytes.utf8(i == ODD ? "odd" : "even"));
+            keys.put(command, Bytes.utf8(i == DIVERGING ? "odd" : "even"));
             return command;
         };
         // DeterminismCheck notices this kind of difference too, but not a damaged store; it is ignored here.

@@ -2,7 +2,7 @@ package io.cairn.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.server.cluster.CrashRun.Way;
+import io.cairn.chaos.fault.CrashWay;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -29,7 +29,7 @@ class CrashPointIT {
     private static final int SAMPLE = 4;
 
     /** Each step is brief; spurious elections on a busy machine are out of scope here. */
-    private static final String PATIENT = "--election-timeout=2s";
+    private static final String LONG_ELECTION_TIMEOUT = "--election-timeout=2s";
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -40,10 +40,10 @@ class CrashPointIT {
     private final long seed = Long.getLong("cairn.crash.seed", System.nanoTime());
     private final Random random = new Random(seed);
 
-    /** Crash points of either a running cluster or cluster founding. */
-    private List<CrashPoint> points(boolean founding, int sample) {
+    /** Crash points of either a running cluster or cluster bootstrap. */
+    private List<CrashPoint> points(boolean bootstrapping, int sample) {
         List<CrashPoint> all = new ArrayList<>(Arrays.stream(CrashPoint.values())
-                .filter(p -> CrashRun.way(p) != Way.JOINING && (CrashRun.way(p) == Way.FOUNDING) == founding)
+                .filter(p -> p != CrashPoint.JOINED && (CrashWay.of(p) == CrashWay.FOUNDING) == bootstrapping)
                 .toList());
         String named = System.getProperty("cairn.crash.points", "");
         if (named.isEmpty()) {
@@ -58,7 +58,7 @@ class CrashPointIT {
     }
 
     @Test
-    void shouldLoseNothingWhereverAPeerEnds() {
+    void shouldLoseNoWriteAtAnyCrashPoint() {
         List<CrashPoint> points = points(false, SAMPLE);
         Cluster cluster = clusters.of(3, directory, "--snapshot-log-bytes=1MiB").start();
         for (CrashPoint point : points) {
@@ -68,21 +68,21 @@ class CrashPointIT {
     }
 
     @Test
-    void shouldFoundAClusterWhereverAFounderEnds() {
+    void shouldBootstrapDespiteACrashAtAnyPoint() {
         for (CrashPoint point : points(true, 1)) {
-            Cluster cluster = clusters.of(3, Directories.make(directory.resolve(point.name())), PATIENT);
-            new CrashRun(cluster, point, random).found().assertNothingLost(cluster);
+            Cluster cluster = clusters.of(3, Directories.make(directory.resolve(point.name())), LONG_ELECTION_TIMEOUT);
+            new CrashRun(cluster, point, random).bootstrap().assertNothingLost(cluster);
             cluster.peer(1).client().put("k", "v");
             cluster.close();
         }
     }
 
-    /** After its restart the peer has a cluster, and the others, which were never told, are founding members. */
+    /** After its restart the peer has a cluster, and the others, which were never notified, are initial members. */
     @Test
-    void shouldFoundAClusterWhenTheOneThatDecidesEndsBeforeItTellsAnybody() {
-        Cluster cluster = clusters.of(3, directory, PATIENT);
+    void shouldBootstrapWhenTheDecidingPeerCrashesBeforeNotifyingTheOthers() {
+        Cluster cluster = clusters.of(3, directory, LONG_ELECTION_TIMEOUT);
         new CrashRun(cluster, CrashPoint.FOUNDERS_ADOPTED, random)
-                .found(cluster.peer(1))
+                .bootstrap(cluster.peer(1))
                 .assertNothingLost(cluster);
         cluster.peer(3).client().put("k", "v");
         assertEquals(3, cluster.peer(2).client().members().size());
@@ -90,14 +90,14 @@ class CrashPointIT {
 
     /** From then on the others cannot commit without the joiner, so its restart must not depend on them. */
     @Test
-    void shouldGrowThoughAJoinerEndsRightAfterItGotItsVote() {
-        Cluster cluster = clusters.of(1, directory, PATIENT).start();
+    void shouldGrowWhenAJoinerCrashesRightAfterBecomingAVoter() {
+        Cluster cluster = clusters.of(1, directory, LONG_ELECTION_TIMEOUT).start();
         PeerProcess first = cluster.awaitLeader();
         PeerProcess joiner = cluster.joiner(directory);
         MemberRequests.whenHealthy(() -> MemberRequests.add(first, joiner, false));
         CrashRun run = new CrashRun(cluster, CrashPoint.JOINED, random);
         run.arm(joiner);
-        run.assertEnded(joiner);
+        run.assertCrashed(joiner);
         first.kill();
         joiner.jvm();
         cluster.start();

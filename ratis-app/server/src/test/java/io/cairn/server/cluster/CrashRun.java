@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.api.admin.Role;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.etcd.MoveLeaderRequest;
+import io.cairn.chaos.fault.CrashWay;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
@@ -14,7 +15,6 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Crashes one peer at a given point, in a cluster that snapshots often, while clients write through all peers. */
 final class CrashRun {
@@ -37,7 +37,7 @@ final class CrashRun {
      * @param victim the crashed peer
      * @param revision the revision before the first write
      */
-    record Ended(PeerProcess victim, Writers writers, long revision) {
+    record Crashed(PeerProcess victim, Writers writers, long revision) {
         /** Restarts the victim and checks that nothing is lost and all peers have the same state. */
         void assertNothingLost(Cluster cluster) {
             victim.jvm();
@@ -51,57 +51,6 @@ final class CrashRun {
         this.cluster = cluster;
         this.point = point;
         this.random = random;
-    }
-
-    /** What drives a freshly started peer to a crash point. */
-    enum Way {
-        /** Starting is enough. */
-        START,
-        LOAD,
-        /** The others have written so much that the peer needs a snapshot. */
-        INSTALL,
-        /** Another peer is made leader. */
-        ELECTION,
-        /** The peer is made leader. */
-        LEADING,
-        BACKUP,
-        /** The cluster does not exist yet. */
-        FOUNDING,
-        /** The peer is not in the cluster yet. */
-        JOINING
-    }
-
-    static Way way(CrashPoint point) {
-        return switch (point) {
-            case IDENTITY_WRITTEN, IDENTITY_RENAMED -> Way.START;
-            case FOUNDERS_ADOPTED, LOG_FORMED, LOG_STARTED -> Way.FOUNDING;
-            case JOINED -> Way.JOINING;
-            case TERM_WRITTEN, TERM_DURABLE, VOTE_READY, CONFIGURATION_APPLIED -> Way.ELECTION;
-            case CAMPAIGN_READY, ENTRY_MADE, ENTRY_APPENDED, BATCH_TAKEN -> Way.LEADING;
-            case BATCH_MADE, ENTRY_DELIVERED, ENTRY_WRITTEN, ENTRY_PUBLISHED, ENTRY_ANSWERED -> Way.LOAD;
-            case SNAPSHOT_BEGUN,
-                    SNAPSHOT_LINKED,
-                    SNAPSHOT_SYNCED,
-                    SNAPSHOT_LISTED,
-                    SNAPSHOT_RENAMED,
-                    SNAPSHOT_DURABLE,
-                    RETIRE_RENAMED,
-                    RETIRED,
-                    PURGE_ALLOWED,
-                    PURGE_ASKED,
-                    PURGED -> Way.LOAD;
-            case INSTALL_BEGUN,
-                    INSTALL_PART_WRITTEN,
-                    INSTALL_VERIFIED,
-                    INSTALL_RENAMED,
-                    INSTALL_FINISHED,
-                    INSTALL_CLONED,
-                    INSTALL_OPENED,
-                    INSTALL_IN_CHARGE,
-                    INSTALL_CONTINUES,
-                    INSTALL_ADOPTED -> Way.INSTALL;
-            case BACKUP_PINNED, BACKUP_PART_SENT -> Way.BACKUP;
-        };
     }
 
     /** Number of hits until the crash; more than one only for points that are hit in quick succession. */
@@ -120,46 +69,38 @@ final class CrashRun {
     }
 
     /** Crashes a peer of a running cluster, never the initial leader. */
-    Ended run() {
+    Crashed run() {
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess victim = pick(cluster.others(leader));
         List<PeerProcess> others = cluster.others(victim);
         long applied = victim.status().getApplied();
         victim.kill();
-        if (way(point) == Way.INSTALL) {
+        if (CrashWay.of(point) == CrashWay.INSTALL) {
             leaveBehind(applied, others);
         }
-        long revision = revision(leader);
+        long revision = Await.response(
+                "a linearizable read through " + leader.name(),
+                () -> leader.client().revision());
         arm(victim);
         Writers writers = Writers.start(2, BALLAST, cluster.peers());
         try (writers) {
             provoke(victim);
-            assertEnded(victim);
+            assertCrashed(victim);
             writers.awaitMore(WRITES, Duration.ofMinutes(4));
         }
-        return new Ended(victim, writers, revision);
+        return new Crashed(victim, writers, revision);
     }
 
     /** Crashes a peer during the cluster's first start. */
-    Ended found() {
-        return found(pick(cluster.peers()));
+    Crashed bootstrap() {
+        return bootstrap(pick(cluster.peers()));
     }
 
-    Ended found(PeerProcess victim) {
+    Crashed bootstrap(PeerProcess victim) {
         arm(victim);
         cluster.others(victim).forEach(PeerProcess::start);
-        assertEnded(victim);
-        return new Ended(victim, Writers.start(0, List.of()), 1);
-    }
-
-    /** Retries across leader changes. */
-    private static long revision(PeerProcess peer) {
-        AtomicLong revision = new AtomicLong();
-        Await.until("a linearizable read through " + peer.name(), () -> {
-            revision.set(peer.client().revision());
-            return true;
-        });
-        return revision.get();
+        assertCrashed(victim);
+        return new Crashed(victim, Writers.start(0, List.of()), 1);
     }
 
     private PeerProcess pick(List<PeerProcess> among) {
@@ -172,7 +113,7 @@ final class CrashRun {
         victim.start();
     }
 
-    void assertEnded(PeerProcess victim) {
+    void assertCrashed(PeerProcess victim) {
         assertEquals(CrashPoint.EXIT, victim.exitCode(Await.LONG), () -> point + " was not reached: " + victim.tail());
         assertTrue(victim.errors().contains("ended at " + point), victim::errors);
     }
@@ -188,12 +129,12 @@ final class CrashRun {
     }
 
     private void provoke(PeerProcess victim) {
-        switch (way(point)) {
-            case START, LOAD, INSTALL, FOUNDING, JOINING -> {}
+        switch (CrashWay.of(point)) {
+            case BY_ITSELF, SNAPSHOT, INSTALL, FOUNDING -> {}
             case LEADING, ELECTION -> moveLeader(victim);
             case BACKUP -> {
                 awaitReadyOrGone(victim);
-                Await.until("it ends while a backup is saved", () -> {
+                Await.until("it crashes while a backup is saved", () -> {
                     saveBackup(victim);
                     return !victim.alive();
                 });
@@ -210,7 +151,7 @@ final class CrashRun {
     /** Transfers leadership until the victim crashes: a transfer may fail, and leaders also change on their own. */
     private void moveLeader(PeerProcess victim) {
         awaitReadyOrGone(victim);
-        Await.until("it ends when leadership moves", () -> {
+        Await.until("it crashes when leadership moves", () -> {
             for (PeerProcess peer : victim.alive() ? cluster.peers() : List.<PeerProcess>of()) {
                 if (peer.status().getRole() == Role.LEADER) {
                     moveLeader(peer, victim);
@@ -221,7 +162,7 @@ final class CrashRun {
     }
 
     private void moveLeader(PeerProcess from, PeerProcess victim) {
-        PeerProcess to = way(point) == Way.LEADING
+        PeerProcess to = CrashWay.of(point) == CrashWay.LEADING
                 ? victim
                 : cluster.others(from, victim).get(0);
         if (to != from) {
@@ -239,7 +180,7 @@ final class CrashRun {
                     .admin()
                     .saveBackup(SaveBackupRequest.getDefaultInstance())
                     .forEachRemaining(part -> {});
-        } catch (StatusRuntimeException itEnded) {
+        } catch (StatusRuntimeException crashedMeanwhile) {
             return;
         }
     }

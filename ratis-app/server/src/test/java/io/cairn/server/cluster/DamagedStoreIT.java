@@ -39,7 +39,7 @@ class DamagedStoreIT {
     Path directory;
 
     @Test
-    void shouldStopAtADamagedBlockAndFetchWhatItNeedsAtTheNextStart() throws IOException {
+    void shouldStopAtADamagedBlockAndFetchASnapshotAtTheNextStart() throws IOException {
         Cluster cluster = clusters.of(3, directory, "--snapshot-log-bytes=1MiB").start();
         PeerProcess damaged = cluster.others(cluster.awaitLeader()).get(0);
         List<PeerProcess> others = cluster.others(damaged);
@@ -54,7 +54,10 @@ class DamagedStoreIT {
         damage(damaged.data());
 
         damaged.start();
-        Await.until(() -> "it meets the damaged block and ends\n" + damaged.tail(), Await.LONG, () -> meets(damaged));
+        Await.until(
+                () -> "it reads the damaged block and exits\n" + damaged.tail(),
+                Await.LONG,
+                () -> readsUntilExit(damaged));
         assertEquals(FAULT, damaged.exitCode(Await.LONG));
         assertTrue(
                 damaged.errors().contains("the store is damaged; the next start gets what it needs"), damaged::errors);
@@ -67,13 +70,13 @@ class DamagedStoreIT {
             damaged.awaitReady();
         }
         assertTrue(damaged.logged().contains("the store is whole again: mended with the snapshot"), damaged::tail);
-        assertEquals(id, damaged.status().getId(), "it forgot nothing, so it is who it was");
+        assertEquals(id, damaged.status().getId(), "it keeps its member id");
         writers.assertKept(damaged.client());
         cluster.assertSameState();
     }
 
     /** Reads everything through the peer; returns true once it has exited. */
-    private static boolean meets(PeerProcess peer) {
+    private static boolean readsUntilExit(PeerProcess peer) {
         try {
             peer.client().kv().range(everything());
             peer.client().hash(0);

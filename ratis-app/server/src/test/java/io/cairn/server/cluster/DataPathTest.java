@@ -13,7 +13,7 @@ class DataPathTest {
     @Test
     void shouldKeepAllItsFilesInADirectoryWithACommaInItsName(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("Doe, Jane");
-        try (LocalPeer peer = LocalPeer.founders(1, data).get(0);
+        try (LocalPeer peer = LocalPeer.initialMembers(1, data).get(0);
                 Stream<Path> made = Files.list(directory)) {
             peer.client().put("k", "v");
             assertEquals(List.of(data), made.toList());

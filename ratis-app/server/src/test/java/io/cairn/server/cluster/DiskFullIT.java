@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.AlarmMember;
-import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmType;
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.DeleteRangeRequest;
@@ -107,15 +106,8 @@ class DiskFullIT {
                 () -> peer.status().getDisk().getReserveBytes() == bytes);
     }
 
-    private static List<AlarmMember> alarms(PeerProcess peer) {
-        return peer.client()
-                .maintenance()
-                .alarm(AlarmRequest.getDefaultInstance())
-                .getAlarmsList();
-    }
-
     @Test
-    void shouldGoOnWhileOneDiskIsFullAndCatchUpWhenThereIsRoom() {
+    void shouldKeepServingWhileOneDiskIsFullAndCatchUpWhenSpaceIsFreed() {
         PeerProcess full = cluster.awaitLeader();
         List<PeerProcess> others = cluster.others(full);
         PeerProcess other = others.get(0);
@@ -130,7 +122,7 @@ class DiskFullIT {
             writers.awaitMore(50);
         }
         writers.assertNoneFailed();
-        assertEquals(List.of(), alarms(other));
+        assertEquals(List.of(), other.client().alarms());
         assertTrue(full.status().getReady(), "it serves its clients as before");
 
         Writers further = Writers.start(1, "x".repeat(500), others);
@@ -138,7 +130,7 @@ class DiskFullIT {
             disk(full).fill(TOO_LITTLE);
             awaitLevel(full, "full");
             Await.until(
-                    "it says that it does not follow",
+                    "it reports that it does not accept entries",
                     () -> full.status().getReason().contains("full disk"));
             assertUnavailable(() -> full.client().get("before"));
             assertUnavailable(() -> full.client().put("before", "w"));
@@ -149,13 +141,13 @@ class DiskFullIT {
             further.awaitMore(50);
         }
         further.assertNoneFailed();
-        assertEquals(List.of(), alarms(other));
+        assertEquals(List.of(), other.client().alarms());
         assertTrue(full.alive(), "it keeps what it has");
-        assertEquals(1, times(full, NEARLY_FULL), "said once");
+        assertEquals(1, times(full, NEARLY_FULL), "logged once");
 
         disk(full).free();
         Await.until("it is ready again", () -> full.status().getReady());
-        Await.until("it takes writes", () -> takes(full, "after"));
+        Await.until("it accepts writes", () -> acceptsWrite(full, "after"));
         awaitReserve(full, RESERVE);
         writers.assertKept(full.client());
         further.assertKept(full.client());
@@ -164,11 +156,12 @@ class DiskFullIT {
 
     /** The request must fail fast so that clients fail over. */
     private static void assertUnavailable(Executable request) {
-        long asked = System.nanoTime();
+        long requested = System.nanoTime();
         Status.Code code =
                 assertThrows(StatusRuntimeException.class, request).getStatus().getCode();
         assertEquals(Status.Code.UNAVAILABLE, code);
-        assertTrue(System.nanoTime() - asked < REQUEST_TIMEOUT.toNanos(), "it waited for an entry that does not come");
+        assertTrue(
+                System.nanoTime() - requested < REQUEST_TIMEOUT.toNanos(), "it waited for an entry that does not come");
     }
 
     private static void awaitLevel(PeerProcess peer, String level) {
@@ -178,7 +171,7 @@ class DiskFullIT {
     }
 
     @Test
-    void shouldRefuseWhatGrowsWhileNoMajorityHasRoomAndGoOnByItself() {
+    void shouldRejectGrowthUntilAMajorityHasFreeSpace() {
         PeerProcess other = cluster.awaitLeader();
         List<PeerProcess> full = cluster.others(other);
         other.client().put("before", "v");
@@ -189,47 +182,49 @@ class DiskFullIT {
 
         full.forEach(p -> disk(p).fill(ALMOST));
         Await.until("both alarms are up", () -> {
-            List<Long> members = alarms(other).stream()
+            List<Long> members = other.client().alarms().stream()
                     .filter(a -> a.getAlarm() == AlarmType.NOSPACE)
                     .map(AlarmMember::getMemberID)
                     .toList();
             return members.size() == 2
                     && full.stream().allMatch(p -> members.contains(p.status().getId()));
         });
-        cluster.peers().forEach(DiskFullIT::awaitRefusal);
-        assertGoesOn(full.get(0), other);
+        cluster.peers().forEach(DiskFullIT::awaitRejection);
+        assertServesReadsAndDeletes(full.get(0), other);
         leases.revoke(lease);
         assertNull(other.client().get("leased"));
 
         disk(full.get(0)).free();
-        Await.until("the alarms are gone", () -> alarms(other).isEmpty());
+        Await.until("the alarms are gone", () -> other.client().alarms().isEmpty());
         for (PeerProcess peer : cluster.peers()) {
-            Await.until(peer.name() + " takes writes again", () -> takes(peer, "after through " + peer.name()));
+            Await.until(
+                    peer.name() + " accepts writes again", () -> acceptsWrite(peer, "after through " + peer.name()));
         }
         disk(full.get(1)).free();
         full.forEach(p -> awaitReserve(p, RESERVE));
         cluster.assertSameState();
     }
 
-    private static boolean takes(PeerProcess peer, String key) {
+    private static boolean acceptsWrite(PeerProcess peer, String key) {
         return peer.client().put(key, "v").hasHeader();
     }
 
-    private static void awaitRefusal(PeerProcess peer) {
+    private static void awaitRejection(PeerProcess peer) {
         Await.until(peer.name() + " refuses", () -> {
             try {
-                takes(peer, "too much");
+                acceptsWrite(peer, "too much");
                 return false;
             } catch (StatusRuntimeException e) {
                 return e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
             }
         });
-        StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, () -> takes(peer, "too much"));
+        StatusRuntimeException refused =
+                assertThrows(StatusRuntimeException.class, () -> acceptsWrite(peer, "too much"));
         assertEquals(
                 "etcdserver: mvcc: database space exceeded", refused.getStatus().getDescription());
     }
 
-    private void assertGoesOn(PeerProcess full, PeerProcess other) {
+    private void assertServesReadsAndDeletes(PeerProcess full, PeerProcess other) {
         for (PeerProcess peer : cluster.peers()) {
             assertNotNull(peer.client().get("before"), "reads through " + peer.name());
         }
@@ -254,12 +249,12 @@ class DiskFullIT {
     }
 
     @Test
-    void shouldEndWhenEvenTheReserveIsTakenAndStartWhenThereIsRoom() {
+    void shouldExitWhenTheReserveIsUsedUpAndStartWhenSpaceIsFreed() {
         PeerProcess full = cluster.others(cluster.awaitLeader()).get(0);
         List<PeerProcess> others = cluster.others(full);
         PeerProcess other = others.get(0);
         other.client().put("before", "v");
-        takeAll(full, other, others.get(1));
+        exhaustSpace(full, other, others.get(1));
         assertEquals(EXIT_FAULT, full.exitCode(Await.LONG));
         assertOneLine(full.errors(), "cairn: stopped: ");
         assertNotNull(other.client().get("before"), "the others go on");
@@ -273,9 +268,9 @@ class DiskFullIT {
         cluster.peers().forEach(p -> disk(p).free());
         full.start();
         full.awaitReady();
-        Await.until("writes are taken", () -> takes(other, "after"));
+        Await.until("writes are accepted", () -> acceptsWrite(other, "after"));
         awaitReserve(full, RESERVE);
-        assertEquals(List.of(), alarms(other));
+        assertEquals(List.of(), other.client().alarms());
         cluster.assertSameState();
     }
 
@@ -284,7 +279,7 @@ class DiskFullIT {
      * has barely more space; otherwise the other two would form a majority with space, and the full peer would be
      * spared.
      */
-    private void takeAll(PeerProcess full, PeerProcess other, PeerProcess third) {
+    private void exhaustSpace(PeerProcess full, PeerProcess other, PeerProcess third) {
         for (int i = 0; i < LARGE_KEYS_MAX && !hasStopped(full); i++) {
             disk(full).fill(0);
             disk(third).fill(ONE_FILE_MORE);
@@ -292,18 +287,18 @@ class DiskFullIT {
                 delete(other, i + "x".repeat(LARGE_KEY));
             } catch (StatusRuntimeException noMajority) {
                 // The third peer ran out of space too.
-                giveRoom(third);
+                freeSpace(third);
             }
         }
-        assertTrue(hasStopped(full), "the log went on without room");
+        assertTrue(hasStopped(full), "the peer kept running without free space");
     }
 
-    private void giveRoom(PeerProcess peer) {
+    private void freeSpace(PeerProcess peer) {
         disk(peer).free();
-        Await.until(peer.name() + " goes on", () -> goesOn(peer));
+        Await.until(peer.name() + " goes on", () -> restartsAndIsReady(peer));
     }
 
-    private static boolean goesOn(PeerProcess peer) {
+    private static boolean restartsAndIsReady(PeerProcess peer) {
         if (!peer.alive()) {
             peer.start();
         }
@@ -322,7 +317,7 @@ class DiskFullIT {
     private static void assertOneLine(String errors, String start) {
         List<String> lines =
                 errors.lines().filter(l -> !l.startsWith("WARNING: ")).toList();
-        assertEquals(1, lines.size(), () -> "one line that says why: " + errors);
+        assertEquals(1, lines.size(), () -> "one line with the reason: " + errors);
         assertTrue(lines.get(0).startsWith(start), lines.get(0));
     }
 }

@@ -92,7 +92,7 @@ class ExactlyOnceIT {
     private static void awaitSessions(PeerProcess peer) {
         AtomicBoolean opened = new AtomicBoolean();
         Await.until("a session", () -> {
-            try (CairnClient client = CairnClient.builder(List.of(peer.place().clientUrl()))
+            try (CairnClient client = CairnClient.builder(List.of(peer.address().clientUrl()))
                     .requestTimeout(Await.LONG)
                     .observer((method, outcome, took) ->
                             opened.compareAndSet(false, method.equals("Session/Open") && outcome.equals("OK")))
@@ -105,7 +105,7 @@ class ExactlyOnceIT {
 
     private CairnClient client(Cluster cluster) {
         return CairnClient.builder(cluster.peers().stream()
-                        .map(peer -> peer.place().clientUrl())
+                        .map(peer -> peer.address().clientUrl())
                         .toList())
                 .requestTimeout(Await.LONG)
                 .connectTimeout(Await.LONG)

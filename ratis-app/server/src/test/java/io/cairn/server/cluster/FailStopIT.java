@@ -40,10 +40,10 @@ class FailStopIT {
     Path directory;
 
     @Test
-    void shouldEndWhenTheDirectoryOfTheLogIsGone() throws IOException {
+    void shouldExitWhenTheLogDirectoryIsGone() throws IOException {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess broken = cluster.others(cluster.awaitLeader()).get(0);
-        assertOthersGoOn(cluster, broken, () -> {
+        assertOthersKeepServing(cluster, broken, () -> {
             try (Stream<Path> groups = Files.list(broken.data().resolve("raft"))) {
                 Path group = groups.findFirst().orElseThrow();
                 Files.move(group, directory.resolve("moved-away"));
@@ -53,7 +53,7 @@ class FailStopIT {
 
     /** Without writes, no new log segment is needed for a long time. */
     @Test
-    void shouldEndSoonWhenItsLogIsDeletedWhileNobodyWrites() {
+    void shouldExitSoonWhenItsLogIsDeletedWhileIdle() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess broken = cluster.others(cluster.awaitLeader()).get(0);
         Directories.delete(broken.data().resolve("raft"));
@@ -68,33 +68,32 @@ class FailStopIT {
     @Test
     @Tag("root")
     @Tag("slow") // On each push: DiskFullIT
-    void shouldEndWhenTheDiskIsFull() throws IOException {
+    void shouldExitWhenTheDiskIsFull() throws IOException {
         Cluster cluster = clusters.of(3, directory, "--disk-refuse-bytes=0", "--disk-reserve-bytes=0");
         PeerProcess broken = cluster.peer(2);
-        Files.createDirectories(broken.data());
-        boolean mounted = Shell.tried("mount -t tmpfs -o size=96m cairn-test " + broken.data())
-                .well();
-        assumeTrue(mounted, "NOT RUN: a small disk of its own needs root");
+        SmallDisk disk = SmallDisk.mount(broken.data(), "96m");
+        assumeTrue(disk != null, "NOT RUN: a small disk of its own needs root");
         try {
             cluster.start();
             cluster.awaitLeader();
-            assertOthersGoOn(cluster, broken, () -> fill(broken.data()));
+            assertOthersKeepServing(cluster, broken, () -> fill(broken.data()));
         } finally {
             cluster.close();
-            Shell.run("umount " + broken.data());
+            disk.close();
         }
     }
 
     /** Writes until it fails: the peer is writing too, so the free space is not known in advance. */
     private static void fill(Path disk) {
-        Shell.tried("dd if=/dev/zero bs=64k of='" + disk.resolve("full") + "'");
+        Shell.tryRun("dd if=/dev/zero bs=64k of='" + disk.resolve("full") + "'");
     }
 
     private interface Breaking {
         void run() throws IOException;
     }
 
-    private static void assertOthersGoOn(Cluster cluster, PeerProcess broken, Breaking breaking) throws IOException {
+    private static void assertOthersKeepServing(Cluster cluster, PeerProcess broken, Breaking breaking)
+            throws IOException {
         List<PeerProcess> others = cluster.others(broken);
         long before = others.get(0).client().revision();
         Writers writers = Writers.start(2, BALLAST, others);
@@ -112,7 +111,7 @@ class FailStopIT {
     private static String assertOneLine(PeerProcess broken) {
         List<String> lines =
                 broken.errors().lines().filter(l -> !l.startsWith("WARNING: ")).toList();
-        assertEquals(1, lines.size(), () -> "one line that says why: " + broken.errors());
+        assertEquals(1, lines.size(), () -> "one line with the reason: " + broken.errors());
         assertTrue(lines.get(0).startsWith("cairn: stopped: "), lines.get(0));
         return lines.get(0);
     }

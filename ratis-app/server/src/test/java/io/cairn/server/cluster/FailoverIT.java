@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The leader dies while clients write through the followers: writes succeed late, with no errors or duplicates. */
 class FailoverIT {
     /** The guarantee is seven seconds (compare the printed time); four times that is enough on any machine. */
-    private static final Duration ANSWERED_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration WRITE_MAX = Duration.ofSeconds(30);
 
     @RegisterExtension
     static final Clusters CLUSTERS = new Clusters();
@@ -28,12 +28,12 @@ class FailoverIT {
     private static Cluster cluster;
 
     @BeforeAll
-    static void found() {
+    static void bootstrap() {
         cluster = CLUSTERS.of(3, directory).start();
     }
 
     @Test
-    void shouldAnswerEveryWriteOnceWhenTheLeaderIsKilled() {
+    void shouldApplyEveryWriteOnceWhenTheLeaderIsKilled() {
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> survivors = cluster.others(leader);
         long before = survivors.get(0).client().revision();
@@ -47,7 +47,7 @@ class FailoverIT {
         System.out.println("FailoverIT: the slowest write through a survivor took "
                 + writers.slowest().toMillis() + " ms");
         writers.assertNoneFailed();
-        assertTrue(writers.slowest().compareTo(ANSWERED_TIMEOUT) <= 0, "slowest write: " + writers.slowest());
+        assertTrue(writers.slowest().compareTo(WRITE_MAX) <= 0, "slowest write: " + writers.slowest());
         writers.assertExactlyOnce(survivors.get(0).client(), before);
 
         leader.start();

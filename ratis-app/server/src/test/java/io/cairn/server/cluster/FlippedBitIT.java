@@ -59,12 +59,12 @@ class FlippedBitIT {
 
     private final long seed = Long.getLong("cairn.flip.seed", System.nanoTime());
     private final Random random = new Random(seed);
-    private final List<Writers> books = new ArrayList<>();
+    private final List<Writers> allWriters = new ArrayList<>();
     private Cluster cluster;
     private PeerProcess victim;
 
-    private List<FlippedBit> kinds() {
-        List<FlippedBit> all = new ArrayList<>(Arrays.asList(FlippedBit.values()));
+    private List<DataFileKind> kinds() {
+        List<DataFileKind> all = new ArrayList<>(Arrays.asList(DataFileKind.values()));
         String named = System.getProperty("cairn.flip.kinds", "");
         if (named.isEmpty()) {
             Collections.shuffle(all, random);
@@ -78,38 +78,38 @@ class FlippedBitIT {
     }
 
     @Test
-    void shouldNeitherServeNorSpreadNorLoseAnything() throws IOException {
+    void shouldNeitherServeNorReplicateCorruptDataAndLoseNoWrite() throws IOException {
         cluster = clusters.of(3, directory).start();
         victim = cluster.others(cluster.awaitLeader()).get(0);
         fill();
         snapshot();
         fill();
-        FlippedBit.assertNoneForgotten(victim.data());
-        for (FlippedBit kind : kinds()) {
-            while (!kind.isThere(victim.data())) {
+        DataFileKind.assertAllClassified(victim.data());
+        for (DataFileKind kind : kinds()) {
+            while (!kind.exists(victim.data())) {
                 fill();
                 snapshot();
                 fill();
             }
-            strike(kind);
+            corrupt(kind);
         }
         for (PeerProcess peer : cluster.peers()) {
-            Await.passes(() -> books.forEach(writers -> writers.assertKept(peer.client())));
+            Await.passes(() -> allWriters.forEach(writers -> writers.assertKept(peer.client())));
         }
     }
 
-    private void strike(FlippedBit kind) throws IOException {
+    private void corrupt(DataFileKind kind) throws IOException {
         Writers writers = Writers.start(1, cluster.others(victim));
-        books.add(writers);
+        allWriters.add(writers);
         try (writers) {
             victim.kill();
             List<Path> files = kind.flip(victim.data(), random);
             System.out.println(kind + ": " + files);
-            bringBack(files);
+            restart(files);
             writers.awaitMore(WRITES);
             if (!victim.alive()) {
                 // Corruption in rarely read data is detected late.
-                bringBack(files);
+                restart(files);
             }
         }
         Await.passes(() -> {
@@ -136,7 +136,7 @@ class FlippedBitIT {
     }
 
     /** Restarts the peer as a supervisor would, then follows the error message as an operator would. */
-    private void bringBack(List<Path> files) {
+    private void restart(List<Path> files) {
         for (int start = 1; start <= STARTS_MAX; start++) {
             String before = victim.errors();
             victim.start();
@@ -148,14 +148,14 @@ class FlippedBitIT {
                     victim.errors().substring(before.length()).lines().toList();
             System.out.println("  ended with " + exit + ": " + lines);
             assertTrue(exit == REFUSED || exit == FAULT, victim::tail);
-            assertEquals(1, lines.size(), () -> "one line that says why: " + victim.tail());
+            assertEquals(1, lines.size(), () -> "one line with the reason: " + victim.tail());
             String line = lines.get(0);
             assertTrue(line.startsWith("cairn: "), line);
             if (exit == REFUSED) {
                 assertTrue(files.stream().anyMatch(f -> line.contains(f.toString())), () -> "names the file: " + line);
                 assertTrue(
                         line.contains("`cairn member reset " + victim.data() + "`"),
-                        () -> "says what to type: " + line);
+                        () -> "names the command: " + line);
                 break;
             }
         }

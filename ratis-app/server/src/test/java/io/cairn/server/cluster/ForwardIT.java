@@ -50,7 +50,7 @@ class ForwardIT {
     private PeerProcess leader;
 
     @BeforeAll
-    static void found() {
+    static void bootstrap() {
         cluster = CLUSTERS.of(3, directory, "--max-request-bytes=" + LARGEST_BYTES)
                 .start();
     }
@@ -61,7 +61,7 @@ class ForwardIT {
     }
 
     @Test
-    void shouldWriteOnceThroughFollowersAndReadItThereAtOnce() {
+    void shouldApplyForwardedWritesOnceAndReadThemLocally() {
         PeerProcess follower = cluster.others(leader).get(0);
         long before = follower.client().revision();
 
@@ -81,7 +81,7 @@ class ForwardIT {
 
     /** If followers were not notified of commits, every write would wait for the next heartbeat. */
     @Test
-    void shouldNotKeepAClientOfAFollowerWaitingForAHeartbeat() {
+    void shouldCompleteForwardedWritesWithoutWaitingForAHeartbeat() {
         long leaders = quick(leader);
         long followers = quick(cluster.others(leader).get(0));
         System.out.println("ForwardIT: a quarter of writes took less than " + leaders / 1000
@@ -103,17 +103,17 @@ class ForwardIT {
 
     /** A machine stall of an election timeout can also depose the leader, but not on every attempt. */
     @Test
-    void shouldCarryTheLargestRequests() {
+    void shouldForwardTheLargestRequests() {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             PeerProcess leads = cluster.awaitLeader();
             long term = leads.status().getTerm();
-            carryTheLargestRequests(leads, cluster.others(leads).get(0), "attempt" + attempt + "/");
+            sendTheLargestRequests(leads, cluster.others(leads).get(0), "attempt" + attempt + "/");
             cluster.assertSameState();
             if (leads.status().getTerm() == term) {
                 return;
             }
         }
-        throw new AssertionError("a large request must not cost the leader its place");
+        throw new AssertionError("a large request must not cause a leader change");
     }
 
     @Test
@@ -128,7 +128,7 @@ class ForwardIT {
         cluster.assertSameState();
     }
 
-    private static void carryTheLargestRequests(PeerProcess leader, PeerProcess follower, String prefix) {
+    private static void sendTheLargestRequests(PeerProcess leader, PeerProcess follower, String prefix) {
         String large = "x".repeat(1 << 20);
         ExecutorService clients = Executors.newFixedThreadPool(8);
         try {

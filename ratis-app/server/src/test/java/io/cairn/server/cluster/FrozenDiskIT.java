@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("root")
 class FrozenDiskIT {
     /** The peer's request timeout plus slack for a busy machine. */
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(20);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -42,7 +42,7 @@ class FrozenDiskIT {
 
     @BeforeEach
     void start() {
-        assumeTrue(LossyDisk.possible(), "NOT RUN: disks that can be frozen need root, a loop device and mkfs.ext4");
+        assumeTrue(LossyDisk.isSupported(), "NOT RUN: disks that can be frozen need root, a loop device and mkfs.ext4");
         cluster = clusters.of(3, directory, "--disk-refuse-bytes=0", "--disk-reserve-bytes=0");
         cluster.peers().forEach(p -> disks.add(LossyDisk.on(p.data(), DISK_MEBIBYTES)));
         cluster.start();
@@ -59,7 +59,7 @@ class FrozenDiskIT {
     }
 
     @Test
-    void shouldGiveLeadershipUpWhenItsDiskHangs() {
+    void shouldStepDownWhenItsDiskHangs() {
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> others = cluster.others(leader);
         Writers writers = Writers.start(1, others);
@@ -83,7 +83,7 @@ class FrozenDiskIT {
     }
 
     @Test
-    void shouldAnswerClientsOfAFollowerWhoseDiskHangs() {
+    void shouldRespondInTimeOnAFollowerWhoseDiskHangs() {
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess follower = cluster.others(leader).get(0);
         leader.client().put("k", "v");
@@ -91,20 +91,20 @@ class FrozenDiskIT {
         disk(follower).freeze();
         try {
             leader.client().put("k", "new");
-            long asked = System.nanoTime();
-            boolean answered = answers(follower);
-            Duration took = Duration.ofNanos(System.nanoTime() - asked);
-            assertTrue(took.compareTo(ANSWER_MAX) < 0, () -> "a put took " + took + ", done: " + answered);
+            long requested = System.nanoTime();
+            boolean accepted = acceptsPut(follower);
+            Duration took = Duration.ofNanos(System.nanoTime() - requested);
+            assertTrue(took.compareTo(RESPONSE_MAX) < 0, () -> "a put took " + took + ", done: " + accepted);
             assertNotNull(leader.client().get("k"), "the others do not notice");
         } finally {
             disk(follower).thaw();
         }
-        Await.until("it takes writes again", () -> answers(follower));
+        Await.until("it accepts writes again", () -> acceptsPut(follower));
         assertEquals("again", leader.client().get("k").getValue().toStringUtf8());
         cluster.assertSameState();
     }
 
-    private static boolean answers(PeerProcess peer) {
+    private static boolean acceptsPut(PeerProcess peer) {
         try {
             return peer.client().put("k", "again").hasHeader();
         } catch (StatusRuntimeException tooLate) {

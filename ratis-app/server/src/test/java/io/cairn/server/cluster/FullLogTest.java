@@ -27,7 +27,8 @@ class FullLogTest {
 
     @BeforeEach
     void start() throws Exception {
-        peer = LocalPeer.founders(1, directory, "--log-max-bytes=" + BOUND_MIB + "MiB", "--snapshot-log-bytes=8MiB")
+        peer = LocalPeer.initialMembers(
+                        1, directory, "--log-max-bytes=" + BOUND_MIB + "MiB", "--snapshot-log-bytes=8MiB")
                 .get(0);
     }
 
@@ -58,7 +59,7 @@ class FullLogTest {
     }
 
     @Test
-    void shouldRefuseWritesUntilASnapshotMadeRoom() throws Exception {
+    void shouldRejectWritesUntilASnapshotPurgesTheLog() throws Exception {
         Path snapshots = peer.data().resolve("checkpoints");
         Path away = directory.resolve("away");
         Files.move(snapshots, away);
@@ -69,7 +70,7 @@ class FullLogTest {
         Await.until("reads go on", () -> peer.client().get("k0") != null);
 
         Files.move(away, snapshots);
-        Await.until("writes are taken again", () -> {
+        Await.until("writes are accepted again", () -> {
             peer.client().put("taken", "v");
             return true;
         });

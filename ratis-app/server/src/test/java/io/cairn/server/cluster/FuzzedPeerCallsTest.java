@@ -50,12 +50,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever bytes come as peer calls at the real peer port of a peer that leads: an answer or a refusal, and it goes on. */
+/** Whatever bytes come as peer calls at the real peer port of a peer that leads: a response or a refusal, and it keeps running. */
 class FuzzedPeerCallsTest {
     private static final int CALLS = 2_000;
     private static final int AT_ONCE = 50;
     private static final long SEED = Long.getLong("cairn.seed", 20_261_122);
-    private static final Duration WITHIN = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long OTHER = 77;
     private static final OneofDescriptor CALL =
             PeerRequest.getDescriptor().getOneofs().get(0);
@@ -110,18 +110,18 @@ class FuzzedPeerCallsTest {
     }
 
     private PeerResponse call(PeerRequest.Builder request) {
-        return answer(send(request.build().toByteArray(), false));
+        return response(send(request.build().toByteArray(), false));
     }
 
     private CompletableFuture<byte[]> send(byte[] request, boolean quick) {
-        return transport.call("127.0.0.1:" + port, request, WITHIN, quick);
+        return transport.call("127.0.0.1:" + port, request, TIMEOUT, quick);
     }
 
-    private static PeerResponse answer(CompletableFuture<byte[]> answer) {
+    private static PeerResponse response(CompletableFuture<byte[]> response) {
         try {
-            return PeerResponse.parseFrom(answer.get(WITHIN.toSeconds(), TimeUnit.SECONDS));
+            return PeerResponse.parseFrom(response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         } catch (Exception e) {
-            throw new AssertionError("no answer", e);
+            throw new AssertionError("no response", e);
         }
     }
 
@@ -217,34 +217,34 @@ class FuzzedPeerCallsTest {
     }
 
     @Test
-    void shouldAnswerOrRefuseWhateverComes() {
+    void shouldRespondToOrRejectEveryMalformedCall() {
         Random random = new Random(SEED);
         Mutations mutations = new Mutations(random);
         List<byte[]> good = good();
         Map<String, Integer> ends = new TreeMap<>();
         for (int sent = 0; sent < CALLS; sent += AT_ONCE) {
-            List<CompletableFuture<byte[]>> answers = new ArrayList<>();
+            List<CompletableFuture<byte[]>> responses = new ArrayList<>();
             for (int i = 0; i < AT_ONCE; i++) {
                 byte[] one = good.get(random.nextInt(good.size()));
-                answers.add(send(damaged(one, random, mutations), random.nextBoolean()));
+                responses.add(send(damaged(one, random, mutations), random.nextBoolean()));
             }
-            answers.forEach(answer -> ends.merge(end(answer(answer)), 1, Integer::sum));
+            responses.forEach(response -> ends.merge(end(response(response)), 1, Integer::sum));
         }
         System.out.println("seed " + SEED + ": " + ends);
         assertEquals(List.of(), List.copyOf(stops), "seed " + SEED);
         assertTrue(
                 ends.keySet().stream().noneMatch(e -> e.startsWith(Refusal.Reason.UNSPECIFIED.name())),
-                () -> "seed " + SEED + ": surprises among " + ends);
+                () -> "seed " + SEED + ": unexpected errors among " + ends);
         assertTrue(ends.containsKey("TERM") && ends.containsKey(Refusal.Reason.INVALID.name()), ends::toString);
         Await.until("it still leads", this::leads);
     }
 
-    private static String end(PeerResponse answer) {
-        if (!answer.hasRefusal()) {
-            return answer.getAnswerCase().name();
+    private static String end(PeerResponse response) {
+        if (!response.hasRefusal()) {
+            return response.getAnswerCase().name();
         }
-        Refusal.Reason reason = answer.getRefusal().getReason();
+        Refusal.Reason reason = response.getRefusal().getReason();
         boolean unexpected = reason == Refusal.Reason.UNSPECIFIED;
-        return unexpected ? reason + " " + answer.getRefusal().getMessage() : reason.name();
+        return unexpected ? reason + " " + response.getRefusal().getMessage() : reason.name();
     }
 }

@@ -162,7 +162,7 @@ class GatewayCompareIT {
     };
 
     @Test
-    void shouldAnswerAsEtcdDoes() throws Exception {
+    void shouldRespondLikeEtcd() throws Exception {
         cluster = clusters.of(3, directory).start();
         try (RealEtcd etcd = new RealEtcd(directory)) {
             for (String[] request : REQUESTS) {
@@ -170,19 +170,19 @@ class GatewayCompareIT {
                 compare(etcd, request[0], body);
             }
             for (String request : MALFORMED) {
-                HttpResponse<String> theirs = post(etcd.place().clientUrl(), "kv/range", body(request));
+                HttpResponse<String> theirs = post(etcd.address().clientUrl(), "kv/range", body(request));
                 HttpResponse<String> ours = post(next(), "kv/range", body(request));
                 assertEquals(theirs.statusCode(), ours.statusCode(), request + ": " + ours.body());
                 assertEquals(code(theirs), code(ours), request);
             }
             String watch = body("{'create_request':{'key':'<a>','start_revision':5}}");
-            assertEquals(lines(etcd.place().clientUrl(), watch, 2), lines(next(), watch, 2));
+            assertEquals(lines(etcd.address().clientUrl(), watch, 2), lines(next(), watch, 2));
         }
         assertTrue(sent >= REQUESTS.length + MALFORMED.length, "compared only " + sent);
     }
 
     private void compare(RealEtcd etcd, String path, String body) throws Exception {
-        HttpResponse<String> theirs = post(etcd.place().clientUrl(), path, body);
+        HttpResponse<String> theirs = post(etcd.address().clientUrl(), path, body);
         String peer = next();
         if (path.endsWith("/leases")) {
             // Each peer lists the leases it knows of, and another peer may have only just granted one.
@@ -192,7 +192,7 @@ class GatewayCompareIT {
                     () -> comparable(post(peer, path, body)).equals(expected));
         }
         HttpResponse<String> ours = post(peer, path, body);
-        String what = path + " " + body + "\nanswered " + ours.body() + "\ninstead of " + theirs.body();
+        String what = path + " " + body + "\nreturned " + ours.body() + "\ninstead of " + theirs.body();
         int status = theirs.statusCode();
         assertEquals(STATUS_SINCE_36.getOrDefault(status, status), ours.statusCode(), what);
         assertEquals(comparable(theirs), comparable(ours), what);
@@ -208,7 +208,7 @@ class GatewayCompareIT {
 
     private String next() {
         PeerProcess peer = cluster.peers().get(sent++ % cluster.peers().size());
-        return peer.place().clientUrl();
+        return peer.address().clientUrl();
     }
 
     private HttpResponse<String> post(String url, String path, String body) throws IOException, InterruptedException {
@@ -227,17 +227,17 @@ class GatewayCompareIT {
     }
 
     private static JsonElement comparable(String line) {
-        JsonObject answer = JsonParser.parseString(line).getAsJsonObject();
-        if (answer.has("result")) {
-            answer = answer.getAsJsonObject("result");
+        JsonObject json = JsonParser.parseString(line).getAsJsonObject();
+        if (json.has("result")) {
+            json = json.getAsJsonObject("result");
         }
         // Gateways before 3.6 include the message twice.
-        answer.remove("error");
-        JsonElement header = answer.get("header");
+        json.remove("error");
+        JsonElement header = json.get("header");
         if (header != null) {
             OWN.forEach(header.getAsJsonObject()::remove);
         }
-        return answer;
+        return json;
     }
 
     private static int code(HttpResponse<String> response) {

@@ -29,12 +29,13 @@ class HostNameIT {
         Cluster cluster = clusters.of(2, directory);
         PeerProcess staying = cluster.peer(1);
         PeerProcess moving = cluster.peer(2);
-        int port = moving.place().peerPort();
+        int port = moving.address().peerPort();
         String members = "--initial-cluster=n1=" + staying.peerUrl() + ",n2=http://moving.test:" + port;
         cluster.peers()
                 .forEach(peer -> peer.jvm("-Djdk.net.hosts.file=" + hosts, "-Djava.security.properties=" + security));
         staying.start(members);
-        Await.until("n1 has looked for n2", () -> staying.status().getReason().contains("n2 to answer"));
+        Await.until(
+                "n1 has tried to resolve n2", () -> staying.status().getReason().contains("n2 to answer"));
 
         for (String address : new String[] {"127.0.0.2", "127.0.0.3"}) {
             Files.writeString(hosts, address + " moving.test\n");

@@ -37,7 +37,7 @@ class HttpAccessTest {
     }
 
     @Test
-    void shouldLetNeitherTheMetricsPortNorForeignPagesWriteByDefault() throws Exception {
+    void shouldRejectWritesOnTheMetricsPortAndFromOtherOriginsByDefault() throws Exception {
         start();
 
         assertEquals(404, status(metrics, PUT, "localhost", ""));
@@ -59,7 +59,7 @@ class HttpAccessTest {
     }
 
     @Test
-    void shouldObeyBothLists() throws Exception {
+    void shouldApplyTheCorsAndHostWhitelists() throws Exception {
         start("--cors=https://app.example,https://b.example", "--host-whitelist=proxy.example,::1");
 
         for (String request : new String[] {PUT, "OPTIONS /v3/kv/put"}) {
@@ -76,7 +76,7 @@ class HttpAccessTest {
     }
 
     @Test
-    void shouldLetProgramsButNoPagesUseAnyNameOfAPeerThatIsNotOnlyOnLoopback() throws Exception {
+    void shouldAcceptAnyHostWithoutAnOriginWhenNotOnlyOnLoopback() throws Exception {
         start("--listen-client-urls=http://127.0.0.1:" + client + ",unix://" + directory.resolve("s"));
 
         assertEquals(200, status(client, PUT, "other.example", ""));

@@ -34,7 +34,7 @@ class LaggingPeerTest {
 
     @BeforeEach
     void start() throws Exception {
-        peers = LocalPeer.founders(2, directory);
+        peers = LocalPeer.initialMembers(2, directory);
     }
 
     @AfterEach
@@ -44,16 +44,16 @@ class LaggingPeerTest {
 
     /** Tells a follower that its leader is far ahead; it remembers that across leader changes. */
     private LocalPeer leaveBehind() {
-        AtomicReference<LocalPeer> told = new AtomicReference<>();
-        Await.until("one hears how far the others are", () -> {
+        AtomicReference<LocalPeer> received = new AtomicReference<>();
+        Await.until("a follower accepts the forged heartbeat", () -> {
             for (LocalPeer peer : peers) {
-                if (told.get() == null && hears(peer, peer.status().getApplied() + AHEAD)) {
-                    told.set(peer);
+                if (received.get() == null && hears(peer, peer.status().getApplied() + AHEAD)) {
+                    received.set(peer);
                 }
             }
-            return told.get() != null;
+            return received.get() != null;
         });
-        return told.get();
+        return received.get();
     }
 
     private static boolean hears(LocalPeer peer, long commit) throws Exception {
@@ -63,7 +63,7 @@ class LaggingPeerTest {
                         .heardAt(peer.peerPort());
     }
 
-    private static void awaitTaken(LocalPeer peer, String key) {
+    private static void awaitAccepted(LocalPeer peer, String key) {
         Await.until(key + " is written", () -> {
             peer.client().put(key, "v");
             return true;
@@ -71,9 +71,9 @@ class LaggingPeerTest {
     }
 
     @Test
-    void shouldTakeNoWritesThatItCouldNotAnswerInTime() throws Exception {
+    void shouldRejectWritesWhileFarBehind() throws Exception {
         for (LocalPeer peer : peers) {
-            awaitTaken(peer, "a");
+            awaitAccepted(peer, "a");
             Await.until("it is ready", () -> peer.readyz() == OK);
         }
         LocalPeer behind = leaveBehind();
@@ -87,7 +87,7 @@ class LaggingPeerTest {
         assertEquals("etcdserver: too many requests", refused.getStatus().getDescription());
 
         LocalPeer other = peers.get(behind == peers.get(0) ? 1 : 0);
-        awaitTaken(other, "c");
+        awaitAccepted(other, "c");
         Await.until(
                 "it goes on applying",
                 () -> behind.client().kv().range(EtcdClient.range("c", true)).getCount() == 1);

@@ -11,8 +11,8 @@ import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.EtcdClient;
-import io.cairn.testkit.Place;
 import io.cairn.testkit.Ports;
+import io.cairn.testkit.ServerAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A peer started as k3s starts etcd: from a file in its data directory, which later has no --initial- settings. */
 @Timeout(300)
 class LaterStartTest {
-    private final Place place = Place.onLoopback();
+    private final ServerAddress address = ServerAddress.onLoopback();
     private final int grpcPort = Ports.free();
     private int starts;
 
@@ -34,8 +34,8 @@ class LaterStartTest {
 
     @Test
     void shouldKeepItsTokenAndItsPeerUrl() throws Exception {
-        String first = "http://127.0.0.2:" + place.peerPort();
-        String updated = "http://localhost:" + place.peerPort();
+        String first = "http://127.0.0.2:" + address.peerPort();
+        String updated = "http://localhost:" + address.peerPort();
         Files.writeString(data.resolve("name"), "a");
         run("initial-cluster-token: own\ninitial-advertise-peer-urls: " + first, (client, member) -> {});
         run("", (client, member) -> {
@@ -55,7 +55,7 @@ class LaterStartTest {
     private void run(String initial, BiConsumer<EtcdClient, Member> check) throws Exception {
         String advertised = "http://start_" + ++starts + ":2379";
         try (Peer peer = Peer.start(config(advertised, initial), (what, cause) -> {});
-                EtcdClient client = new EtcdClient(place)) {
+                EtcdClient client = new EtcdClient(address)) {
             Await.until("it is ready", () -> peer.info().status().getReady());
             Await.until(
                     "it is published", () -> member(client).getClientURLsList().contains(advertised));
@@ -82,7 +82,7 @@ class LaterStartTest {
                 disk-reserve-bytes: 0
                 %s
                 """.formatted(
-                        data, grpcPort, place.clientUrl(), advertised, place.httpUrl(), place.peerPort(), initial));
+                data, grpcPort, address.clientUrl(), advertised, address.httpUrl(), address.peerPort(), initial));
         return PeerConfigReader.read(
                 new String[] {"--config-file=" + file}, Map.of(), warning -> {}, DataDirectory::earlierStart);
     }

@@ -57,7 +57,7 @@ class LeaseIT {
     private List<PeerProcess> followers;
 
     @BeforeAll
-    static void found() {
+    static void bootstrap() {
         cluster = CLUSTERS.of(3, directory);
     }
 
@@ -71,13 +71,6 @@ class LeaseIT {
         return new LeaseStubs(peer.client());
     }
 
-    private static void sleep(Duration time) {
-        long deadline = System.nanoTime() + time.toNanos();
-        while (System.nanoTime() - deadline < 0) {
-            Await.pause();
-        }
-    }
-
     private static Duration since(long nanos) {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
@@ -87,31 +80,31 @@ class LeaseIT {
     }
 
     /** A lease, and a stream that renews it. */
-    private static final class Kept implements AutoCloseable {
+    private static final class RenewedLease implements AutoCloseable {
         private final long id;
-        private final KeepAlive stream;
+        private final KeepAliveClient stream;
 
         /** When the last renewal was requested; the lease expires no earlier than one TTL later. */
         private long renewed = System.nanoTime();
 
-        Kept(PeerProcess through, long id) {
+        RenewedLease(PeerProcess through, long id) {
             this.id = id;
             this.stream = leases(through).keepAlive();
         }
 
         void renew() {
-            long asked = System.nanoTime();
+            long requested = System.nanoTime();
             long seconds = stream.renew(id);
-            assumeTrue(seconds > 0 || !isOver(TTL, renewed), "NOT RUN: the machine stood still for as long as a lease");
+            assumeTrue(seconds > 0 || !isOver(TTL, renewed), "NOT RUN: the machine stalled for as long as a lease");
             assertEquals(TTL_SECONDS, seconds);
-            renewed = asked;
+            renewed = requested;
         }
 
         void renewFor(Duration time) {
             long begin = System.nanoTime();
             while (since(begin).compareTo(time) < 0) {
                 renew();
-                sleep(BETWEEN_RENEWALS);
+                Await.pause(BETWEEN_RENEWALS);
             }
         }
 
@@ -122,13 +115,13 @@ class LeaseIT {
     }
 
     @Test
-    void shouldKeepALeaseThroughAFollowerAndNeitherEndItEarlyNorForgetItWhenTheLeaderIsKilled() {
+    void shouldRenewThroughAFollowerAndExpireOnTimeWhenTheLeaderIsKilled() {
         PeerProcess survivor = followers.get(0);
         long id = leases(followers.get(1)).grant(TTL_SECONDS);
         leases(survivor).put("k", id);
-        try (Kept kept = new Kept(survivor, id)) {
+        try (RenewedLease kept = new RenewedLease(survivor, id)) {
             kept.renewFor(BEYOND);
-            Await.until("every peer tells of it", () -> {
+            Await.until("every peer lists the lease", () -> {
                 kept.renew();
                 return cluster.peers().stream()
                         .allMatch(p -> leases(p).timeToLive(id).getKeysCount() == 1
@@ -138,7 +131,7 @@ class LeaseIT {
             Await.until("the key is gone", () -> survivor.client().get("k") == null);
             Duration lived = since(kept.renewed);
             System.out.println("LeaseIT: gone " + lived.minus(TTL).toMillis() + " ms late, with a change of leader");
-            assertTrue(lived.compareTo(TTL) >= 0, "ended early, after " + lived);
+            assertTrue(lived.compareTo(TTL) >= 0, "expired early, after " + lived);
             assertEquals(0, kept.stream.renew(id));
         }
         assertEquals(-1, leases(survivor).timeToLive(id).getTTL());
@@ -151,7 +144,7 @@ class LeaseIT {
 
     /** If each new leader reset the TTL, the lease would never expire. */
     @Test
-    void shouldEndALeaseThatNobodyRenewsAlthoughLeadershipMovesAgainAndAgain() {
+    void shouldExpireAnUnrenewedLeaseDespiteRepeatedLeaderChanges() {
         long ttl = 8;
         long granted = System.nanoTime();
         long id = leases(leader).grant(ttl);
@@ -160,12 +153,12 @@ class LeaseIT {
         int moves = 0;
         while (since(granted).compareTo(atMost) < 0 && leader.client().get("moved") != null) {
             moveLeaderTo(cluster.others(cluster.awaitLeader()).get(moves++ % 2));
-            sleep(Duration.ofSeconds(ttl / 4));
+            Await.pause(Duration.ofSeconds(ttl / 4));
         }
         Duration lived = since(granted);
         System.out.println("LeaseIT: gone after " + lived.toMillis() + " ms and " + moves + " moves");
         assertNull(leader.client().get("moved"), () -> "there after " + lived);
-        assertTrue(lived.compareTo(Duration.ofSeconds(ttl)) >= 0, "ended early, after " + lived);
+        assertTrue(lived.compareTo(Duration.ofSeconds(ttl)) >= 0, "expired early, after " + lived);
         assertTrue(moves > 1);
     }
 
@@ -184,16 +177,16 @@ class LeaseIT {
 
     /** The old leader resumes believing that it still leads and that the lease expired long ago. */
     @Test
-    void shouldNotHaveAPausedLeaderRevokeWhatItsSuccessorRenewed() {
+    void shouldNotLetAPausedLeaderRevokeALeaseThatItsSuccessorRenewed() {
         PeerProcess follower = followers.get(0);
         long id = leases(leader).grant(TTL_SECONDS);
         leases(leader).put("p", id);
         leader.pause();
         cluster.awaitLeader(followers.toArray(PeerProcess[]::new));
-        try (Kept kept = new Kept(follower, id)) {
+        try (RenewedLease kept = new RenewedLease(follower, id)) {
             kept.renewFor(BEYOND);
             leader.resume();
-            try (Kept old = new Kept(leader, id)) {
+            try (RenewedLease old = new RenewedLease(leader, id)) {
                 old.renewed = kept.renewed;
                 old.renew();
                 kept.renewed = old.renewed;
@@ -211,16 +204,19 @@ class LeaseIT {
 
     @Test
     @Tag("slow")
-    void shouldEndTenThousandLeasesSoonAfterTheirTimeWhileWritesGoOn() {
+    void shouldExpireTenThousandLeasesPromptlyUnderWriteLoad() {
         PeerProcess follower = followers.get(0);
-        Many many = Many.granted(follower, 10_000, 12);
+        LeaseBatch many = LeaseBatch.granted(follower, 10_000, 12);
         Duration ttl = many.ttl();
         Await.until(
                 "it lists all",
                 () -> isOver(ttl, many.first) || leases(follower).list().size() == many.count);
-        sleep(ttl.minus(since(many.first)).minus(Duration.ofSeconds(2)));
+        Await.until(
+                "the first lease is about to expire",
+                ttl.plus(Await.LONG),
+                () -> isOver(ttl.minusSeconds(2), many.first));
         int left = leases(follower).list().size();
-        assertTrue(left == many.count || isOver(ttl, many.first), "ended early, but for " + left);
+        assertTrue(left == many.count || isOver(ttl, many.first), "expired early, but for " + left);
         Writers writers = Writers.start(4, cluster.peers());
         try (writers) {
             Await.until("all are gone", () -> leases(follower).list().isEmpty());
@@ -239,13 +235,13 @@ class LeaseIT {
 
     @Test
     @Tag("slow")
-    void shouldHoldAHundredThousandLeasesThroughAChangeOfLeader() {
+    void shouldKeepAHundredThousandLeasesAcrossALeaderChange() {
         PeerProcess follower = followers.get(0);
-        Many many = Many.granted(follower, 100_000, 40);
+        LeaseBatch many = LeaseBatch.granted(follower, 100_000, 40);
         leader.kill();
         cluster.awaitLeader(followers.toArray(PeerProcess[]::new));
         many.renew(follower);
-        assertTrue(many.allRenewed(), "ended early");
+        assertTrue(many.allRenewed(), "expired early");
         many.awaitGone(follower);
         System.out.println("LeaseIT: " + many.count + " gone "
                 + since(many.last).minus(many.ttl()).toMillis() + " ms late");
@@ -254,7 +250,7 @@ class LeaseIT {
     }
 
     /** Leases 1 to count, all granted and renewed once, with keys attached to the first ones. */
-    private static final class Many {
+    private static final class LeaseBatch {
         private static final int WITH_KEYS = 10_000;
         private static final int LONGER = 4;
         private static final int ATTEMPTS = 3;
@@ -265,20 +261,20 @@ class LeaseIT {
         private long first;
         private long last;
 
-        private Many(int count, long seconds) {
+        private LeaseBatch(int count, long seconds) {
             this.count = count;
             this.seconds = seconds;
         }
 
         /** If granting and renewing them all takes longer than the TTL, some expire; retries with a longer TTL. */
-        static Many granted(PeerProcess through, int count, long seconds) {
+        static LeaseBatch granted(PeerProcess through, int count, long seconds) {
             for (int i = 0; i < ATTEMPTS; i++) {
-                Many many = new Many(count, seconds * (long) Math.pow(LONGER, i));
+                LeaseBatch many = new LeaseBatch(count, seconds * (long) Math.pow(LONGER, i));
                 long begin = System.nanoTime();
                 if (many.grant(through) && many.allRenewed()) {
                     return many;
                 }
-                assertTrue(isOver(many.ttl(), begin), "ended early");
+                assertTrue(isOver(many.ttl(), begin), "expired early");
                 many.awaitGone(through);
             }
             throw new AssertionError("granted too slowly");
@@ -301,7 +297,7 @@ class LeaseIT {
         }
 
         void renew(PeerProcess through) {
-            try (KeepAlive stream = leases(through).keepAlive()) {
+            try (KeepAliveClient stream = leases(through).keepAlive()) {
                 first = System.nanoTime();
                 renewed = stream.renewAll(count);
                 last = System.nanoTime();

@@ -68,17 +68,17 @@ final class LeaseStubs {
                 .toList();
     }
 
-    KeepAlive keepAlive() {
-        return new KeepAlive(client.channel());
+    KeepAliveClient keepAlive() {
+        return new KeepAliveClient(client.channel());
     }
 
     /** Grants ids 1 to count, many calls at once. */
     void grantAll(int count, long ttlSeconds) {
-        Semaphore room = new Semaphore(IN_FLIGHT);
+        Semaphore slots = new Semaphore(IN_FLIGHT);
         AtomicReference<Throwable> failure = new AtomicReference<>();
         LeaseGrpc.LeaseStub stub = LeaseGrpc.newStub(client.channel());
         LongStream.rangeClosed(1, count).forEach(id -> {
-            acquire(room, 1);
+            acquire(slots, 1);
             LeaseGrantRequest request =
                     LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build();
             stub.leaseGrant(request, new StreamObserver<>() {
@@ -88,25 +88,25 @@ final class LeaseStubs {
                 @Override
                 public void onError(Throwable t) {
                     failure.compareAndSet(null, t);
-                    room.release();
+                    slots.release();
                 }
 
                 @Override
                 public void onCompleted() {
-                    room.release();
+                    slots.release();
                 }
             });
         });
-        acquire(room, IN_FLIGHT);
+        acquire(slots, IN_FLIGHT);
         if (failure.get() != null) {
             throw new AssertionError("a grant failed", failure.get());
         }
     }
 
-    private static void acquire(Semaphore room, int permits) {
+    private static void acquire(Semaphore slots, int permits) {
         try {
-            if (!room.tryAcquire(permits, Await.LONG.toSeconds(), TimeUnit.SECONDS)) {
-                throw new AssertionError("grants were not answered");
+            if (!slots.tryAcquire(permits, Await.LONG.toSeconds(), TimeUnit.SECONDS)) {
+                throw new AssertionError("grants got no response");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -48,10 +48,10 @@ class ListenUrlsTest {
                         () -> "it is ready " + stops,
                         Await.LONG,
                         () -> peer.info().status().getReady());
-                assertAnswer("\"revision\":\"" + revision, socket, "POST /v3/kv/put");
+                assertResponse("\"revision\":\"" + revision, socket, "POST /v3/kv/put");
                 for (int port : httpPorts) {
-                    assertAnswer("200 OK", new InetSocketAddress("127.0.0.1", port), "GET /livez");
-                    assertAnswer("404 Not Found", new InetSocketAddress("127.0.0.1", port), "POST /v3/kv/put");
+                    assertResponse("200 OK", new InetSocketAddress("127.0.0.1", port), "GET /livez");
+                    assertResponse("404 Not Found", new InetSocketAddress("127.0.0.1", port), "POST /v3/kv/put");
                 }
             }
         }
@@ -59,7 +59,7 @@ class ListenUrlsTest {
     }
 
     @Test
-    void shouldLeaveTheFilesOfOthersAlone() throws Exception {
+    void shouldNotReplaceAFileOrASocketInUse() throws Exception {
         Path file = Files.writeString(directory.resolve("file"), "kept");
         assertThrows(StartRefusedException.class, () -> start(file));
         assertEquals("kept", Files.readString(file));
@@ -82,13 +82,13 @@ class ListenUrlsTest {
                 PeerConfigReader.read(flags, Map.of(), warning -> {}), (what, cause) -> stops.add(what + cause));
     }
 
-    private static void assertAnswer(String part, SocketAddress address, String request) throws IOException {
+    private static void assertResponse(String part, SocketAddress address, String request) throws IOException {
         String body = "{\"key\":\"aw==\"}";
         try (SocketChannel connection = SocketChannel.open(address)) {
             connection.write(UTF_8.encode(request + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\nContent-Length: "
                     + body.length() + "\r\n\r\n" + body));
-            String answer = new String(Channels.newInputStream(connection).readAllBytes(), UTF_8);
-            assertTrue(answer.contains(part), answer);
+            String response = new String(Channels.newInputStream(connection).readAllBytes(), UTF_8);
+            assertTrue(response.contains(part), response);
         }
     }
 }

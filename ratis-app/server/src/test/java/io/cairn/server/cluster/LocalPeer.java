@@ -5,7 +5,7 @@ import io.cairn.server.Peer;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.EtcdClient;
-import io.cairn.testkit.Place;
+import io.cairn.testkit.ServerAddress;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,39 +24,41 @@ final class LocalPeer implements AutoCloseable {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final Path data;
-    private final Place place;
+    private final ServerAddress address;
     private final Queue<String> stops = new ConcurrentLinkedQueue<>();
     private final Peer peer;
     private final EtcdClient client;
 
-    private LocalPeer(String name, Path data, Place place, String founders, String... flags) throws Exception {
+    private LocalPeer(String name, Path data, ServerAddress address, String initialMembers, String... flags)
+            throws Exception {
         this.data = data;
-        this.place = place;
+        this.address = address;
         List<String> all = new ArrayList<>(List.of(flags));
         all.add("--name=" + name);
         all.add("--data-dir=" + data);
-        all.addAll(place.flags());
-        all.add("--initial-cluster=" + founders);
+        all.addAll(address.flags());
+        all.add("--initial-cluster=" + initialMembers);
         // Do not depend on the test machine's free disk space.
         all.addAll(List.of("--disk-refuse-bytes=0", "--disk-reserve-bytes=0"));
         peer = Peer.start(
                 PeerConfigReader.read(all.toArray(String[]::new), Map.of(), warning -> {}),
                 (what, cause) -> stops.add(what + ": " + cause));
-        client = new EtcdClient(place);
+        client = new EtcdClient(address);
     }
 
-    /** Starts the founders n1, n2 … of a cluster and waits until they are ready. */
-    static List<LocalPeer> founders(int count, Path directory, String... flags) throws Exception {
-        List<Place> places = Stream.generate(Place::onLoopback).limit(count).toList();
-        List<String> founders = new ArrayList<>();
+    /** Starts the initial members n1, n2 … of a cluster and waits until they are ready. */
+    static List<LocalPeer> initialMembers(int count, Path directory, String... flags) throws Exception {
+        List<ServerAddress> addresses =
+                Stream.generate(ServerAddress::onLoopback).limit(count).toList();
+        List<String> initialMembers = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
-            founders.add("n" + i + "=" + places.get(i - 1).peerUrl());
+            initialMembers.add("n" + i + "=" + addresses.get(i - 1).peerUrl());
         }
         List<LocalPeer> peers = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             String name = "n" + i;
-            peers.add(
-                    new LocalPeer(name, directory.resolve(name), places.get(i - 1), String.join(",", founders), flags));
+            peers.add(new LocalPeer(
+                    name, directory.resolve(name), addresses.get(i - 1), String.join(",", initialMembers), flags));
         }
         Await.until(
                 "all are ready", () -> peers.stream().allMatch(p -> p.status().getReady()));
@@ -68,7 +70,7 @@ final class LocalPeer implements AutoCloseable {
     }
 
     int peerPort() {
-        return place.peerPort();
+        return address.peerPort();
     }
 
     EtcdClient client() {
@@ -86,8 +88,8 @@ final class LocalPeer implements AutoCloseable {
 
     /** The HTTP status of /readyz. */
     int readyz() throws IOException, InterruptedException {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(place.httpUrl() + "/readyz")).build();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(address.httpUrl() + "/readyz"))
+                .build();
         return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +48,7 @@ class LockIT {
     private List<PeerProcess> followers;
 
     @BeforeAll
-    static void found() {
+    static void bootstrap() {
         cluster = CLUSTERS.of(3, directory);
     }
 
@@ -76,10 +75,6 @@ class LockIT {
                         .build());
     }
 
-    private static <T> T get(Future<T> future) throws Exception {
-        return future.get(Await.LONG.toSeconds(), TimeUnit.SECONDS);
-    }
-
     private static String key(LockResponse response) {
         return response.getKey().toStringUtf8();
     }
@@ -90,26 +85,26 @@ class LockIT {
 
     @Test
     @Tag("slow") // On each push: LockServiceTest, ElectionServiceTest
-    void shouldHandALockAndAnElectionOnWhenTheirHolderDies() throws Exception {
-        long asked = System.nanoTime();
+    void shouldPassALockAndLeadershipToTheNextWaiterWhenTheHolderDies() throws Exception {
+        long requested = System.nanoTime();
         long dying = new LeaseStubs(leader.client()).grant(DYING.toSeconds());
         String holds = "/" + Long.toHexString(dying);
         try {
-            assertEquals("m" + holds, key(get(lock(followers.get(0), "m", dying))));
-            assertEquals("e" + holds, key(get(campaign(followers.get(0), dying, "one"))));
+            assertEquals("m" + holds, key(Await.result(lock(followers.get(0), "m", dying))));
+            assertEquals("e" + holds, key(Await.result(campaign(followers.get(0), dying, "one"))));
         } catch (ExecutionException e) {
-            assumeTrue(since(asked).compareTo(DYING) < 0, "NOT RUN: the machine stood still until the lease was over");
+            assumeTrue(since(requested).compareTo(DYING) < 0, "NOT RUN: the machine stalled until the lease was over");
             throw e;
         }
         long living = new LeaseStubs(followers.get(1).client()).grant(LIVING_SECONDS);
         String waits = "/" + Long.toHexString(living);
         Future<LockResponse> waiting = lock(followers.get(1), "m", living);
         Future<CampaignResponse> next = campaign(followers.get(1), living, "two");
-        assertEquals("m" + waits, key(get(waiting)));
-        Duration held = since(asked);
+        assertEquals("m" + waits, key(Await.result(waiting)));
+        Duration held = since(requested);
         System.out.println("LockIT: handed on " + held.minus(DYING).toMillis() + " ms after the time of the lease");
         assertTrue(held.compareTo(DYING) >= 0, "taken away early, after " + held);
-        assertEquals("e" + waits, key(get(next)));
+        assertEquals("e" + waits, key(Await.result(next)));
         assertEquals("two", leader.client().get("e" + waits).getValue().toStringUtf8());
         cluster.assertSameState();
     }
@@ -119,18 +114,18 @@ class LockIT {
     }
 
     @Test
-    void shouldKeepTheQueueOfALockThroughAChangeOfLeader() throws Exception {
+    void shouldKeepALocksQueueAcrossALeaderChange() throws Exception {
         PeerProcess survivor = followers.get(0);
         LeaseStubs leases = new LeaseStubs(survivor.client());
         long first = leases.grant(LIVING_SECONDS);
         long second = leases.grant(LIVING_SECONDS);
-        get(lock(survivor, "q", first));
+        Await.result(lock(survivor, "q", first));
         Future<LockResponse> waiting = lock(survivor, "q", second);
         Await.until("it waits", () -> survivor.client().get("q/" + Long.toHexString(second)) != null);
         leader.kill();
         cluster.awaitLeader(followers.toArray(PeerProcess[]::new));
         assertFalse(waiting.isDone());
         leases.revoke(first);
-        assertEquals("q/" + Long.toHexString(second), key(get(waiting)));
+        assertEquals("q/" + Long.toHexString(second), key(Await.result(waiting)));
     }
 }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.cairn.api.etcd.AlarmMember;
-import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmType;
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.DefragmentRequest;
@@ -56,18 +54,11 @@ class MaintenanceIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     static Path directory;
 
-    private static Cluster usual;
+    private static Cluster shared;
 
     @BeforeAll
-    static void found() {
-        usual = CLUSTERS.of(3, directory.resolve("usual"));
-    }
-
-    private static List<AlarmMember> alarms(PeerProcess peer) {
-        return peer.client()
-                .maintenance()
-                .alarm(AlarmRequest.getDefaultInstance())
-                .getAlarmsList();
+    static void bootstrap() {
+        shared = CLUSTERS.of(3, directory.resolve("usual"));
     }
 
     private static StatusResponse status(PeerProcess peer) {
@@ -86,7 +77,7 @@ class MaintenanceIT {
     }
 
     @Test
-    void shouldRefuseToGrowAtTheQuotaAndTakeWritesAgainWhenSpaceIsBack() {
+    void shouldRejectGrowthAtTheQuotaAndAcceptWritesAfterCompaction() {
         Cluster cluster = CLUSTERS.of(3, directory.resolve("small"), "--quota-backend-bytes=24MiB")
                 .start();
         PeerProcess leader = cluster.awaitLeader();
@@ -100,10 +91,11 @@ class MaintenanceIT {
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, full.getStatus().getCode());
         assertEquals(
                 "etcdserver: mvcc: database space exceeded", full.getStatus().getDescription());
-        Await.until("the alarm is up", () -> !alarms(leader).isEmpty());
-        assertEquals(AlarmType.NOSPACE, alarms(follower).get(0).getAlarm());
+        Await.until("the alarm is up", () -> !leader.client().alarms().isEmpty());
+        assertEquals(AlarmType.NOSPACE, follower.client().alarms().get(0).getAlarm());
         Await.until(
-                "it is told", () -> status(follower).getErrorsList().toString().contains("alarm:NOSPACE"));
+                "the status reports the alarm",
+                () -> status(follower).getErrorsList().toString().contains("alarm:NOSPACE"));
         assertEquals(
                 full.getStatus().getDescription(),
                 assertThrows(StatusRuntimeException.class, () -> put(follower, "x", random))
@@ -125,10 +117,10 @@ class MaintenanceIT {
                 .kv()
                 .compact(CompactionRequest.newBuilder().setRevision(revision).build());
         Await.until(
-                () -> "the alarms are cleared: " + alarms(leader),
+                () -> "the alarms are cleared: " + leader.client().alarms(),
                 SPACE_BACK_TIMEOUT,
-                () -> alarms(leader).isEmpty());
-        Await.until("writes are taken again", () -> {
+                () -> leader.client().alarms().isEmpty());
+        Await.until("writes are accepted again", () -> {
             put(follower, "again", random);
             return true;
         });
@@ -137,7 +129,7 @@ class MaintenanceIT {
 
     @Test
     void shouldStreamABackupWhileClientsWriteFromAnyPeer() throws Exception {
-        Cluster cluster = usual.start();
+        Cluster cluster = shared.start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess follower = cluster.others(leader).get(0);
         Random random = new Random(8);
@@ -184,8 +176,8 @@ class MaintenanceIT {
     }
 
     @Test
-    void shouldDefragmentWhileItServesAndAgreeOnTheWholeState() {
-        Cluster cluster = usual.start();
+    void shouldDefragmentOnlineAndKeepEqualHashes() {
+        Cluster cluster = shared.start();
         PeerProcess leader = cluster.awaitLeader();
         Random random = new Random(9);
         for (int i = 0; i < 200; i++) {
@@ -221,7 +213,7 @@ class MaintenanceIT {
     }
 
     @Test
-    void shouldCompactByItself() {
+    void shouldCompactAutomatically() {
         Cluster cluster = CLUSTERS.of(3, directory.resolve("compacting"), "--auto-compaction-retention=2s")
                 .start();
         PeerProcess leader = cluster.awaitLeader();

@@ -44,11 +44,11 @@ final class MemberRequests {
 
     /** Retries while the leader considers the cluster unhealthy. */
     static <T> T whenHealthy(Callable<T> change) {
-        AtomicReference<T> answer = new AtomicReference<>();
+        AtomicReference<T> response = new AtomicReference<>();
         AtomicReference<StatusRuntimeException> refusal = new AtomicReference<>();
         Await.until(() -> "the change is made, not " + refusal.get(), Await.LONG, () -> {
             try {
-                answer.set(change.call());
+                response.set(change.call());
                 return true;
             } catch (StatusRuntimeException e) {
                 if (!NOT_YET.contains(String.valueOf(e.getStatus().getDescription()))) {
@@ -58,6 +58,6 @@ final class MemberRequests {
                 return false;
             }
         });
-        return answer.get();
+        return response.get();
     }
 }

@@ -72,7 +72,7 @@ class MembershipIT {
 
             joiner.start();
             joiner.awaitReady();
-            assertEquals(id, joiner.status().getId(), "has the id that the operator was told");
+            assertEquals(id, joiner.status().getId(), "has the id that the operator was given");
             Await.until(
                     "the learner is listed by name",
                     () -> member(leader, id).getName().equals(joiner.name()));
@@ -120,7 +120,7 @@ class MembershipIT {
         long secondId = MemberRequests.whenHealthy(() -> MemberRequests.add(first, second, false))
                 .getMember()
                 .getID();
-        first.client().put("k", "nobody waits for who has not started");
+        first.client().put("k", "written before the new member starts");
         second.start();
         second.awaitReady();
         assertEquals(Role.FOLLOWER, second.status().getRole());
@@ -147,7 +147,7 @@ class MembershipIT {
     }
 
     @Test
-    void shouldEndARemovedPeerThatWasDownAndTakeNobodyUninvited() {
+    void shouldStopAPeerRemovedWhileDownAndRejectOneThatWasNotAdded() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess down = cluster.others(leader).get(0);
@@ -155,7 +155,7 @@ class MembershipIT {
         long downId = down.status().getId();
         down.kill();
         Await.until(
-                "the leader misses it",
+                "the leader notices that it is down",
                 () -> cluster.awaitLeader(leader, other).status().getToleratedFailures() == 0);
         assertEquals(
                 "etcdserver: unhealthy cluster",
@@ -169,10 +169,10 @@ class MembershipIT {
         down.start();
         assertEquals(EXIT_REMOVED, down.exitCode(Await.LONG), "exit code of one that was down when it was removed");
 
-        PeerProcess stranger = cluster.joiner(directory);
-        stranger.start();
-        assertEquals(EXIT_REFUSED, stranger.exitCode(Await.LONG));
-        assertTrue(stranger.errors().contains("has no place for a peer at"), stranger.errors());
+        PeerProcess uninvited = cluster.joiner(directory);
+        uninvited.start();
+        assertEquals(EXIT_REFUSED, uninvited.exitCode(Await.LONG));
+        assertTrue(uninvited.errors().contains("has no place for a peer at"), uninvited.errors());
     }
 
     @Test

@@ -55,7 +55,7 @@ class MixedClientUrlsTest {
     }
 
     @Test
-    void shouldServeEachUrlAsItSays() throws Exception {
+    void shouldServeEachUrlWithItsScheme() throws Exception {
         Path certificates = directory.resolve("n1/auto-tls");
         try (Peer peer = start("https://" + HOST + ":" + secure + ",http://" + HOST + ":" + plain)) {
             Await.until("it is ready", () -> peer.info().status().getReady());

@@ -35,7 +35,7 @@ class NoSpaceIT {
 
     @Test
     @Tag("slow") // On each push: FullLogTest
-    void shouldRefuseWritesAtTheBoundAndTakeThemAgainWhenTheLogShrinks() throws IOException {
+    void shouldRejectWritesAtTheLogLimitUntilTheLogShrinks() throws IOException {
         peer = clusters.of(1, directory, "--log-max-bytes=64MiB", "--snapshot-log-bytes=16MiB")
                 .start()
                 .peer(1);
@@ -60,7 +60,7 @@ class NoSpaceIT {
             // The log is near its bound, so a writer that outpaces the next snapshot waits for it. Writes may be
             // rejected until the first snapshot is taken.
             Await.until(
-                    "writes are taken again",
+                    "writes are accepted again",
                     () -> peer.client().put(key, VALUE).hasHeader());
         }
         assertTrue(Directories.bytes(peer.data().resolve("raft")) <= BOUND);

@@ -41,14 +41,7 @@ final class Outage {
                 }))
                 .toList();
         threads.forEach(Thread::start);
-        for (Thread thread : threads) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError(e);
-            }
-        }
+        threads.forEach(Await::termination);
         assertEquals(List.of(), List.copyOf(acknowledged), "acknowledged without a majority");
         assertTrue(tried.get() >= peers.length, "tried to write");
     }

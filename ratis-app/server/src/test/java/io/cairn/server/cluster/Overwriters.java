@@ -16,7 +16,6 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Clients that each continuously overwrite their own key. Values derive from the key and the write's sequence number,
@@ -149,15 +148,7 @@ final class Overwriters implements AutoCloseable {
     @Override
     public void close() {
         stop = true;
-        for (Thread thread : threads) {
-            try {
-                thread.join(Await.LONG.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError(e);
-            }
-            assertTrue(!thread.isAlive(), "a write was never answered: " + thread.getName());
-        }
+        threads.forEach(Await::termination);
     }
 
     /**
@@ -167,13 +158,9 @@ final class Overwriters implements AutoCloseable {
     void assertKept(EtcdClient reader) {
         assertEquals(List.of(), List.copyOf(errors), "writes that failed");
         for (Client client : clients) {
-            AtomicReference<KeyValue> found = new AtomicReference<>();
-            Await.until("a read of " + client.key, () -> {
-                found.set(reader.get(client.key));
-                return true;
-            });
-            assertEquals(client.value, found.get().getValue().toStringUtf8(), client.key);
-            long applied = found.get().getVersion();
+            KeyValue found = Await.response("a read of " + client.key, () -> reader.get(client.key));
+            assertEquals(client.value, found.getValue().toStringUtf8(), client.key);
+            long applied = found.getVersion();
             assertTrue(
                     applied >= client.acknowledged && applied <= client.acknowledged + client.failed,
                     () -> client.key + " was applied " + applied + " times; " + client.acknowledged

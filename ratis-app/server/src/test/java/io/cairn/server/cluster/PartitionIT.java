@@ -32,16 +32,16 @@ class PartitionIT {
 
     @Test
     @Tag("slow")
-    void shouldGoOnWithTheMajorityWhenTheLeaderIsCutOff() {
-        assumeTrue(NetworkNamespaces.possible(), "NOT RUN: making networks needs root and the command ip");
+    void shouldKeepServingWithTheMajorityWhenTheLeaderIsIsolated() {
+        assumeTrue(NetworkNamespaces.isSupported(), "NOT RUN: making networks needs root and the command ip");
         try (NetworkNamespaces networks = new NetworkNamespaces(3)) {
             cutOffTheLeader(networks);
         }
     }
 
     private void cutOffTheLeader(NetworkNamespaces networks) {
-        Cluster cluster =
-                clusters.of(networks.places(), directory, "--election-timeout=" + ELECTION_TIMEOUT.toSeconds() + "s");
+        Cluster cluster = clusters.of(
+                networks.addresses(), directory, "--election-timeout=" + ELECTION_TIMEOUT.toSeconds() + "s");
         try (cluster) {
             cluster.start();
             PeerProcess old = cluster.awaitLeader();
@@ -64,9 +64,12 @@ class PartitionIT {
                     writers.awaitMore(100);
                     readers.awaitTries(8);
                     networks.rejoin(number);
-                    readers.awaitAnswers(50);
+                    readers.awaitResponses(50);
                 }
-                assertEquals(List.of("new"), readers.seen(), "what the old leader answered, cut off and after");
+                assertEquals(
+                        List.of("new"),
+                        readers.seen(),
+                        "values read from the old leader, during and after the partition");
                 writers.awaitMore(100);
             }
             writers.assertNoneFailedBut(List.of(old));

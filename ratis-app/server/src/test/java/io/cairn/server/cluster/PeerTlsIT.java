@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Peers that speak TLS with each other, after they did not. */
 class PeerTlsIT {
-    private static final int ANSWER_MILLIS = 30_000;
+    private static final int READ_TIMEOUT_MILLIS = 30_000;
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -37,7 +37,7 @@ class PeerTlsIT {
     Path directory;
 
     @Test
-    void shouldTalkToPeersOnlyWhateverHappensToTheirCertificates() throws Exception {
+    void shouldAcceptOnlyPeerCertificatesAndReloadRenewedOnes() throws Exception {
         Cluster cluster = clusters.of(3, directory).start();
         cluster.awaitLeader().client().put("plain", "1");
         cluster.peers().forEach(PeerProcess::terminate);
@@ -71,7 +71,7 @@ class PeerTlsIT {
 
     /** It has let the others in, and they have let it in, before its certificate was revoked. */
     @Test
-    void shouldTellARevokedPeerNothingMore() throws Exception {
+    void shouldStopSendingToAPeerWhoseCertificateIsRevoked() throws Exception {
         TestCertificates certificates = new TestCertificates(directory);
         certificates.revoke();
         Cluster cluster = clusters.of(3, directory);
@@ -92,7 +92,7 @@ class PeerTlsIT {
         cluster.peers().forEach(PeerProcess::awaitReady);
 
         certificates.revoke(own);
-        Await.until("nobody tells it who leads", () -> lost.status().getLeaderId() == 0);
+        Await.until("it no longer knows a leader", () -> lost.status().getLeaderId() == 0);
         cluster.awaitLeader(cluster.others(lost).toArray(PeerProcess[]::new))
                 .client()
                 .put("without", "it");
@@ -120,7 +120,7 @@ class PeerTlsIT {
         URI url = URI.create(peer.peerUrl());
         SSLSocket socket =
                 (SSLSocket) certificates.context(shown).getSocketFactory().createSocket(url.getHost(), url.getPort());
-        socket.setSoTimeout(ANSWER_MILLIS);
+        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         return socket;
     }
 

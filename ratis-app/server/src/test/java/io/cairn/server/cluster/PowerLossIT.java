@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.chaos.fault.CrashWay;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
@@ -45,11 +46,11 @@ class PowerLossIT {
     private static final int FAULT = 3;
 
     /** These disks are slow on a busy machine, which must not trigger an election. */
-    private static final String PATIENT = "--election-timeout=2s";
+    private static final String LONG_ELECTION_TIMEOUT = "--election-timeout=2s";
 
     /** The disks are smaller than the thresholds at which a peer rejects writes. */
     private static final String[] FLAGS = {
-        PATIENT,
+        LONG_ELECTION_TIMEOUT,
         "--snapshot-log-bytes=1MiB",
         "--disk-warn-bytes=0",
         "--disk-purge-bytes=0",
@@ -123,7 +124,7 @@ class PowerLossIT {
 
     /** The leader exits on its own and reports the reason once, and another peer takes over. */
     @Test
-    void shouldEndTheLeaderWhoseDiskFails() {
+    void shouldStopALeaderWhoseDiskFails() {
         Cluster cluster = cluster();
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> others = cluster.others(leader);
@@ -135,10 +136,10 @@ class PowerLossIT {
             cluster.awaitLeader(others.toArray(PeerProcess[]::new));
             writers.awaitMore(100, WRITTEN_TIMEOUT);
         }
-        List<String> said =
+        List<String> messages =
                 leader.errors().lines().filter(l -> !l.startsWith("WARNING: ")).toList();
-        assertEquals(1, said.size(), leader::errors);
-        assertTrue(said.get(0).startsWith("cairn: stopped: "), said::toString);
+        assertEquals(1, messages.size(), leader::errors);
+        assertTrue(messages.get(0).startsWith("cairn: stopped: "), messages::toString);
         diskOf.get(leader).powerOn();
         cluster.start();
         writers.assertKept(leader.client());
@@ -147,10 +148,10 @@ class PowerLossIT {
 
     /** Power is lost together with the process at the crash point, so anything not yet fsynced is gone. */
     @Test
-    void shouldComeBackWhereverAPeerLosesPower() {
+    void shouldRecoverFromPowerLossAtAnyCrashPoint() {
         Cluster cluster = cluster();
         List<CrashPoint> others = Arrays.stream(CrashPoint.values())
-                .filter(p -> CrashRun.way(p) != CrashRun.Way.FOUNDING)
+                .filter(p -> CrashWay.of(p) != CrashWay.FOUNDING)
                 .toList();
         String named = System.getProperty("cairn.crash.points", "");
         List<CrashPoint> points = named.isEmpty()
@@ -162,11 +163,11 @@ class PowerLossIT {
                                 .toList();
         for (CrashPoint point : points) {
             System.out.println("power loss at " + point);
-            CrashRun.Ended ended = new CrashRun(cluster, point, random).run();
-            LossyDisk disk = diskOf.get(ended.victim());
+            CrashRun.Crashed crashed = new CrashRun(cluster, point, random).run();
+            LossyDisk disk = diskOf.get(crashed.victim());
             disk.cut();
             disk.powerOn();
-            ended.assertNothingLost(cluster);
+            crashed.assertNothingLost(cluster);
         }
     }
 }

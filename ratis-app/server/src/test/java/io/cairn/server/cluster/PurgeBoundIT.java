@@ -47,8 +47,8 @@ class PurgeBoundIT {
         long before = leader.client().revision();
         absent.kill();
 
-        Watermark log =
-                Watermark.start(live.stream().map(p -> p.data().resolve("raft")).toList());
+        DirectorySizeSampler log = DirectorySizeSampler.start(
+                live.stream().map(p -> p.data().resolve("raft")).toList());
         Writers writers = Writers.start(4, "x".repeat(VALUE_BYTES), live);
         try (log) {
             try (writers) {
@@ -56,7 +56,7 @@ class PurgeBoundIT {
             }
         }
         assertTrue(log.highest() <= BOUND, () -> "the log took " + log.highest() + " of " + BOUND + " bytes");
-        assertTrue(log.polls() > 100, () -> "looked only " + log.polls() + " times");
+        assertTrue(log.polls() > 100, () -> "sampled only " + log.polls() + " times");
         writers.assertNoneFailed(); // the bound must not cost a write
 
         absent.start();
@@ -71,7 +71,7 @@ class PurgeBoundIT {
         CreateSnapshotResponse created =
                 peer.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance());
         Snapshot snapshot = created.getSnapshot();
-        assertEquals(peer.client().revision(), snapshot.getRevision(), "of a cluster in which nobody writes");
+        assertEquals(peer.client().revision(), snapshot.getRevision(), "of an idle cluster");
         assertTrue(snapshot.getBytes() > 0 && created.getTookMicros() > 0, created::toString);
         assertTrue(created.getLogAfter().getBytes() <= created.getLogBefore().getBytes(), created::toString);
         assertTrue(

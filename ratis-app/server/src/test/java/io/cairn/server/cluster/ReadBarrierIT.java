@@ -15,15 +15,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No linearizable read misses a write that was acknowledged before it began, whichever peer answers. */
+/** No linearizable read misses a write that was acknowledged before it began, whichever peer serves it. */
 class ReadBarrierIT {
     /**
      * The leader has a longer timeout than the others, so when it resumes they have elected a new leader while it still
      * believes it leads. Only the read barrier prevents a stale response.
      */
-    private static final String PATIENT = "--election-timeout=2500ms";
+    private static final String LONG_ELECTION_TIMEOUT = "--election-timeout=2500ms";
 
-    private static final String HASTY = "--election-timeout=1500ms";
+    private static final String SHORT_ELECTION_TIMEOUT = "--election-timeout=1500ms";
 
     private static final int READERS = 16;
 
@@ -33,20 +33,21 @@ class ReadBarrierIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     static Path directory;
 
-    private static Cluster usual;
+    private static Cluster shared;
 
     @BeforeAll
-    static void found() {
-        usual = CLUSTERS.of(3, directory.resolve("usual")).start();
+    static void bootstrap() {
+        shared = CLUSTERS.of(3, directory.resolve("usual")).start();
     }
 
     @Test
     void shouldNeverReadAStaleValueFromALeaderThatWasPaused() {
-        Cluster cluster = CLUSTERS.of(3, directory.resolve("patient"), PATIENT).start();
+        Cluster cluster = CLUSTERS.of(3, directory.resolve("patient"), LONG_ELECTION_TIMEOUT)
+                .start();
         PeerProcess first = cluster.awaitLeader();
         for (PeerProcess other : cluster.others(first)) {
             other.kill();
-            other.start(HASTY);
+            other.start(SHORT_ELECTION_TIMEOUT);
             other.awaitReady();
         }
         PeerProcess old = cluster.awaitLeader();
@@ -63,9 +64,9 @@ class ReadBarrierIT {
             // After a network round trip, the reads have reached the socket too.
             next.client().put("other", "v");
             old.resume();
-            readers.awaitAnswers(100);
+            readers.awaitResponses(100);
         }
-        assertEquals(List.of("new"), readers.seen(), "what " + old.name() + " answered after it woke up");
+        assertEquals(List.of("new"), readers.seen(), "what " + old.name() + " returned after it resumed");
         cluster.assertSameState();
     }
 
@@ -73,21 +74,21 @@ class ReadBarrierIT {
     @Tag("slow")
     @Test
     void shouldReadEveryAcknowledgedWriteThroughAnyPeer() {
-        usual.start().awaitLeader();
+        shared.start().awaitLeader();
         for (int i = 0; i < 300; i++) {
-            usual.peers().get(i % 3).client().put("k", "v" + i);
-            PeerProcess reader = usual.peers().get((i + 1 + i / 3 % 2) % 3);
+            shared.peers().get(i % 3).client().put("k", "v" + i);
+            PeerProcess reader = shared.peers().get((i + 1 + i / 3 % 2) % 3);
             assertEquals("v" + i, reader.client().get("k").getValue().toStringUtf8(), "read through " + reader.name());
         }
     }
 
     @Test
-    void shouldAnswerOnAQuietClusterAfterAnElection() {
-        PeerProcess leader = usual.start().awaitLeader();
+    void shouldServeReadsOnAnIdleClusterAfterAnElection() {
+        PeerProcess leader = shared.start().awaitLeader();
         leader.client().put("k", "v");
         leader.kill();
-        PeerProcess[] survivors = usual.others(leader).toArray(PeerProcess[]::new);
-        usual.awaitLeader(survivors);
+        PeerProcess[] survivors = shared.others(leader).toArray(PeerProcess[]::new);
+        shared.awaitLeader(survivors);
         // The new leader's first entry changes nothing readable, and there are no writes. A read that waited for a
         // write would time out.
         for (PeerProcess peer : survivors) {

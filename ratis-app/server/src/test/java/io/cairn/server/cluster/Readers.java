@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Clients that continuously read one key linearizably through one peer and record every value they see. */
 final class Readers implements AutoCloseable {
     private final Set<String> seen = new ConcurrentSkipListSet<>();
-    private final AtomicInteger answers = new AtomicInteger();
+    private final AtomicInteger responses = new AtomicInteger();
     private final AtomicInteger tries = new AtomicInteger();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stop;
@@ -34,8 +34,8 @@ final class Readers implements AutoCloseable {
             tries.incrementAndGet();
             try {
                 seen.add(peer.client().get(key).getValue().toStringUtf8());
-                answers.incrementAndGet();
-            } catch (StatusRuntimeException noAnswer) {
+                responses.incrementAndGet();
+            } catch (StatusRuntimeException failed) {
                 // Failing is correct for a peer that cannot know the current value.
                 Await.pause();
             }
@@ -46,8 +46,8 @@ final class Readers implements AutoCloseable {
         Await.until(count + " reads", () -> tries.get() >= count);
     }
 
-    void awaitAnswers(int count) {
-        Await.until(count + " answers", () -> answers.get() >= count);
+    void awaitResponses(int count) {
+        Await.until(count + " responses", () -> responses.get() >= count);
     }
 
     /** The distinct values seen. */
@@ -58,13 +58,6 @@ final class Readers implements AutoCloseable {
     @Override
     public void close() {
         stop = true;
-        for (Thread thread : threads) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError(e);
-            }
-        }
+        threads.forEach(Await::termination);
     }
 }

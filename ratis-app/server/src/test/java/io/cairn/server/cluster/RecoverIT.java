@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.etcd.Member;
+import io.cairn.server.recover.RecoverMain;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,8 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster permanently loses its majority and is recovered as a new cluster from what is left. */
 class RecoverIT {
-    private static final Duration VERB_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration STAYS_OUT_FOR = Duration.ofSeconds(5);
+    private static final Duration EXCLUDED_FOR = Duration.ofSeconds(5);
     private static final long BUMP = 1_000_000;
 
     @RegisterExtension
@@ -40,7 +39,7 @@ class RecoverIT {
 
     @Test
     @Tag("slow") // On each push: RecoverTest
-    void shouldMakeANewClusterOfTheDirectoryThatIsLeft() throws Exception {
+    void shouldRecoverANewClusterFromTheSurvivingDirectory() throws Exception {
         cluster = clusters.of(3, directory, "--election-timeout=500ms").start();
         PeerProcess behind = cluster.others(cluster.awaitLeader()).get(0);
         PeerProcess left = cluster.others(behind).get(0);
@@ -65,14 +64,15 @@ class RecoverIT {
         writers.assertKept(left.client());
         assertEquals("v", behind.client().get("before").getValue().toStringUtf8());
         assertTrue(other.client().revision() >= oldRevision + BUMP, "revisions only go forward");
-        assertTrue(ids(left).stream().noneMatch(oldMembers::contains), "nobody kept an id");
+        assertTrue(ids(left).stream().noneMatch(oldMembers::contains), "no member kept its id");
         other.client().put("after", "v");
         cluster.assertSameState();
-        assertStaysOut(left, old);
+        assertCannotJoin(left, old);
     }
 
     private void assertInspected(PeerProcess behind, PeerProcess left) throws Exception {
-        String report = verb("inspect", "--dir=" + behind.data(), "--dir=" + left.data());
+        String report = OfflineCommand.run(
+                RecoverMain.class, directory, "inspect", "--dir=" + behind.data(), "--dir=" + left.data());
         String of = report.substring(report.indexOf("name\t" + behind.name()));
         assertTrue(of.contains("most_advanced\tfalse"), report);
         assertTrue(report.contains("best\t" + left.data()), report);
@@ -95,7 +95,7 @@ class RecoverIT {
             args.add("--member=" + peer.name() + "=" + peer.data());
             args.add("--peer=" + peer.name() + "=" + peer.peerUrl().replace("http://", ""));
         }
-        verb(args.toArray(String[]::new));
+        OfflineCommand.run(RecoverMain.class, directory, args.toArray(String[]::new));
     }
 
     private static Set<Long> ids(PeerProcess peer) {
@@ -103,34 +103,15 @@ class RecoverIT {
     }
 
     /** Runs the old peer at a new peer's address; the two share everything except their ids. */
-    private void assertStaysOut(PeerProcess at, Path old) throws IOException {
+    private void assertCannotJoin(PeerProcess at, Path old) throws IOException {
         at.terminate();
         assertEquals(0, at.exitCode(Await.LONG));
         Files.move(at.data(), directory.resolve("new"));
         Files.move(old, at.data());
         at.start();
         Await.until("it runs", () -> at.status().getId() != 0);
-        Outage.assertNoWriteSucceeds(STAYS_OUT_FOR, at);
-        assertFalse(at.status().getReady(), "an old member takes part in the new cluster");
+        Outage.assertNoWriteSucceeds(EXCLUDED_FOR, at);
+        assertFalse(at.status().getReady(), "an old member joined the new cluster");
         cluster.others(at).get(0).client().put("while the old one runs", "v");
-    }
-
-    /** Runs a subcommand in a separate process, as the CLI does. */
-    private String verb(String... args) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.cairn.server.recover.RecoverMain"));
-        command.addAll(List.of(args));
-        Path out = directory.resolve("verb.out");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(out.toFile())
-                .start();
-        assertTrue(process.waitFor(VERB_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS), "still runs");
-        String said = Files.readString(out);
-        assertEquals(0, process.exitValue(), said);
-        return said;
     }
 }

@@ -60,7 +60,7 @@ class ReplacementIT {
                 .setId(leaving)
                 .setBy(by.status().getId())
                 .build();
-        Await.until(by.name() + " takes the place", () -> {
+        Await.until(by.name() + " replaces the member", () -> {
             try {
                 through.client().admin().replaceMember(request);
                 return true;
@@ -126,7 +126,9 @@ class ReplacementIT {
         PeerProcess other = cluster.others(leader).get(1);
         long deadId = dead.status().getId();
         dead.kill();
-        Await.until("the leader misses it", () -> cluster.awaitLeader().status().getToleratedFailures() == 0);
+        Await.until(
+                "the leader notices that it is down",
+                () -> cluster.awaitLeader().status().getToleratedFailures() == 0);
         long before = leader.client().revision();
 
         Writers writers = Writers.start(WRITERS, List.of(leader, other));
@@ -134,7 +136,7 @@ class ReplacementIT {
             PeerProcess fresh = added(cluster, other, true);
             assertEquals(Role.LISTENER, fresh.status().getRole());
             Await.until(
-                    "only the dead one does not answer",
+                    "only the dead member is unreachable",
                     () -> silent(cluster.awaitLeader()).equals(Set.of(deadId)));
             replace(other, deadId, fresh);
             replace(leader, deadId, fresh);

@@ -51,7 +51,7 @@ class RestartIT {
 
     /** Otherwise the followers would wait a long time before starting an election. */
     @Test
-    void shouldHandOverLeadershipWhenTheLeaderIsToldToStop() {
+    void shouldTransferLeadershipOnSigterm() {
         Cluster cluster = clusters.of(3, directory).start();
         for (PeerProcess patient : cluster.others(cluster.awaitLeader())) {
             patient.kill();
@@ -71,7 +71,7 @@ class RestartIT {
             writers.awaitMore(WRITERS_AND_SOME);
             Duration gap = Duration.ofNanos(System.nanoTime() - gone);
             System.out.println("RestartIT: writes went on " + gap.toMillis() + " ms after the leader was gone");
-            assertTrue(gap.compareTo(TIMEOUT) < 0, "nobody led for " + gap);
+            assertTrue(gap.compareTo(TIMEOUT) < 0, "no leader for " + gap);
             writers.awaitMore(100);
         }
         writers.assertNoneFailed();
@@ -98,7 +98,7 @@ class RestartIT {
             writers.awaitMore(WRITERS_AND_SOME);
             Duration gap = Duration.ofNanos(System.nanoTime() - gone);
             System.out.println("RestartIT: writes went on " + gap.toMillis() + " ms after the leader was killed");
-            assertTrue(gap.compareTo(timeout) < 0, "nobody led for " + gap);
+            assertTrue(gap.compareTo(timeout) < 0, "no leader for " + gap);
         }
         writers.assertExactlyOnce(others.get(0).client(), before);
         Cluster.assertSameState(others);
@@ -106,7 +106,7 @@ class RestartIT {
 
     /** Clients find the port closed and fail over; the leader responds to every request it accepted. */
     @Test
-    void shouldRefuseNothingThatClientsOfALeaderSendWhileItStops() {
+    void shouldCompleteAcceptedWritesWhileTheLeaderStops() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> others = cluster.others(leader);
@@ -118,13 +118,15 @@ class RestartIT {
             leader.terminate();
             assertEquals(0, leader.exitCode(Await.LONG), "exit code after SIGTERM");
         }
-        List<String> said = writers.errors().stream()
+        List<String> messages = writers.errors().stream()
                 .filter(e -> e.contains("etcdserver") || e.contains(EtcdError.STOPPED.text()))
                 .toList();
-        assertEquals(List.of(), said, "what the peer answered instead of writing");
+        assertEquals(List.of(), messages, "errors returned by the stopping peer");
         writers.assertExactlyOnce(others.get(0).client(), before);
         assertEquals(
-                writers.acknowledged() + before, others.get(0).client().revision(), "writes that were not answered");
+                writers.acknowledged() + before,
+                others.get(0).client().revision(),
+                "writes applied without a response");
     }
 
     @Test

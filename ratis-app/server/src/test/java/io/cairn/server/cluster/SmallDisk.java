@@ -21,8 +21,8 @@ final class SmallDisk implements AutoCloseable {
     /** Null when it cannot be mounted. */
     static SmallDisk mount(Path directory, String size) throws IOException {
         Files.createDirectories(directory);
-        return Shell.tried("mount -t tmpfs -o size=" + size + " cairn-test " + directory)
-                        .well()
+        return Shell.tryRun("mount -t tmpfs -o size=" + size + " cairn-test " + directory)
+                        .succeeded()
                 ? new SmallDisk(directory)
                 : null;
     }

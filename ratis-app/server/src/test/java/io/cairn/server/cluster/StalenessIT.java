@@ -78,7 +78,7 @@ class StalenessIT {
     }
 
     @Test
-    void shouldServeALearnersReadsOnlyWithinTheBoundThatTheyAskFor() {
+    void shouldServeReadsOnALearnerOnlyWithinTheRequestedStaleness() {
         Cluster cluster = clusters.of(1, directory, "--max-learners=2").start();
         PeerProcess leader = cluster.awaitLeader();
         leader.client().put("k", "old");
@@ -107,7 +107,7 @@ class StalenessIT {
         long written = System.nanoTime();
         Await.until("the write is older than the bound", () -> System.nanoTime() - written > BOUND.toNanos());
         learner.resume();
-        Await.until("it answers", () -> {
+        Await.until("it responds", () -> {
             assertEquals("new", read(learner, BOUND), "it refuses, or has what was written before the bound");
             return true;
         });

@@ -10,7 +10,6 @@ import io.cairn.testkit.Clusters;
 import io.cairn.testkit.EtcdClient;
 import io.cairn.testkit.PeerProcess;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -27,31 +26,28 @@ class StartBarrierIT {
     Path directory;
 
     @Test
-    void shouldNeverSayLessThanWhatWasAcknowledgedBeforeItStarted() {
+    void shouldNotServeStateOlderThanWhatWasAcknowledgedBeforeItStarted() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess restarted = cluster.others(leader).get(0);
         leader.client().put("k", "first");
         restarted.kill();
-        assertFirstAnswerHasAll(restarted, leader);
+        assertFirstResponseIsCurrent(restarted, leader);
         restarted.kill();
         restarted.wipe();
-        assertFirstAnswerHasAll(restarted, leader);
+        assertFirstResponseIsCurrent(restarted, leader);
     }
 
-    private static void assertFirstAnswerHasAll(PeerProcess restarted, PeerProcess leader) {
+    private static void assertFirstResponseIsCurrent(PeerProcess restarted, PeerProcess leader) {
         for (int i = 0; i < MISSED; i++) {
             leader.client().put("k", "missed");
         }
         long acknowledged = leader.client().revision();
         restarted.start();
-        AtomicReference<RangeResponse> first = new AtomicReference<>();
-        Await.until(restarted.name() + " answers", () -> {
-            first.set(restarted.client().kv().range(EtcdClient.range("k", true)));
-            return true;
-        });
-        assertEquals(1, first.get().getCount(), "keys in the first answer");
-        long revision = first.get().getHeader().getRevision();
-        assertTrue(revision >= acknowledged, "first answer is of " + revision + ", acknowledged: " + acknowledged);
+        RangeResponse first = Await.response(
+                restarted.name() + " responds", () -> restarted.client().kv().range(EtcdClient.range("k", true)));
+        assertEquals(1, first.getCount(), "keys in the first response");
+        long revision = first.getHeader().getRevision();
+        assertTrue(revision >= acknowledged, "first response is of " + revision + ", acknowledged: " + acknowledged);
     }
 }

@@ -59,7 +59,7 @@ class StatusIT {
     }
 
     /** The metrics queried by the alert rules and dashboard that ship with etcd 3.7 (contrib/mixin). */
-    private static final List<String> ASKED_OF_ETCD = List.of(
+    private static final List<String> ETCD_MIXIN_METRICS = List.of(
             "etcd_disk_backend_commit_duration_seconds_bucket{",
             "etcd_disk_wal_fsync_duration_seconds_bucket{",
             "etcd_mvcc_db_total_size_in_bytes ",
@@ -104,13 +104,13 @@ class StatusIT {
 
     /** A JVM exits with its last non-daemon thread; without one, a peer would exit after an idle minute. */
     @Test
-    void shouldGoOnWhenNothingHappens() throws IOException {
+    void shouldKeepRunningWhenIdle() throws IOException {
         PeerProcess alone = clusters.of(1, directory).start().peer(1);
         assertTrue(alone.threads().contains("\n\"main\" "), "nothing keeps it alive");
     }
 
     @Test
-    void shouldTellEveryFieldOnALeaderAFollowerAndALearner() {
+    void shouldReportEveryFieldOnALeaderAFollowerAndALearner() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess follower = cluster.others(leader).get(0);
@@ -130,13 +130,13 @@ class StatusIT {
         for (PeerProcess peer : List.of(leader, follower, learner)) {
             Await.until(
                     peer.name() + " has it all", () -> status(peer).getHeader().getRevision() == revision);
-            Await.passes(() -> assertTellsAll(
+            Await.passes(() -> assertAllFields(
                     status(peer), peer, cluster.awaitLeader().status().getId(), peer == learner));
         }
         for (PeerProcess peer : List.of(leader, follower)) {
             Await.passes(() -> assertTrue(peer.page("/metrics").contains("\netcd_mvcc_put_total 100\n")));
         }
-        for (String name : ASKED_OF_ETCD) {
+        for (String name : ETCD_MIXIN_METRICS) {
             Await.passes(() -> assertTrue(leader.page("/metrics").contains("\n" + name), name));
         }
         assertEquals(
@@ -153,13 +153,13 @@ class StatusIT {
                         .build());
         for (PeerProcess peer : List.of(leader, follower, learner)) {
             Await.until(
-                    peer.name() + " tells the alarm",
+                    peer.name() + " reports the alarm",
                     () -> status(peer).getErrorsList().equals(List.of("memberID:55 alarm:CORRUPT")));
         }
         assertServesAsALearner(learner);
     }
 
-    private static void assertTellsAll(StatusResponse status, PeerProcess peer, long leader, boolean learner) {
+    private static void assertAllFields(StatusResponse status, PeerProcess peer, long leader, boolean learner) {
         String what = peer.name() + " says " + status;
         assertEquals(peer.status().getId(), status.getHeader().getMemberId(), what);
         assertTrue(status.getHeader().getClusterId() != 0, what);
@@ -194,7 +194,7 @@ class StatusIT {
     }
 
     @Test
-    void shouldSayWhatItHasWhenNobodyLeads() {
+    void shouldServeLocalStateWithoutALeader() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess last = cluster.others(cluster.awaitLeader()).get(0);
         EtcdClient client = last.client();
@@ -208,10 +208,10 @@ class StatusIT {
                 WatchClient patient = WatchClient.of(client.channel()).create(create)) {
             Await.until("both watch", () -> !watch.responses.isEmpty() && !patient.responses.isEmpty());
             cluster.others(last).forEach(PeerProcess::kill);
-            Await.until("nobody leads", () -> status(last).getLeader() == 0);
+            Await.until("there is no leader", () -> status(last).getLeader() == 0);
             assertEquals(List.of("etcdserver: no leader"), status(last).getErrorsList());
             Await.passes(() -> assertEquals(Set.of(last.name()), answering(overview(last))));
-            Await.until("the watch that asks for a leader ends", watch.end::isDone);
+            Await.until("the watch that requires a leader ends", watch.end::isDone);
             assertEquals(Status.Code.UNAVAILABLE, watch.end.join().getCode());
             assertEquals("etcdserver: no leader", watch.end.join().getDescription());
             assertFalse(patient.end.isDone(), "the other one waits");

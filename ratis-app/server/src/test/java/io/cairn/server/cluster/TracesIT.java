@@ -48,7 +48,7 @@ class TracesIT {
     private final Queue<Span> spans = new ConcurrentLinkedQueue<>();
 
     @Test
-    void shouldShowWhereAPutSpentItsTimeAndLoadNothingWhereTracesAreOff() throws IOException {
+    void shouldTraceTheStepsOfAPutAndLoadNoTracingClassesWhenDisabled() throws IOException {
         // The put after the kill must be sent before the leader's failure is detected.
         Cluster cluster = clusters.of(2, directory, "--election-timeout=5s");
         PeerProcess traced = cluster.peer(1);

@@ -56,8 +56,8 @@ class TrafficIT {
     static void start() {
         cluster = new Cluster(directory, 2, "--bcrypt-cost=4");
         cluster.start();
-        first = cluster.peer(1).place().clientUrl();
-        second = cluster.peer(2).place().clientUrl();
+        first = cluster.peer(1).address().clientUrl();
+        second = cluster.peer(2).address().clientUrl();
         try (CairnClient anybody = at(first).build()) {
             Auth auth = anybody.auth();
             auth.addUser("root", "r");
@@ -87,7 +87,7 @@ class TrafficIT {
     }
 
     @Test
-    void shouldNameOnlyThoseWhoChangedTheKey() {
+    void shouldReportOnlyTheUsersWhoChangedTheKey() {
         long put = root.kv().put("e/key", "1").header().revision();
         // The responses to these two carry the revision of root's put.
         eve.kv().delete("e/missing");
@@ -168,7 +168,7 @@ class TrafficIT {
     }
 
     @Test
-    void shouldNotTellHowLongAPasswordIs() {
+    void shouldNotRevealTheLengthOfAPassword() {
         Recording<RequestLog> log = root.traffic().requests(Bytes.EMPTY, "", "root");
         log.poll(first, false).join();
         root.auth().addUser("ana", "secret");
@@ -180,7 +180,7 @@ class TrafficIT {
     }
 
     @Test
-    void shouldTellNobodyButRoot() {
+    void shouldDenyAllUsersButRoot() {
         assertRefused("permission denied", eve.traffic().top(Group.KEY, 0).poll(second, false));
         assertRefused("permission denied", eve.traffic().requests(KEY, "", "").poll(second, false));
         assertRefused("permission denied", eve.traffic().history(KEY, 0, 1));

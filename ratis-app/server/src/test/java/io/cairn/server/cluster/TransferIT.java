@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A peer that has fallen behind the start of the log receives a slow snapshot transfer. */
 @Tag("slow")
 class TransferIT {
-    private static final Duration FED_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
     private static final String[] FLAGS = {
         "--log-max-bytes=128MiB", "--snapshot-log-bytes=8MiB", "--transfer-max-rate=4MiB"
     };
@@ -44,9 +44,9 @@ class TransferIT {
     }
 
     /** Writes until the log is purged past the absent peer and a table holds tens of megabytes. */
-    private static void writeUntilItHasLostItsPlace(List<PeerProcess> live) {
+    private static void writeUntilPurged(List<PeerProcess> live) {
         try (Writers writers = Writers.start(2, BALLAST, live)) {
-            writers.awaitMore(1200, FED_TIMEOUT);
+            writers.awaitMore(1200, CATCH_UP_TIMEOUT);
             Await.until(
                     "the logs of the others begin later",
                     () -> live.stream().allMatch(p -> p.status().getLogStartIndex() > 100));
@@ -62,7 +62,7 @@ class TransferIT {
     }
 
     /** Returns the sender. */
-    private static PeerProcess assertBothEndsTell(Cluster cluster, PeerProcess receiver) {
+    private static PeerProcess assertBothEndsReport(Cluster cluster, PeerProcess receiver) {
         assertEquals(1, receiver.status().getTransfersCount());
         Transfer received = receiver.status().getTransfers(0);
         PeerProcess sender = cluster.peers().stream()
@@ -80,47 +80,47 @@ class TransferIT {
         return sender;
     }
 
-    private static void awaitFed(PeerProcess behind) {
+    private static void awaitCaughtUp(PeerProcess behind) {
         Await.until(
-                () -> "it is fed\n" + behind.tail(),
-                FED_TIMEOUT,
+                () -> "it catches up\n" + behind.tail(),
+                CATCH_UP_TIMEOUT,
                 () -> behind.status().getReady());
     }
 
     /** Whether a leader logged that another peer is sending to the receiver. */
-    private static boolean wasFedByFollower(Cluster cluster, PeerProcess receiver) {
+    private static boolean receivedFromFollower(Cluster cluster, PeerProcess receiver) {
         String agreed = "which " + receiver.name() + " receives from ";
         return cluster.peers().stream().anyMatch(p -> p.logged().contains(agreed));
     }
 
     @Test
-    void shouldGoOnWhenTheOneThatFeedsItDiesOrTheLeader() {
+    void shouldCompleteATransferWhenTheSenderOrTheLeaderDies() {
         Cluster cluster = clusters.of(3, directory, FLAGS).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess behind = cluster.others(leader).get(0);
         List<PeerProcess> live = cluster.others(behind);
         behind.kill();
-        writeUntilItHasLostItsPlace(live);
+        writeUntilPurged(live);
         behind.start();
         awaitTransfer(behind, 10);
         AtomicReference<PeerProcess> first = new AtomicReference<>();
-        Await.passes(() -> first.set(assertBothEndsTell(cluster, behind)));
+        Await.passes(() -> first.set(assertBothEndsReport(cluster, behind)));
         first.get().kill();
 
         PeerProcess next = cluster.others(first.get(), behind).get(0);
-        awaitFed(behind);
-        Await.until("the other one fed it", () -> behind.logged().contains("from " + next.name() + ":"));
+        awaitCaughtUp(behind);
+        Await.until("the other peer sent the snapshot", () -> behind.logged().contains("from " + next.name() + ":"));
         cluster.start();
         cluster.assertSameState();
 
         // An attempt may coincide with a leader change, in which case the leader sends the snapshot.
-        for (int attempt = 0; attempt < 3 && !wasFedByFollower(cluster, behind); attempt++) {
+        for (int attempt = 0; attempt < 3 && !receivedFromFollower(cluster, behind); attempt++) {
             behind.kill();
             behind.wipe();
             behind.start();
-            awaitFed(behind);
+            awaitCaughtUp(behind);
         }
-        assertTrue(wasFedByFollower(cluster, behind), "no leader kept its log for a follower's snapshot");
+        assertTrue(receivedFromFollower(cluster, behind), "no leader kept its log for a follower's snapshot");
         cluster.assertSameState();
 
         // The same when the leader, whose log the peer would resume from, dies.
@@ -129,12 +129,12 @@ class TransferIT {
         behind.start();
         Await.until(
                 () -> "a transfer is under way, or over\n" + behind.tail(),
-                FED_TIMEOUT,
+                CATCH_UP_TIMEOUT,
                 () -> behind.status().getReady()
                         || !behind.status().getTransfersList().isEmpty());
         cluster.awaitLeader().kill();
         cluster.start();
-        awaitFed(behind);
+        awaitCaughtUp(behind);
         cluster.assertSameState();
     }
 }

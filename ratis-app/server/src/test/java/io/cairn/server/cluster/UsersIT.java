@@ -46,7 +46,7 @@ class UsersIT {
     Path directory;
 
     @Test
-    void shouldDecideAlikeOnPeersThatWereAway() {
+    void shouldAuthorizeIdenticallyOnPeersThatWereDown() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> followers = cluster.others(leader);
@@ -134,7 +134,7 @@ class UsersIT {
 
     private static Status.Code refusal(PeerProcess peer, String token, String key) {
         Await.until(
-                "an answer of " + peer.name(),
+                "a response from " + peer.name(),
                 () -> !Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED)
                         .contains(code(peer, token, key)));
         return code(peer, token, key);

@@ -34,7 +34,7 @@ class WatchIT {
     private static final int VALUE_BYTES = 64 << 10;
 
     /** Entries a leader may have in flight to a paused peer, delivered when it resumes: 32 requests of a few each. */
-    private static final int UNANSWERED_MAX = 150;
+    private static final int IN_FLIGHT_MAX = 150;
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -48,17 +48,17 @@ class WatchIT {
                 .setStartRevision(from);
     }
 
-    private static WatchCreateRequest.Builder churn(long from) {
+    private static WatchCreateRequest.Builder randomTxnKeys(long from) {
         return WatchCreateRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(Churn.PREFIX))
-                .setRangeEnd(ByteString.copyFromUtf8(Churn.PREFIX + "~"))
+                .setKey(ByteString.copyFromUtf8(RandomTxns.PREFIX))
+                .setRangeEnd(ByteString.copyFromUtf8(RandomTxns.PREFIX + "~"))
                 .setStartRevision(from)
                 .setPrevKv(true);
     }
 
     @Test
     @Tag("slow")
-    void shouldKeepEveryPromiseThroughFailuresAndAnInstalledSnapshot() {
+    void shouldKeepAllWatchGuaranteesAcrossFailuresAndASnapshotInstall() {
         Cluster cluster = clusters.of(3, directory, "--snapshot-log-bytes=1MiB").start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess absent = cluster.others(leader).get(0);
@@ -68,11 +68,11 @@ class WatchIT {
         List<WatchRecorder> recorders = new ArrayList<>();
         for (PeerProcess peer : cluster.peers()) {
             recorders.add(WatchRecorder.start(peer, everything(from)));
-            recorders.add(WatchRecorder.start(peer, churn(from)));
-            recorders.add(WatchRecorder.start(peer, churn(from).addFilters(FilterType.NOPUT)));
+            recorders.add(WatchRecorder.start(peer, randomTxnKeys(from)));
+            recorders.add(WatchRecorder.start(peer, randomTxnKeys(from).addFilters(FilterType.NOPUT)));
         }
         try {
-            carryOverASnapshot(cluster, absent, seed);
+            forceSnapshotInstall(cluster, absent, seed);
             killTheLeader(cluster, seed);
             cluster.peers().forEach(PeerProcess::awaitReady);
             long last = cluster.awaitLeader().client().revision();
@@ -85,18 +85,18 @@ class WatchIT {
     }
 
     /** Pauses the peer so that its streams stay open; entries purged meanwhile reach it as a snapshot. */
-    private static void carryOverASnapshot(Cluster cluster, PeerProcess absent, long seed) {
+    private static void forceSnapshotInstall(Cluster cluster, PeerProcess absent, long seed) {
         List<PeerProcess> others = cluster.others(absent);
         absent.pause();
-        long reached = others.get(0).status().getIndex() + UNANSWERED_MAX;
+        long reached = others.get(0).status().getIndex() + IN_FLIGHT_MAX;
         Writers many = Writers.start(2, "x".repeat(VALUE_BYTES), others);
-        Churn churn = Churn.start(others, seed);
+        RandomTxns txns = RandomTxns.start(others, seed);
         try (many;
-                churn) {
+                txns) {
             Await.until(
                     "the logs of the others begin later",
                     () -> others.stream().allMatch(p -> p.status().getLogStartIndex() > reached));
-            churn.awaitMore(20);
+            txns.awaitMore(20);
             absent.resume();
         }
         absent.awaitReady();
@@ -107,13 +107,13 @@ class WatchIT {
     private static void killTheLeader(Cluster cluster, long seed) {
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> others = cluster.others(leader);
-        try (Churn churn = Churn.start(others, ~seed)) {
-            churn.awaitMore(50);
+        try (RandomTxns txns = RandomTxns.start(others, ~seed)) {
+            txns.awaitMore(50);
             leader.kill();
-            churn.awaitMore(100);
+            txns.awaitMore(100);
             leader.start();
             leader.awaitReady();
-            churn.awaitMore(50);
+            txns.awaitMore(50);
         }
     }
 
@@ -134,9 +134,9 @@ class WatchIT {
             throw new AssertionError(e);
         }
         Map<ByteString, KeyValue> readable = new HashMap<>();
-        leader.client().all(Churn.PREFIX).forEach(kv -> readable.put(kv.getKey(), kv));
+        leader.client().all(RandomTxns.PREFIX).forEach(kv -> readable.put(kv.getKey(), kv));
         Map<ByteString, KeyValue> state = new HashMap<>(truth.state());
-        state.keySet().removeIf(key -> !key.toStringUtf8().startsWith(Churn.PREFIX));
+        state.keySet().removeIf(key -> !key.toStringUtf8().startsWith(RandomTxns.PREFIX));
         assertEquals(readable, state, "what the events lead to");
         return truth;
     }

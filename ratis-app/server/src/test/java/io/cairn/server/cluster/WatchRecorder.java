@@ -41,24 +41,24 @@ final class WatchRecorder implements AutoCloseable {
     private void run() {
         while (!stop) {
             long from = next;
-            List<WatchResponse> told = new ArrayList<>();
+            List<WatchResponse> received = new ArrayList<>();
             try (WatchClient watch = WatchClient.of(peer.client().channel())) {
                 watch.create(request.toBuilder().setStartRevision(from));
-                record(watch, told);
+                record(watch, received);
             }
-            if (!told.isEmpty()) {
-                recordings.add(new Recording(request, from, told));
+            if (!received.isEmpty()) {
+                recordings.add(new Recording(request, from, received));
             }
             Await.pause();
         }
     }
 
     /** Records until the stream ends or the recorder stops. */
-    private void record(WatchClient watch, List<WatchResponse> told) {
+    private void record(WatchClient watch, List<WatchResponse> received) {
         while (!stop) {
             WatchResponse response = poll(watch);
             if (response != null) {
-                keep(response, told);
+                keep(response, received);
             } else if (watch.end.isDone()) {
                 return;
             } else {
@@ -76,11 +76,11 @@ final class WatchRecorder implements AutoCloseable {
         }
     }
 
-    private void keep(WatchResponse response, List<WatchResponse> told) {
+    private void keep(WatchResponse response, List<WatchResponse> received) {
         if (response.getCreated()) {
             return;
         }
-        told.add(response);
+        received.add(response);
         int events = response.getEventsCount();
         if (events > 0) {
             next = response.getEvents(events - 1).getKv().getModRevision() + 1;
@@ -92,7 +92,7 @@ final class WatchRecorder implements AutoCloseable {
     /** Waits until everything up to the revision has been received. */
     void awaitRevision(long revision) {
         Await.until(
-                () -> "the watch through " + peer.name() + " is told of revision " + revision + "; it is at " + next,
+                () -> "the watch through " + peer.name() + " receives revision " + revision + "; it is at " + next,
                 Await.LONG,
                 () -> next > revision);
     }
@@ -109,11 +109,6 @@ final class WatchRecorder implements AutoCloseable {
     @Override
     public void close() {
         stop = true;
-        try {
-            thread.join(Await.LONG.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
-        }
+        Await.termination(thread);
     }
 }

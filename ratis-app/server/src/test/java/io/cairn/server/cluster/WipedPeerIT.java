@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer that lost its data directory has forgotten its promises: it rejoins under a new identity, or waits. */
+/** A peer that lost its data directory has lost its term and vote: it rejoins under a new identity, or waits. */
 class WipedPeerIT {
     /** Many election timeouts, so any wrongful election would have happened by then. */
     private static final Duration NOTHING_HAPPENS_FOR = Duration.ofSeconds(4);
@@ -33,7 +33,7 @@ class WipedPeerIT {
     Path directory;
 
     @Test
-    void shouldComeBackAsANewMemberWhenTheLogWasPurgedMeanwhile() {
+    void shouldRejoinAsANewMemberWhenTheLogWasPurgedMeanwhile() {
         Cluster cluster = clusters.of(3, directory, "--snapshot-log-bytes=1MiB").start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess wiped = cluster.others(leader).get(0);
@@ -75,13 +75,13 @@ class WipedPeerIT {
         long newId = wiped.status().getId();
         assertTrue(
                 members.stream().anyMatch(m -> m.getID() == newId && m.getName().equals(wiped.name())));
-        assertFalse(members.stream().anyMatch(Member::getIsLearner), () -> "nobody is a learner: " + members);
+        assertFalse(members.stream().anyMatch(Member::getIsLearner), () -> "no member is a learner: " + members);
     }
 
     /** A peer that joined as a listener is a full member from then on; nothing waits for it if it is lost again. */
     @Test
     @Tag("slow") // On each push: JoinServiceTest
-    void shouldComeBackAgainWhenItIsWipedTwice() {
+    void shouldRejoinAgainWhenWipedTwice() {
         Cluster cluster = clusters.of(3, directory, SHORT_ELECTIONS).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess wiped = cluster.others(leader).get(0);
@@ -126,7 +126,7 @@ class WipedPeerIT {
     }
 
     @Test
-    void shouldNeverFoundAClusterWhenTwoOfThreeAreWiped() {
+    void shouldNotBootstrapANewClusterWhenTwoOfThreeAreWiped() {
         Cluster cluster = clusters.of(3, directory, SHORT_ELECTIONS).start();
         cluster.awaitLeader().client().put("x", "v");
         Await.until("the third has x", () -> serializable(cluster.peer(3)) == 1);
@@ -158,7 +158,7 @@ class WipedPeerIT {
     }
 
     @Test
-    void shouldNeedAllFoundersOnceAndThenAMajority() {
+    void shouldNeedAllInitialMembersOnceAndThenAMajority() {
         Cluster cluster = clusters.of(3, directory, SHORT_ELECTIONS);
         cluster.peer(1).start();
         cluster.peer(2).start();

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -94,12 +93,12 @@ final class Writers implements AutoCloseable {
         awaitMore(more, Await.LONG);
     }
 
-    void awaitMore(int more, Duration within) {
+    void awaitMore(int more, Duration timeout) {
         int goal = acknowledged() + more;
         Await.until(
                 () -> goal + " acknowledged writes; there are " + acknowledged() + ", and the errors "
                         + errors.stream().limit(10).toList(),
-                within,
+                timeout,
                 () -> acknowledged() >= goal);
     }
 
@@ -107,16 +106,7 @@ final class Writers implements AutoCloseable {
     @Override
     public void close() {
         stop = true;
-        long deadline = System.nanoTime() + Await.LONG.toNanos();
-        for (Thread thread : threads) {
-            try {
-                thread.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError(e);
-            }
-            assertTrue(!thread.isAlive(), "a write was never answered: " + thread.getName());
-        }
+        threads.forEach(Await::termination);
     }
 
     /** The errors of failed writes, oldest first. */

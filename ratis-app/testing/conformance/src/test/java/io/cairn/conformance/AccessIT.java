@@ -144,7 +144,7 @@ class AccessIT {
                 put("root/leased").setLease(LEASE_OF_ROOT).build(),
                 put("app/leased").setLease(LEASE_OF_APP).build(),
                 AuthEnableRequest.getDefaultInstance())) {
-            assertEquals(Status.Code.OK, server.answer(request).code(), request::toString);
+            assertEquals(Status.Code.OK, server.call(request).code(), request::toString);
         }
         TOKENS.put(
                 server,
@@ -156,9 +156,9 @@ class AccessIT {
                 .setName(name)
                 .setPassword("password of " + name)
                 .build();
-        Answer answer = server.answer(login);
-        assertEquals(Status.Code.OK, answer.code(), answer::toString);
-        return ((AuthenticateResponse) answer.message()).getToken();
+        RpcResult result = server.call(login);
+        assertEquals(Status.Code.OK, result.code(), result::toString);
+        return ((AuthenticateResponse) result.message()).getToken();
     }
 
     @AfterAll
@@ -521,7 +521,7 @@ class AccessIT {
 
     @Test
     @Order(2)
-    void shouldAnswerEveryCallerAsEtcdDoes() {
+    void shouldRespondToEveryCallerLikeEtcd() {
         List<String> differences = new ArrayList<>();
         for (Row row : table()) {
             for (String caller : List.of("nobody", "bad token", "app", "root")) {
@@ -537,7 +537,7 @@ class AccessIT {
         // etcd closes the stream of an unauthorized observer without an error. Cairn reports the reason.
         boolean silent = row.method().equals(ElectionGrpc.getObserveMethod()) && etcd.equals("OK ");
         if (!etcd.equals(cairn) && !silent) {
-            differences.add(row.method().getFullMethodName() + " by " + caller + " " + Answer.print(row.request())
+            differences.add(row.method().getFullMethodName() + " by " + caller + " " + RpcResult.print(row.request())
                     + "\n    etcd:  " + etcd + "\n    cairn: " + cairn);
         }
     }
@@ -601,7 +601,7 @@ class AccessIT {
     /** Runs last, because the other tests need authentication enabled. */
     @Test
     @Order(4)
-    void shouldLetOnlyRootSwitchItOff() {
+    void shouldLetOnlyRootDisableAuthentication() {
         List<String> differences = new ArrayList<>();
         Row disable = new Row(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
         for (String caller : List.of("nobody", "bad token", "app", "root", "app", "bad token")) {

@@ -91,13 +91,13 @@ final class Apiserver {
         return key(prefix.replaceAll("/$", "0"));
     }
 
-    static TxnResponse outcome(Answer answer) {
-        assertEquals(Code.OK, answer.code(), answer::toString);
-        return (TxnResponse) answer.message();
+    static TxnResponse outcome(RpcResult result) {
+        assertEquals(Code.OK, result.code(), result::toString);
+        return (TxnResponse) result.message();
     }
 
     TxnResponse txn(TxnRequest request) {
-        return outcome(next().answer(request));
+        return outcome(next().call(request));
     }
 
     /** Executes a write whose guard must hold, and returns its revision. */
@@ -108,9 +108,9 @@ final class Apiserver {
     }
 
     RangeResponse range(RangeRequest.Builder request) {
-        Answer answer = next().answer(request.build());
-        assertEquals(Code.OK, answer.code(), answer::toString);
-        return (RangeResponse) answer.message();
+        RpcResult result = next().call(request.build());
+        assertEquals(Code.OK, result.code(), result::toString);
+        return (RangeResponse) result.message();
     }
 
     /** Lists the prefix and returns the revision. A watch continues from the next revision. */

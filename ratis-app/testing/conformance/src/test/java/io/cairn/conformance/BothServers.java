@@ -26,7 +26,7 @@ final class BothServers implements AutoCloseable {
         cairn = new CairnPeers(peers, directory);
         endpoints.put("cairn", cairn.endpoints());
         if (System.getProperty(RealEtcd.BIN, "").isEmpty()) {
-            System.out.println("SKIPPED: these tests do not ask etcd itself; pass -D" + RealEtcd.BIN + "=<directory>");
+            System.out.println("SKIPPED: these tests do not run against etcd; pass -D" + RealEtcd.BIN + "=<directory>");
             etcd = null;
         } else {
             etcd = new EtcdMember(directory);

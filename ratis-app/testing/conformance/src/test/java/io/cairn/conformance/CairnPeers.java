@@ -11,7 +11,7 @@ final class CairnPeers implements AutoCloseable {
     private final List<ComparedServer> endpoints;
 
     /**
-     * Returns when every peer answers a linearizable read.
+     * Returns when every peer serves a linearizable read.
      *
      * @param flags for every peer
      */
@@ -19,9 +19,9 @@ final class CairnPeers implements AutoCloseable {
         cluster = new Cluster(directory, size, flags);
         cluster.peers().forEach(PeerProcess::start);
         endpoints = cluster.peers().stream()
-                .map(peer -> new ComparedServer(peer.name(), peer.place()))
+                .map(peer -> new ComparedServer(peer.name(), peer.address()))
                 .toList();
-        endpoints.forEach(e -> e.awaitAnswer(cluster::tails));
+        endpoints.forEach(e -> e.awaitReady(cluster::tails));
     }
 
     List<ComparedServer> endpoints() {

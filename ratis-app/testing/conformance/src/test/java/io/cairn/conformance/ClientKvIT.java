@@ -79,7 +79,7 @@ class ClientKvIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldUpdateAgainWhenSomebodyWroteInBetween(String server) {
+    void shouldRetryAnUpdateAfterAConcurrentWrite(String server) {
         try (CairnClient client = client(server).build()) {
             TypedKv<Long> numbers = client.kv().typed(Codec.LONG);
             assertEquals(11, numbers.update("sum", 0L, sum -> {
@@ -123,7 +123,7 @@ class ClientKvIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldTakeDeepTransactions(String server) {
+    void shouldAcceptDeeplyNestedTransactions(String server) {
         try (CairnClient client = client(server).build()) {
             Txn deep = Txn.when().then(Op.put("deep", "1"));
             for (int i = 0; i < 60; i++) {
@@ -135,7 +135,7 @@ class ClientKvIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldRefuseBadArgumentsAndGoOn(String server) {
+    void shouldRejectBadArgumentsAndStayUsable(String server) {
         try (CairnClient client = client(server).build()) {
             assertRefused(Kind.INVALID_REQUEST, () -> client.kv().put("", "1"));
             assertRefused(Kind.TOO_LARGE, () -> client.kv().put("bad", "x".repeat(1600 << 10)));

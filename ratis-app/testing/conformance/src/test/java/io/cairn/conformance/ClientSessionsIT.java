@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Locks and elections of Cairn's own client, alongside jetcd (which queues on the server) and on a real etcd too. */
 class ClientSessionsIT {
-    private static final long WITHIN_SECONDS = 120;
     private static final long LEASE_SECONDS = 600;
 
     @TempDir
@@ -71,7 +69,7 @@ class ClientSessionsIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldLockBeforeAndBehindJetcd(String server) throws Exception {
+    void shouldShareALocksQueueWithJetcd(String server) throws Exception {
         try (CairnClient client = client(server);
                 Client jetcd = jetcd(server)) {
             long lease = jetcd.getLeaseClient().grant(LEASE_SECONDS).get().getID();
@@ -83,10 +81,10 @@ class ClientSessionsIT {
             awaitQueue(client, "door", 3);
             assertFalse(theirs.isDone());
             first.close();
-            ByteSequence key = theirs.get(WITHIN_SECONDS, TimeUnit.SECONDS).getKey();
+            ByteSequence key = Await.result(theirs).getKey();
             assertFalse(last.isDone());
             jetcd.getLockClient().unlock(key).get();
-            try (HeldLock second = last.get(WITHIN_SECONDS, TimeUnit.SECONDS)) {
+            try (HeldLock second = Await.result(last)) {
                 assertTrue(second.fencingToken() > first.fencingToken());
             }
         }
@@ -94,15 +92,13 @@ class ClientSessionsIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldLeadBeforeAndBehindJetcd(String server) throws Exception {
+    void shouldShareAnElectionWithJetcd(String server) throws Exception {
         try (CairnClient client = client(server);
                 Client jetcd = jetcd(server)) {
             long lease = jetcd.getLeaseClient().grant(LEASE_SECONDS).get().getID();
             Leadership ours = client.elections().campaign("team", "ours");
             ours.proclaim("still ours");
-            ByteSequence seen = jetcd.getElectionClient()
-                    .leader(bytes("team"))
-                    .get(WITHIN_SECONDS, TimeUnit.SECONDS)
+            ByteSequence seen = Await.result(jetcd.getElectionClient().leader(bytes("team")))
                     .getKv()
                     .getValue();
             assertEquals(bytes("still ours"), seen);
@@ -111,7 +107,7 @@ class ClientSessionsIT {
             awaitQueue(client, "team", 2);
             assertFalse(theirs.isDone());
             ours.close();
-            theirs.get(WITHIN_SECONDS, TimeUnit.SECONDS);
+            Await.result(theirs);
             assertEquals(
                     "theirs",
                     client.elections()
@@ -125,7 +121,7 @@ class ClientSessionsIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldKnowThatItLostTheLockWhileItsProcessStoodStill(String server) throws Exception {
+    void shouldDetectThatItLostTheLockWhileItsProcessWasPaused(String server) throws Exception {
         Path output = directory.resolve("holder-of-" + server);
         ProcessBuilder program = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -145,8 +141,8 @@ class ClientSessionsIT {
                 client.kv().put(PausedHolder.TAKEN, "yes");
                 holder.resume();
                 holder.exitCode(Await.LONG);
-                String told = Files.readString(output);
-                assertTrue(told.contains(PausedHolder.AFTERWARDS), told);
+                String received = Files.readString(output);
+                assertTrue(received.contains(PausedHolder.AFTERWARDS), received);
                 assertTrue(lock.isHeld(), "the other one's end does not touch it");
             }
         }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.testkit.Await;
-import io.cairn.testkit.Place;
+import io.cairn.testkit.ServerAddress;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -24,13 +24,13 @@ final class ComparedServer implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
     private final String name;
-    private final Place place;
+    private final ServerAddress address;
     private final ManagedChannel channel;
 
-    ComparedServer(String name, Place place) {
+    ComparedServer(String name, ServerAddress address) {
         this.name = name;
-        this.place = place;
-        this.channel = NettyChannelBuilder.forAddress(place.host(), place.clientPort())
+        this.address = address;
+        this.channel = NettyChannelBuilder.forAddress(address.host(), address.clientPort())
                 .usePlaintext()
                 .disableRetry()
                 .directExecutor()
@@ -44,52 +44,52 @@ final class ComparedServer implements AutoCloseable {
 
     /** The address in host:port form, for command-line tools. */
     String address() {
-        return place.host() + ":" + place.clientPort();
+        return address.host() + ":" + address.clientPort();
     }
 
     ManagedChannel channel() {
         return channel;
     }
 
-    /** Never completes exceptionally: errors are returned as answers. */
-    CompletableFuture<Answer> ask(Message request) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+    /** Never completes exceptionally: errors are returned as results. */
+    CompletableFuture<RpcResult> callAsync(Message request) {
+        CompletableFuture<RpcResult> result = new CompletableFuture<>();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         ClientCalls.asyncUnaryCall(
                 channel.newCall(Rpc.taking(request).method(), options), request, new StreamObserver<>() {
                     @Override
                     public void onNext(Message response) {
-                        answer.complete(Answer.of(response));
+                        result.complete(RpcResult.of(response));
                     }
 
                     @Override
                     public void onError(Throwable error) {
-                        answer.complete(Answer.of(Status.fromThrowable(error)));
+                        result.complete(RpcResult.of(Status.fromThrowable(error)));
                     }
 
                     @Override
                     public void onCompleted() {
-                        answer.complete(Answer.of(Status.INTERNAL.withDescription("no response")));
+                        result.complete(RpcResult.of(Status.INTERNAL.withDescription("no response")));
                     }
                 });
-        return answer;
+        return result;
     }
 
-    Answer answer(Message request) {
-        return ask(request).join();
+    RpcResult call(Message request) {
+        return callAsync(request).join();
     }
 
     /**
-     * Waits until the server answers a linearizable read.
+     * Waits until the server serves a linearizable read.
      *
      * @param tail supplies the server's log for the failure message
      */
-    void awaitAnswer(Supplier<String> tail) {
+    void awaitReady(Supplier<String> tail) {
         RangeRequest any =
                 RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("any")).build();
-        Await.until(() -> name + " answers, not " + answer(any) + "\n" + tail.get(), Await.LONG, () -> {
+        Await.until(() -> name + " responds; last result: " + call(any) + "\n" + tail.get(), Await.LONG, () -> {
             channel.resetConnectBackoff();
-            return answer(any).code() == Status.Code.OK;
+            return call(any).code() == Status.Code.OK;
         });
     }
 

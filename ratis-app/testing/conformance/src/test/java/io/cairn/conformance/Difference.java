@@ -10,32 +10,32 @@ import java.util.NavigableSet;
 /**
  * Every way in which a Cairn response may differ from that of etcd 3.7.4. Each has a row in docs/etcd-differences.md
  * under its {@link #row name}, and {@code DifferencesTest} keeps the two in sync. The first few are server-specific
- * fields that {@link Normal} removes, so their {@link #allows} is always false.
+ * fields that {@link Normalizer} removes, so their {@link #allows} is always false.
  */
 enum Difference {
-    /** {@link Normal}: cluster_id, member_id, raft_term. */
+    /** {@link Normalizer}: cluster_id, member_id, raft_term. */
     HEADER_IDS,
-    /** {@link Normal}: ids and URLs of members. */
+    /** {@link Normalizer}: ids and URLs of members. */
     MEMBER_IDS,
-    /** {@link Normal}: version, sizes, indices, term. */
+    /** {@link Normalizer}: version, sizes, indices, term. */
     STATUS_NUMBERS,
-    /** {@link Normal}: a lease's remaining TTL and the order of its keys. */
+    /** {@link Normalizer}: a lease's remaining TTL and the order of its keys. */
     LEASE_TIME,
-    /** {@link Normal}: the lease of a key in a keys-only response. */
+    /** {@link Normalizer}: the lease of a key in a keys-only response. */
     KEYS_ONLY_LEASE,
 
     SORT_TIES {
         @Override
-        boolean allows(Message request, Answer etcd, Answer cairn, NavigableSet<Long> compactions) {
+        boolean allows(Message request, RpcResult etcd, RpcResult cairn, NavigableSet<Long> compactions) {
             return etcd.message() != null
                     && cairn.message() != null
-                    && Ties.settled(request, etcd.message()).equals(Ties.settled(request, cairn.message()));
+                    && SortTies.settled(request, etcd.message()).equals(SortTies.settled(request, cairn.message()));
         }
     },
 
     MESSAGE_TOO_LARGE_TEXT {
         @Override
-        boolean allows(Message request, Answer etcd, Answer cairn, NavigableSet<Long> compactions) {
+        boolean allows(Message request, RpcResult etcd, RpcResult cairn, NavigableSet<Long> compactions) {
             return request.getSerializedSize() > TRANSPORT_MAX_BYTES
                     && etcd.code() == Code.RESOURCE_EXHAUSTED
                     && cairn.code() == Code.RESOURCE_EXHAUSTED;
@@ -44,19 +44,19 @@ enum Difference {
 
     HASH_OF_COMPACTED {
         @Override
-        boolean allows(Message request, Answer etcd, Answer cairn, NavigableSet<Long> compactions) {
-            if (!(request instanceof HashKVRequest asked)
-                    || !compactions.contains(asked.getRevision())
+        boolean allows(Message request, RpcResult etcd, RpcResult cairn, NavigableSet<Long> compactions) {
+            if (!(request instanceof HashKVRequest requested)
+                    || !compactions.contains(requested.getRevision())
                     || !(etcd.message() instanceof HashKVResponse theirs)
-                    || theirs.getCompactRevision() >= asked.getRevision()) {
+                    || theirs.getCompactRevision() >= requested.getRevision()) {
                 return false;
             }
-            if (asked.getRevision() == 0) {
+            if (requested.getRevision() == 0) {
                 // Revision 0 means the newest, but etcd returns the hash of a compaction at 0.
                 return cairn.message() instanceof HashKVResponse ours
                         && ours.getHashRevision() == theirs.getHeader().getRevision();
             }
-            return asked.getRevision() < compactions.last()
+            return requested.getRevision() < compactions.last()
                     ? cairn.isError(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted")
                     : cairn.message() instanceof HashKVResponse ours && ours.getCompactRevision() == compactions.last();
         }
@@ -75,7 +75,7 @@ enum Difference {
      *
      * @param compactions the revisions at which the history was compacted so far
      */
-    boolean allows(Message request, Answer etcd, Answer cairn, NavigableSet<Long> compactions) {
+    boolean allows(Message request, RpcResult etcd, RpcResult cairn, NavigableSet<Long> compactions) {
         return false;
     }
 }

@@ -11,8 +11,8 @@ final class EtcdMember implements AutoCloseable {
     /** Blocks until etcd responds. */
     EtcdMember(Path directory) {
         etcd = new RealEtcd(directory);
-        endpoint = new ComparedServer("etcd", etcd.place());
-        endpoint.awaitAnswer(etcd::tail);
+        endpoint = new ComparedServer("etcd", etcd.address());
+        endpoint.awaitReady(etcd::tail);
     }
 
     ComparedServer endpoint() {

@@ -35,16 +35,16 @@ class EtcdctlAdminIT extends WithEtcdctl {
 
     /** The member id is not validated, so both servers can be given the same one. */
     @Test
-    void shouldSayTheSameOfAnAlarmThatAClientRaised() throws IOException, InterruptedException {
+    void shouldPrintTheSameForAnAlarmThatAClientRaised() throws IOException, InterruptedException {
         AlarmRequest raise = AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.ACTIVATE)
                 .setMemberID(7)
                 .setAlarm(AlarmType.NOSPACE)
                 .build();
         both.assertSame("put full/a 1");
-        Answer etcd = both.etcd().answer(raise);
-        Answer cairn = both.cairn().answer(raise);
-        assertEquals(Normal.of(etcd), Normal.of(cairn));
+        RpcResult etcd = both.etcd().call(raise);
+        RpcResult cairn = both.cairn().call(raise);
+        assertEquals(Normalizer.of(etcd), Normalizer.of(cairn));
         for (String line : List.of(
                 "alarm list",
                 "put full/a 2",

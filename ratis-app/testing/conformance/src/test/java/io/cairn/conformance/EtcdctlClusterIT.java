@@ -46,11 +46,11 @@ class EtcdctlClusterIT {
     }
 
     private static StatusResponse status(ComparedServer endpoint) {
-        Answer answer = endpoint.answer(StatusRequest.getDefaultInstance());
-        if (answer.message() instanceof StatusResponse status) {
+        RpcResult result = endpoint.call(StatusRequest.getDefaultInstance());
+        if (result.message() instanceof StatusResponse status) {
             return status;
         }
-        throw new AssertionError(answer + "\n" + cairn.tail());
+        throw new AssertionError(result + "\n" + cairn.tail());
     }
 
     private static boolean leads(ComparedServer endpoint) {
@@ -92,11 +92,11 @@ class EtcdctlClusterIT {
     }
 
     @Test
-    void shouldAskEveryMember() throws Exception {
-        Await.passes(this::askEveryMember);
+    void shouldQueryEveryMember() throws Exception {
+        Await.passes(this::queryEveryMember);
     }
 
-    private void askEveryMember() throws IOException, InterruptedException {
+    private void queryEveryMember() throws IOException, InterruptedException {
         assertEquals("OK\n", runWithAll("put every 1").out());
         List<String> members = runWithAll("member list").out().lines().toList();
         assertEquals(
@@ -115,7 +115,7 @@ class EtcdctlClusterIT {
                 status::toString);
 
         for (ComparedServer endpoint : cairn.endpoints()) {
-            endpoint.awaitAnswer(cairn::tail);
+            endpoint.awaitReady(cairn::tail);
         }
         List<String> hashes = run(cairn.endpoint(1), "endpoint hashkv --cluster")
                 .out()

@@ -11,7 +11,7 @@ import java.util.Objects;
 /**
  * An etcdctl command and its standard input.
  *
- * @param line its arguments, as one would type them; see {@link EtcdctlBoth} for id placeholders
+ * @param line its arguments, as one would type them; see {@link EtcdctlPair} for id placeholders
  */
 record EtcdctlCommand(String line, String input) {
     /**

@@ -2,14 +2,15 @@ package io.cairn.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.testkit.Await;
 import io.cairn.testkit.Etcdctl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,14 +64,17 @@ class EtcdctlIT extends WithEtcdctl {
                 : last;
         Process process = etcdctl.start(Etcdctl.words(line), output);
         try {
-            TimeUnit.MILLISECONDS.sleep(START_MILLIS[attempt]);
+            Await.pause(Duration.ofMillis(START_MILLIS[attempt]));
             for (String change :
                     List.of("put live/a 1", "put live/b 2", "put live/a 3", "del live/a", "put live/a " + last)) {
                 etcdctl.run(Etcdctl.words(change), "");
             }
-            for (int i = 0; i < 600 && process.isAlive() && !text(output).contains(end); i++) {
-                TimeUnit.MILLISECONDS.sleep(100);
-            }
+            Await.until(
+                    "the last event is printed",
+                    Duration.ofMinutes(1),
+                    () -> !process.isAlive() || text(output).contains(end));
+        } catch (Await.Overdue startedTooLate) {
+            // The outputs differ, and the caller retries.
         } finally {
             process.destroyForcibly().waitFor();
         }

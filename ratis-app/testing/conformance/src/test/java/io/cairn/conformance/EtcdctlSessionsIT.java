@@ -3,11 +3,14 @@ package io.cairn.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.testkit.Await;
 import io.cairn.testkit.Etcdctl;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -17,11 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Like {@link EtcdctlIT}, for long-running commands that wait for other clients or follow their changes. */
 @RequiresEtcd
 class EtcdctlSessionsIT extends WithEtcdctl {
-    private static final int POLLS = 1000;
-    private static final long POLL_MILLIS = 100;
 
     /** The only way to see that a command stays blocked is to wait. */
-    private static final long WAITS_MILLIS = 700;
+    private static final Duration BLOCKED_FOR = Duration.ofMillis(700);
 
     @Test
     void shouldElectOneAfterTheOther() throws IOException, InterruptedException {
@@ -35,8 +36,10 @@ class EtcdctlSessionsIT extends WithEtcdctl {
             try (Running second = new Running(etcdctl, "elect team two");
                     Running observer = new Running(etcdctl, "elect -l team")) {
                 observer.await("one");
-                TimeUnit.MILLISECONDS.sleep(WAITS_MILLIS);
-                assertEquals("", second.printed(), "leads beside the first");
+                Await.holds(
+                        "the second command is blocked",
+                        BLOCKED_FOR,
+                        () -> second.printed().isEmpty());
                 int exitCode = first.terminate();
                 second.await("two");
                 observer.await("two");
@@ -54,8 +57,10 @@ class EtcdctlSessionsIT extends WithEtcdctl {
         try (Running first = new Running(etcdctl, "lock door")) {
             first.await("door/");
             try (Running second = new Running(etcdctl, "lock door echo mine")) {
-                TimeUnit.MILLISECONDS.sleep(WAITS_MILLIS);
-                assertEquals("", second.printed(), "holds it beside the first");
+                Await.holds(
+                        "the second command is blocked",
+                        BLOCKED_FOR,
+                        () -> second.printed().isEmpty());
                 int exitCode = first.terminate();
                 second.await("mine");
                 return List.of("exit code " + exitCode, first.printed(), second.printed());
@@ -85,19 +90,13 @@ class EtcdctlSessionsIT extends WithEtcdctl {
         }
     }
 
-    private static void awaitKeys(Etcdctl etcdctl, String source, String... rows)
-            throws IOException, InterruptedException {
+    private static void awaitKeys(Etcdctl etcdctl, String source, String... rows) {
         StringBuilder expected = new StringBuilder();
         for (String row : rows) {
             expected.append("copy-").append(source).append(row);
         }
-        String found = "";
-        for (int i = 0; i < POLLS && !found.contentEquals(expected); i++) {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            found = etcdctl.run(List.of("get", "copy-" + source, "--prefix"), "")
-                    .out();
-        }
-        assertEquals(expected.toString(), found);
+        List<String> get = List.of("get", "copy-" + source, "--prefix");
+        Await.value("the mirror has " + expected, () -> etcdctl.run(get, "").out(), expected.toString()::equals);
     }
 
     /** A command that runs until it is terminated. */
@@ -110,21 +109,22 @@ class EtcdctlSessionsIT extends WithEtcdctl {
             process = etcdctl.start(Etcdctl.words(line), output);
         }
 
-        String printed() throws IOException {
-            return EtcdctlText.of(Files.readString(output, StandardCharsets.ISO_8859_1));
+        String printed() {
+            try {
+                return EtcdctlText.of(Files.readString(output, StandardCharsets.ISO_8859_1));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
-        void await(String text) throws IOException, InterruptedException {
-            for (int i = 0; i < POLLS && !printed().contains(text); i++) {
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            }
-            assertTrue(printed().contains(text), text + " did not come, only: " + printed());
+        void await(String text) {
+            Await.value("it prints " + text, this::printed, printed -> printed.contains(text));
         }
 
         /** Sends SIGTERM, which makes the command release what it holds, and returns the exit code. */
         int terminate() throws InterruptedException {
             process.destroy();
-            assertTrue(process.waitFor(POLLS * POLL_MILLIS, TimeUnit.MILLISECONDS), "does not end");
+            assertTrue(process.waitFor(Await.LONG.toMillis(), TimeUnit.MILLISECONDS), "does not exit");
             return process.exitValue();
         }
 

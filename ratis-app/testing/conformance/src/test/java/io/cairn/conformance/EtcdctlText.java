@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** etcdctl output without server-specific values: the text counterpart of {@link Normal}. */
+/** etcdctl output without server-specific values: the text counterpart of {@link Normalizer}. */
 final class EtcdctlText {
     /** Patterns for server-specific numbers, and their placeholders. */
     private static final List<String[]> OWN = List.of(

@@ -1,5 +1,6 @@
 package io.cairn.conformance;
 
+import static io.cairn.testkit.Await.result;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -32,7 +33,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -82,18 +82,14 @@ class JetcdAdminIT {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 
-    private static <T> T got(CompletableFuture<T> future) throws Exception {
-        return future.get(ComparedServer.CALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    }
-
     private static void fails(CompletableFuture<?> future, String text) {
-        ExecutionException failure = assertThrows(ExecutionException.class, () -> got(future));
+        ExecutionException failure = assertThrows(ExecutionException.class, () -> result(future));
         // jetcd passes some errors through and converts others to its own types.
         assertTrue(String.valueOf(failure.getCause().getMessage()).endsWith(text), failure::toString);
     }
 
     private static StatusResponse status(ComparedServer endpoint) throws Exception {
-        return got(client.getMaintenanceClient().statusMember(url(endpoint)));
+        return result(client.getMaintenanceClient().statusMember(url(endpoint)));
     }
 
     private static boolean leads(ComparedServer endpoint) throws Exception {
@@ -107,43 +103,44 @@ class JetcdAdminIT {
                 return endpoint;
             }
         }
-        throw new AssertionError("none that leads: " + leading + "\n" + cairn.tail());
+        throw new AssertionError("no peer with leading=" + leading + "\n" + cairn.tail());
     }
 
     @Test
-    void shouldTellSizesAndDefragment() throws Exception {
+    void shouldReportSizesAndDefragment() throws Exception {
         for (ComparedServer endpoint : cairn.endpoints()) {
             StatusResponse status = status(endpoint);
             assertTrue(status.getDbSizeInUse() > 0 && status.getDbSizeInUse() <= status.getDbSize());
             assertTrue(status.getRaftAppliedIndex() > 0 && status.getRaftAppliedIndex() <= status.getRaftIndex());
             assertTrue(status.getRaftTerm() > 0);
             assertFalse(status.isLearner());
-            got(client.getMaintenanceClient().defragmentMember(url(endpoint)));
+            result(client.getMaintenanceClient().defragmentMember(url(endpoint)));
         }
-        got(client.getKVClient().put(bytes("defragmented"), bytes("1")));
+        result(client.getKVClient().put(bytes("defragmented"), bytes("1")));
     }
 
     @Test
     void shouldListAndDisarmAlarms() throws Exception {
         Maintenance maintenance = client.getMaintenanceClient();
-        assertEquals(List.of(), got(maintenance.listAlarms()).getAlarms());
+        assertEquals(List.of(), result(maintenance.listAlarms()).getAlarms());
         // jetcd has no call to raise an alarm.
         AlarmRequest raise = AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.ACTIVATE)
                 .setMemberID(7)
                 .setAlarm(AlarmType.NOSPACE)
                 .build();
-        assertEquals(Status.Code.OK, cairn.endpoint(2).answer(raise).code());
-        List<AlarmMember> alarms = got(maintenance.listAlarms()).getAlarms();
+        assertEquals(Status.Code.OK, cairn.endpoint(2).call(raise).code());
+        List<AlarmMember> alarms = result(maintenance.listAlarms()).getAlarms();
         assertEquals(1, alarms.size());
         assertEquals(7, alarms.get(0).getMemberId());
         assertEquals(io.etcd.jetcd.maintenance.AlarmType.NOSPACE, alarms.get(0).getAlarmType());
         awaitErrors(true);
         fails(client.getKVClient().put(bytes("full"), bytes("1")), "etcdserver: mvcc: database space exceeded");
-        assertEquals(1, got(maintenance.alarmDisarm(alarms.get(0))).getAlarms().size());
-        assertEquals(List.of(), got(maintenance.listAlarms()).getAlarms());
+        assertEquals(
+                1, result(maintenance.alarmDisarm(alarms.get(0))).getAlarms().size());
+        assertEquals(List.of(), result(maintenance.listAlarms()).getAlarms());
         awaitErrors(false);
-        got(client.getKVClient().put(bytes("full"), bytes("1")));
+        result(client.getKVClient().put(bytes("full"), bytes("1")));
     }
 
     /** Each peer rejects writes based on its local state. */
@@ -160,7 +157,7 @@ class JetcdAdminIT {
             try (Client one = client(List.of(endpoint))) {
                 Await.passes(() -> assertEquals(
                         count,
-                        got(one.getClusterClient().listMember()).getMembers().size(),
+                        result(one.getClusterClient().listMember()).getMembers().size(),
                         endpoint.name()));
             }
         }
@@ -169,7 +166,7 @@ class JetcdAdminIT {
     @Test
     void shouldStreamASnapshot() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        long size = got(client.getMaintenanceClient().snapshot(out));
+        long size = result(client.getMaintenanceClient().snapshot(out));
         byte[] saved = out.toByteArray();
         assertEquals(size, saved.length);
         int payload = saved.length - SHA_256_BYTES;
@@ -177,12 +174,12 @@ class JetcdAdminIT {
         sha.update(saved, 0, payload);
         assertArrayEquals(sha.digest(), Arrays.copyOfRange(saved, payload, saved.length));
 
-        List<SnapshotResponse> pieces = new ArrayList<>();
+        List<SnapshotResponse> chunks = new ArrayList<>();
         CompletableFuture<List<SnapshotResponse>> all = new CompletableFuture<>();
         client.getMaintenanceClient().snapshot(new StreamObserver<>() {
             @Override
-            public void onNext(SnapshotResponse piece) {
-                pieces.add(piece);
+            public void onNext(SnapshotResponse chunk) {
+                chunks.add(chunk);
             }
 
             @Override
@@ -192,17 +189,18 @@ class JetcdAdminIT {
 
             @Override
             public void onCompleted() {
-                all.complete(pieces);
+                all.complete(chunks);
             }
         });
-        List<SnapshotResponse> came = got(all);
-        assertTrue(came.size() > 1);
-        for (int i = 1; i < came.size() - 1; i++) {
-            SnapshotResponse piece = came.get(i);
-            assertEquals(came.get(i - 1).getRemainingBytes() - piece.getBlob().size(), piece.getRemainingBytes());
+        List<SnapshotResponse> received = result(all);
+        assertTrue(received.size() > 1);
+        for (int i = 1; i < received.size() - 1; i++) {
+            SnapshotResponse chunk = received.get(i);
+            assertEquals(
+                    received.get(i - 1).getRemainingBytes() - chunk.getBlob().size(), chunk.getRemainingBytes());
         }
-        assertEquals(SHA_256_BYTES, came.get(came.size() - 1).getBlob().size());
-        assertEquals(0, came.get(came.size() - 1).getRemainingBytes());
+        assertEquals(SHA_256_BYTES, received.get(received.size() - 1).getBlob().size());
+        assertEquals(0, received.get(received.size() - 1).getRemainingBytes());
     }
 
     @Test
@@ -218,7 +216,7 @@ class JetcdAdminIT {
                 Client toLeader = client(List.of(leader))) {
             fails(toFollower.getMaintenanceClient().moveLeader(successor), "etcdserver: not leader");
             fails(toLeader.getMaintenanceClient().moveLeader(31), "etcdserver: bad leader transferee");
-            assertDoesNotThrow(() -> got(toLeader.getMaintenanceClient().moveLeader(successor)));
+            assertDoesNotThrow(() -> result(toLeader.getMaintenanceClient().moveLeader(successor)));
         }
         assertTrue(leads(follower), cairn::tail);
     }
@@ -227,7 +225,7 @@ class JetcdAdminIT {
     void shouldAddUpdateAndRemoveAMember() throws Exception {
         Cluster cluster = client.getClusterClient();
         List<URI> urls = List.of(URI.create("http://127.0.0.1:1"));
-        Member added = got(cluster.addMember(urls, true)).getMember();
+        Member added = result(cluster.addMember(urls, true)).getMember();
         assertTrue(added.isLearner());
         assertEquals(urls, added.getPeerURIs());
         awaitMembers(4);
@@ -239,13 +237,13 @@ class JetcdAdminIT {
                 cluster.promoteMember(added.getId()),
                 "etcdserver: can only promote a learner member which is in sync with leader");
         List<URI> others = List.of(URI.create("http://127.0.0.1:3"));
-        Member updated = got(cluster.updateMember(added.getId(), others)).getMembers().stream()
+        Member updated = result(cluster.updateMember(added.getId(), others)).getMembers().stream()
                 .filter(m -> m.getId() == added.getId())
                 .findFirst()
                 .orElseThrow();
         assertEquals(others, updated.getPeerURIs());
         assertTrue(updated.isLearner());
-        assertEquals(3, got(cluster.removeMember(added.getId())).getMembers().size());
+        assertEquals(3, result(cluster.removeMember(added.getId())).getMembers().size());
         fails(cluster.removeMember(added.getId()), "etcdserver: member not found");
         fails(cluster.updateMember(added.getId(), urls), "etcdserver: member not found");
         fails(cluster.promoteMember(added.getId()), "etcdserver: member not found");
@@ -253,37 +251,37 @@ class JetcdAdminIT {
     }
 
     @Test
-    void shouldKeepUsersAndRoles() throws Exception {
+    void shouldManageUsersAndRoles() throws Exception {
         Auth auth = client.getAuthClient();
         ByteSequence user = bytes("jane");
         ByteSequence role = bytes("reader");
-        got(auth.userAdd(user, bytes("secret")));
+        result(auth.userAdd(user, bytes("secret")));
         fails(auth.userAdd(user, bytes("secret")), "etcdserver: user name already exists");
-        got(auth.roleAdd(role));
+        result(auth.roleAdd(role));
         fails(auth.roleAdd(role), "etcdserver: role name already exists");
-        got(auth.roleGrantPermission(role, bytes("a"), bytes("c"), Permission.Type.READWRITE));
-        List<Permission> permissions = got(auth.roleGet(role)).getPermissions();
+        result(auth.roleGrantPermission(role, bytes("a"), bytes("c"), Permission.Type.READWRITE));
+        List<Permission> permissions = result(auth.roleGet(role)).getPermissions();
         assertEquals(1, permissions.size());
         assertEquals(Permission.Type.READWRITE, permissions.get(0).getPermType());
         assertEquals(bytes("a"), permissions.get(0).getKey());
         assertEquals(bytes("c"), permissions.get(0).getRangeEnd());
         fails(auth.userGrantRole(user, bytes("none")), "etcdserver: role name not found");
-        got(auth.userGrantRole(user, role));
-        assertEquals(List.of("reader"), got(auth.userGet(user)).getRoles());
-        assertEquals(List.of("jane"), got(auth.userList()).getUsers());
-        assertEquals(List.of("reader"), got(auth.roleList()).getRoles());
-        got(auth.userChangePassword(user, bytes("other")));
-        got(auth.roleRevokePermission(role, bytes("a"), bytes("c")));
+        result(auth.userGrantRole(user, role));
+        assertEquals(List.of("reader"), result(auth.userGet(user)).getRoles());
+        assertEquals(List.of("jane"), result(auth.userList()).getUsers());
+        assertEquals(List.of("reader"), result(auth.roleList()).getRoles());
+        result(auth.userChangePassword(user, bytes("other")));
+        result(auth.roleRevokePermission(role, bytes("a"), bytes("c")));
         fails(
                 auth.roleRevokePermission(role, bytes("a"), bytes("c")),
                 "etcdserver: permission is not granted to the role");
-        assertEquals(List.of(), got(auth.roleGet(role)).getPermissions());
-        got(auth.userRevokeRole(user, role));
+        assertEquals(List.of(), result(auth.roleGet(role)).getPermissions());
+        result(auth.userRevokeRole(user, role));
         fails(auth.userRevokeRole(user, role), "etcdserver: role is not granted to the user");
-        got(auth.roleDelete(role));
-        got(auth.userDelete(user));
+        result(auth.roleDelete(role));
+        result(auth.userDelete(user));
         fails(auth.userGet(user), "etcdserver: user name not found");
-        assertEquals(List.of(), got(auth.userList()).getUsers());
+        assertEquals(List.of(), result(auth.userList()).getUsers());
     }
 
     /** jetcd logs in automatically, and again when its token becomes invalid. */
@@ -292,28 +290,28 @@ class JetcdAdminIT {
         Auth auth = client.getAuthClient();
         ByteSequence root = bytes("root");
         fails(auth.authEnable(), "etcdserver: root user does not exist");
-        got(auth.userAdd(root, bytes("secret")));
-        got(auth.userGrantRole(root, root));
-        got(auth.userAdd(bytes("jane"), bytes("hers")));
-        got(auth.roleAdd(bytes("janes")));
-        got(auth.roleGrantPermission(bytes("janes"), bytes("jane/"), bytes("jane0"), Permission.Type.READWRITE));
-        got(auth.userGrantRole(bytes("jane"), bytes("janes")));
-        got(auth.authEnable());
+        result(auth.userAdd(root, bytes("secret")));
+        result(auth.userGrantRole(root, root));
+        result(auth.userAdd(bytes("jane"), bytes("hers")));
+        result(auth.roleAdd(bytes("janes")));
+        result(auth.roleGrantPermission(bytes("janes"), bytes("jane/"), bytes("jane0"), Permission.Type.READWRITE));
+        result(auth.userGrantRole(bytes("jane"), bytes("janes")));
+        result(auth.authEnable());
         try (Client admin = as("root", "secret");
                 Client jane = as("jane", "hers")) {
-            got(jane.getKVClient().put(bytes("jane/1"), bytes("1")));
+            result(jane.getKVClient().put(bytes("jane/1"), bytes("1")));
             fails(jane.getKVClient().put(bytes("1"), bytes("1")), "etcdserver: permission denied");
-            got(admin.getAuthClient().authDisable());
+            result(admin.getAuthClient().authDisable());
             fails(client.getAuthClient().userGet(bytes("nobody")), "etcdserver: user name not found");
-            got(auth.authEnable());
-            got(jane.getKVClient().put(bytes("jane/1"), bytes("2")));
+            result(auth.authEnable());
+            result(jane.getKVClient().put(bytes("jane/1"), bytes("2")));
         }
         // Disabling authentication invalidates tokens. jetcd renews them for KV requests, but not for user requests.
         try (Client admin = as("root", "secret")) {
-            got(admin.getAuthClient().authDisable());
+            result(admin.getAuthClient().authDisable());
         }
-        got(auth.userDelete(root));
-        got(auth.userDelete(bytes("jane")));
-        got(auth.roleDelete(bytes("janes")));
+        result(auth.userDelete(root));
+        result(auth.userDelete(bytes("jane")));
+        result(auth.roleDelete(bytes("janes")));
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.conformance;
 
+import static io.cairn.testkit.Await.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -60,12 +60,8 @@ class JetcdIT {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 
-    private static <T> T got(CompletableFuture<T> future) throws Exception {
-        return future.get(ComparedServer.CALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    }
-
     private static void fails(CompletableFuture<?> future, String text) {
-        ExecutionException failure = assertThrows(ExecutionException.class, () -> got(future));
+        ExecutionException failure = assertThrows(ExecutionException.class, () -> result(future));
         // jetcd passes some errors through and converts others to its own types.
         assertTrue(String.valueOf(failure.getCause().getMessage()).endsWith(text), failure::toString);
     }
@@ -74,27 +70,28 @@ class JetcdIT {
     void shouldPutGetAndDelete() throws Exception {
         KV kv = client.getKVClient();
         ByteSequence key = bytes("jetcd/put");
-        assertFalse(got(kv.put(key, bytes("1"))).hasPrevKv());
+        assertFalse(result(kv.put(key, bytes("1"))).hasPrevKv());
         PutOption previous = PutOption.builder().withPrevKV().build();
         assertEquals(
-                bytes("1"), got(kv.put(key, bytes("2"), previous)).getPrevKv().getValue());
-        KeyValue found = got(kv.get(key)).getKvs().get(0);
+                bytes("1"),
+                result(kv.put(key, bytes("2"), previous)).getPrevKv().getValue());
+        KeyValue found = result(kv.get(key)).getKvs().get(0);
         assertEquals(bytes("2"), found.getValue());
         assertEquals(2, found.getVersion());
         GetOption before =
                 GetOption.builder().withRevision(found.getModRevision() - 1).build();
-        assertEquals(bytes("1"), got(kv.get(key, before)).getKvs().get(0).getValue());
+        assertEquals(bytes("1"), result(kv.get(key, before)).getKvs().get(0).getValue());
         DeleteOption all = DeleteOption.builder().withPrevKV(true).build();
-        assertEquals(bytes("2"), got(kv.delete(key, all)).getPrevKvs().get(0).getValue());
-        assertEquals(0, got(kv.get(key)).getCount());
-        assertEquals(0, got(kv.delete(key)).getDeleted());
+        assertEquals(bytes("2"), result(kv.delete(key, all)).getPrevKvs().get(0).getValue());
+        assertEquals(0, result(kv.get(key)).getCount());
+        assertEquals(0, result(kv.delete(key)).getDeleted());
     }
 
     @Test
     void shouldSortAndPage() throws Exception {
         KV kv = client.getKVClient();
         for (String value : List.of("2", "3", "1")) {
-            got(kv.put(bytes("jetcd/sort/" + value), bytes("v" + value)));
+            result(kv.put(bytes("jetcd/sort/" + value), bytes("v" + value)));
         }
         GetOption newest = GetOption.builder()
                 .isPrefix(true)
@@ -102,7 +99,7 @@ class JetcdIT {
                 .withSortOrder(GetOption.SortOrder.DESCEND)
                 .withLimit(2)
                 .build();
-        GetResponse response = got(kv.get(bytes("jetcd/sort/"), newest));
+        GetResponse response = result(kv.get(bytes("jetcd/sort/"), newest));
         assertEquals(
                 List.of("v1", "v3"),
                 response.getKvs().stream().map(v -> v.getValue().toString()).toList());
@@ -111,19 +108,19 @@ class JetcdIT {
     }
 
     @Test
-    void shouldCarryOutTransactions() throws Exception {
+    void shouldExecuteTransactions() throws Exception {
         KV kv = client.getKVClient();
         ByteSequence key = bytes("jetcd/txn");
         Cmp absent = new Cmp(key, Cmp.Op.EQUAL, CmpTarget.version(0));
         Op put = Op.put(key, bytes("1"), PutOption.DEFAULT);
         Op get = Op.get(key, GetOption.DEFAULT);
-        TxnResponse created = got(kv.txn().If(absent).Then(put).Else(get).commit());
+        TxnResponse created = result(kv.txn().If(absent).Then(put).Else(get).commit());
         assertTrue(created.isSucceeded());
-        TxnResponse again = got(kv.txn().If(absent).Then(put).Else(get).commit());
+        TxnResponse again = result(kv.txn().If(absent).Then(put).Else(get).commit());
         assertFalse(again.isSucceeded());
         assertEquals(bytes("1"), again.getGetResponses().get(0).getKvs().get(0).getValue());
         Op nested = Op.txn(new Cmp[] {absent}, new Op[] {put}, new Op[] {get});
-        TxnResponse outer = got(kv.txn().Then(nested).commit());
+        TxnResponse outer = result(kv.txn().Then(nested).commit());
         assertEquals(1, outer.getTxnResponses().get(0).getGetResponses().size());
         fails(kv.txn().Then(put, put).commit(), "etcdserver: duplicate key given in txn request");
     }
@@ -131,10 +128,11 @@ class JetcdIT {
     @Test
     void shouldCompact() throws Exception {
         KV kv = client.getKVClient();
-        long first = got(kv.put(bytes("jetcd/compact"), bytes("1"))).getHeader().getRevision();
+        long first =
+                result(kv.put(bytes("jetcd/compact"), bytes("1"))).getHeader().getRevision();
         long second =
-                got(kv.put(bytes("jetcd/compact"), bytes("2"))).getHeader().getRevision();
-        got(kv.compact(second));
+                result(kv.put(bytes("jetcd/compact"), bytes("2"))).getHeader().getRevision();
+        result(kv.compact(second));
         GetOption gone = GetOption.builder().withRevision(first).build();
         fails(kv.get(bytes("jetcd/compact"), gone), "etcdserver: mvcc: required revision has been compacted");
         fails(kv.compact(second), "etcdserver: mvcc: required revision has been compacted");
@@ -142,15 +140,15 @@ class JetcdIT {
     }
 
     @Test
-    void shouldTellTheStatusOfEveryPeer() throws Exception {
-        Await.passes(this::tellTheStatusOfEveryPeer);
+    void shouldReportTheStatusOfEveryPeer() throws Exception {
+        Await.passes(this::checkTheStatusOfEveryPeer);
     }
 
-    private void tellTheStatusOfEveryPeer() throws Exception {
+    private void checkTheStatusOfEveryPeer() throws Exception {
         Set<Long> members = new HashSet<>();
         Set<Long> leaders = new HashSet<>();
         for (String url : urls()) {
-            StatusResponse status = got(client.getMaintenanceClient().statusMember(url));
+            StatusResponse status = result(client.getMaintenanceClient().statusMember(url));
             assertTrue(status.getDbSize() > 0);
             assertTrue(status.getRaftIndex() > 0);
             assertFalse(status.getVersion().isEmpty());
@@ -163,14 +161,14 @@ class JetcdIT {
     }
 
     @Test
-    void shouldHashAlikeOnEveryPeer() throws Exception {
-        long revision = got(client.getKVClient().put(bytes("jetcd/hash"), bytes("1")))
+    void shouldReturnEqualHashesOnEveryPeer() throws Exception {
+        long revision = result(client.getKVClient().put(bytes("jetcd/hash"), bytes("1")))
                 .getHeader()
                 .getRevision();
         Set<Integer> hashes = new HashSet<>();
         for (ComparedServer peer : cairn.endpoints()) {
-            peer.awaitAnswer(cairn::tail);
-            hashes.add(got(client.getMaintenanceClient().hashKV("http://" + peer.address(), revision))
+            peer.awaitReady(cairn::tail);
+            hashes.add(result(client.getMaintenanceClient().hashKV("http://" + peer.address(), revision))
                     .getHash());
         }
         assertEquals(1, hashes.size());
@@ -182,7 +180,7 @@ class JetcdIT {
     }
 
     private void listMembers() throws Exception {
-        var members = got(client.getClusterClient().listMember()).getMembers();
+        var members = result(client.getClusterClient().listMember()).getMembers();
         assertEquals(
                 Set.of("n1", "n2", "n3"),
                 Set.copyOf(members.stream().map(m -> m.getName()).toList()));
@@ -193,9 +191,9 @@ class JetcdIT {
     void shouldWorkInANamespace() throws Exception {
         try (Client inside =
                 Client.builder().endpoints(urls()).namespace(bytes("space/")).build()) {
-            got(inside.getKVClient().put(bytes("k"), bytes("1")));
-            assertEquals(1, got(client.getKVClient().get(bytes("space/k"))).getCount());
-            assertEquals(1, got(inside.getKVClient().get(bytes("k"))).getCount());
+            result(inside.getKVClient().put(bytes("k"), bytes("1")));
+            assertEquals(1, result(client.getKVClient().get(bytes("space/k"))).getCount());
+            assertEquals(1, result(inside.getKVClient().get(bytes("k"))).getCount());
         }
     }
 }

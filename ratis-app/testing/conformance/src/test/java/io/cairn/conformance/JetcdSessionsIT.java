@@ -1,10 +1,12 @@
 package io.cairn.conformance;
 
+import static io.cairn.testkit.Await.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.testkit.Await;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Election;
@@ -24,6 +26,7 @@ import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.stub.StreamObserver;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** jetcd's stream-based features against three Cairn peers: watches, leases, locks and elections. */
 class JetcdSessionsIT {
-    private static final long WITHIN_SECONDS = 120;
 
     /** Longer than a loaded machine stalls between two keep-alives. */
     private static final long LEASE_SECONDS = 9;
@@ -72,36 +74,29 @@ class JetcdSessionsIT {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 
-    private static <T> T got(CompletableFuture<T> future) throws Exception {
-        return future.get(WITHIN_SECONDS, TimeUnit.SECONDS);
-    }
-
     private static <T> T next(BlockingQueue<T> queue, String what) throws InterruptedException {
-        T next = queue.poll(WITHIN_SECONDS, TimeUnit.SECONDS);
-        assertNotNull(next, () -> "nothing came: " + what + "\n" + cairn.tail());
+        T next = queue.poll(Await.LONG.toSeconds(), TimeUnit.SECONDS);
+        assertNotNull(next, () -> "not received: " + what + "\n" + cairn.tail());
         return next;
     }
 
     /** Retries a put while a peer is down. The value identifies the put. */
-    private static void putSomehow(ByteSequence key, String value) throws Exception {
-        Exception last = null;
-        for (int i = 0; i < 20; i++) {
+    private static void putWithRetries(ByteSequence key, String value) {
+        Await.until("a peer accepts the put of " + value, () -> {
             try {
                 client.getKVClient().put(key, bytes(value)).get(10, TimeUnit.SECONDS);
-                return;
+                return true;
             } catch (ExecutionException | TimeoutException unreachable) {
-                last = unreachable;
-                TimeUnit.MILLISECONDS.sleep(250);
+                return false;
             }
-        }
-        throw new AssertionError("no peer took the put", last);
+        });
     }
 
     @Test
     void shouldWatch() throws Exception {
         KV kv = client.getKVClient();
         BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
-        long first = got(kv.put(bytes("watch/a"), bytes("1"))).getHeader().getRevision();
+        long first = result(kv.put(bytes("watch/a"), bytes("1"))).getHeader().getRevision();
         WatchOption option = WatchOption.builder()
                 .isPrefix(true)
                 .withRevision(first)
@@ -111,9 +106,9 @@ class JetcdSessionsIT {
                 .watch(bytes("watch/"), option, response -> events.addAll(response.getEvents()))) {
             assertFalse(watcher.isClosed());
             assertEquals(bytes("1"), next(events, "of the past").getKeyValue().getValue());
-            got(kv.put(bytes("watch/a"), bytes("2")));
+            result(kv.put(bytes("watch/a"), bytes("2")));
             assertEquals(bytes("1"), next(events, "live").getPrevKV().getValue());
-            got(kv.delete(bytes("watch/a")));
+            result(kv.delete(bytes("watch/a")));
             WatchEvent deleted = next(events, "deletion");
             assertEquals(WatchEvent.EventType.DELETE, deleted.getEventType());
             assertEquals(bytes("2"), deleted.getPrevKV().getValue());
@@ -121,13 +116,13 @@ class JetcdSessionsIT {
     }
 
     @Test
-    void shouldSayThatAWatchBeginsInWhatWasCompacted() throws Exception {
+    void shouldFailAWatchAtACompactedRevision() throws Exception {
         KV kv = client.getKVClient();
-        long first = got(kv.put(bytes("compacted"), bytes("1"))).getHeader().getRevision();
-        long second = got(kv.put(bytes("compacted"), bytes("2"))).getHeader().getRevision();
-        got(kv.compact(second));
+        long first = result(kv.put(bytes("compacted"), bytes("1"))).getHeader().getRevision();
+        long second = result(kv.put(bytes("compacted"), bytes("2"))).getHeader().getRevision();
+        result(kv.compact(second));
         // Ensures that every peer has applied it.
-        cairn.endpoints().forEach(e -> e.awaitAnswer(cairn::tail));
+        cairn.endpoints().forEach(e -> e.awaitReady(cairn::tail));
         BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
         WatchOption option = WatchOption.builder().withRevision(first).build();
         try (Watch.Watcher watcher =
@@ -144,7 +139,7 @@ class JetcdSessionsIT {
     void shouldResumeAWatchThroughTheLossOfEachPeer() throws Exception {
         ByteSequence key = bytes("resume");
         // jetcd creates a watch in the background, so one "from now" could miss the first put.
-        long next = got(client.getKVClient().get(key)).getHeader().getRevision() + 1;
+        long next = result(client.getKVClient().get(key)).getHeader().getRevision() + 1;
         BlockingQueue<String> values = new LinkedBlockingQueue<>();
         try (Watch.Watcher watcher = client.getWatchClient()
                 .watch(
@@ -154,20 +149,20 @@ class JetcdSessionsIT {
                                 .forEach(e ->
                                         values.add(e.getKeyValue().getValue().toString())))) {
             assertFalse(watcher.isClosed());
-            putSomehow(key, "before");
+            putWithRetries(key, "before");
             String last = "before";
             assertEquals(last, next(values, "before any loss"));
             for (int peer = 1; peer <= 3; peer++) {
                 cairn.kill(peer);
-                putSomehow(key, "without n" + peer);
+                putWithRetries(key, "without n" + peer);
                 // A retried put may have been applied twice.
                 do {
                     last = next(values, "without n" + peer);
                 } while (!last.equals("without n" + peer));
                 cairn.restart(peer);
-                cairn.endpoint(peer).awaitAnswer(cairn::tail);
+                cairn.endpoint(peer).awaitReady(cairn::tail);
             }
-            putSomehow(key, "after");
+            putWithRetries(key, "after");
             do {
                 last = next(values, "after all");
             } while (last.equals("without n3"));
@@ -176,10 +171,10 @@ class JetcdSessionsIT {
     }
 
     @Test
-    void shouldKeepALeaseAliveAndLetItEnd() throws Exception {
+    void shouldKeepALeaseAliveAndLetItExpire() throws Exception {
         Lease leases = client.getLeaseClient();
-        long id = got(leases.grant(LEASE_SECONDS)).getID();
-        long written = got(client.getKVClient()
+        long id = result(leases.grant(LEASE_SECONDS)).getID();
+        long written = result(client.getKVClient()
                         .put(
                                 bytes("leased"),
                                 bytes("1"),
@@ -203,7 +198,7 @@ class JetcdSessionsIT {
             for (int i = 0; i < BEATS; i++) {
                 assertEquals(LEASE_SECONDS, next(beats, "keep-alive " + i).getTTL());
             }
-            var left = got(leases.timeToLive(
+            var left = result(leases.timeToLive(
                     id, LeaseOption.builder().withAttachedKeys().build()));
             assertEquals(List.of(bytes("leased")), left.getKeys());
             assertEquals(LEASE_SECONDS, left.getGrantedTTL());
@@ -217,38 +212,38 @@ class JetcdSessionsIT {
             assertNotNull(watcher);
             assertEquals(WatchEvent.EventType.DELETE, next(events, "its end").getEventType());
         }
-        assertEquals(-1, got(leases.timeToLive(id, LeaseOption.DEFAULT)).getTTL());
+        assertEquals(-1, result(leases.timeToLive(id, LeaseOption.DEFAULT)).getTTL());
     }
 
     @Test
     void shouldLockOneAfterTheOther() throws Exception {
-        long first = got(client.getLeaseClient().grant(600)).getID();
-        long second = got(client.getLeaseClient().grant(600)).getID();
-        LockResponse held = got(client.getLockClient().lock(bytes("lock"), first));
+        long first = result(client.getLeaseClient().grant(600)).getID();
+        long second = result(client.getLeaseClient().grant(600)).getID();
+        LockResponse held = result(client.getLockClient().lock(bytes("lock"), first));
         assertEquals("lock/" + Long.toHexString(first), held.getKey().toString());
         CompletableFuture<LockResponse> waiting = client.getLockClient().lock(bytes("lock"), second);
-        TimeUnit.MILLISECONDS.sleep(300);
-        assertFalse(waiting.isDone());
-        got(client.getLockClient().unlock(held.getKey()));
-        assertEquals("lock/" + Long.toHexString(second), got(waiting).getKey().toString());
-        got(client.getLockClient().unlock(got(waiting).getKey()));
+        Await.holds("the second call is blocked", Duration.ofMillis(300), () -> !waiting.isDone());
+        result(client.getLockClient().unlock(held.getKey()));
+        assertEquals(
+                "lock/" + Long.toHexString(second), result(waiting).getKey().toString());
+        result(client.getLockClient().unlock(result(waiting).getKey()));
     }
 
     @Test
     void shouldElectOneAfterTheOther() throws Exception {
         Election election = client.getElectionClient();
         ByteSequence name = bytes("election");
-        long first = got(client.getLeaseClient().grant(600)).getID();
-        long second = got(client.getLeaseClient().grant(600)).getID();
-        CampaignResponse leads = got(election.campaign(name, first, bytes("first")));
+        long first = result(client.getLeaseClient().grant(600)).getID();
+        long second = result(client.getLeaseClient().grant(600)).getID();
+        CampaignResponse leads = result(election.campaign(name, first, bytes("first")));
         CompletableFuture<CampaignResponse> waiting = election.campaign(name, second, bytes("second"));
-        assertEquals(bytes("first"), got(election.leader(name)).getKv().getValue());
-        got(election.proclaim(leads.getLeader(), bytes("first again")));
-        assertEquals(bytes("first again"), got(election.leader(name)).getKv().getValue());
+        assertEquals(bytes("first"), result(election.leader(name)).getKv().getValue());
+        result(election.proclaim(leads.getLeader(), bytes("first again")));
+        assertEquals(bytes("first again"), result(election.leader(name)).getKv().getValue());
         assertFalse(waiting.isDone());
-        got(election.resign(leads.getLeader()));
-        assertEquals(name, got(waiting).getLeader().getName());
-        assertEquals(bytes("second"), got(election.leader(name)).getKv().getValue());
-        got(election.resign(got(waiting).getLeader()));
+        result(election.resign(leads.getLeader()));
+        assertEquals(name, result(waiting).getLeader().getName());
+        assertEquals(bytes("second"), result(election.leader(name)).getKv().getValue());
+        result(election.resign(result(waiting).getLeader()));
     }
 }

@@ -79,18 +79,18 @@ class KeepAliveIT {
     }
 
     private static void grant(ComparedServer endpoint) {
-        Answer answer = endpoint.answer(
+        RpcResult result = endpoint.call(
                 LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(500).build());
-        assertEquals(Code.OK, answer.code(), answer::toString);
+        assertEquals(Code.OK, result.code(), result::toString);
     }
 
     private static void revoke(ComparedServer endpoint) {
-        endpoint.answer(LeaseRevokeRequest.newBuilder().setID(LEASE).build());
+        endpoint.call(LeaseRevokeRequest.newBuilder().setID(LEASE).build());
     }
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldAnswerEachInOrder(String server) throws Exception {
+    void shouldRespondToEachKeepAliveInOrder(String server) throws Exception {
         ComparedServer endpoint = servers.endpoint(server);
         grant(endpoint);
         List<LeaseKeepAliveResponse> responses = keepAlive(endpoint, List.of(LEASE, 4711L, LEASE, 0L, -1L));
@@ -108,7 +108,7 @@ class KeepAliveIT {
     /** Floods the stream with unknown leases. It must stay open, as must other clients' streams. */
     @ParameterizedTest
     @MethodSource("both")
-    void shouldBearAStormOfUnknownLeases(String server) throws Exception {
+    void shouldKeepTheStreamOpenUnderAFloodOfUnknownLeases(String server) throws Exception {
         ComparedServer endpoint = servers.endpoint(server);
         grant(endpoint);
         List<Long> leases = new ArrayList<>();

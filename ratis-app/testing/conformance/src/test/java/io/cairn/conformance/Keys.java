@@ -11,10 +11,10 @@ final class Keys {
 
     private static final List<ByteString> ALL = all();
 
-    private final Dice dice;
+    private final SeededRandom random;
 
-    Keys(Dice dice) {
-        this.dice = dice;
+    Keys(SeededRandom random) {
+        this.random = random;
     }
 
     private static List<ByteString> all() {
@@ -42,17 +42,17 @@ final class Keys {
     }
 
     ByteString any() {
-        return dice.one(ALL);
+        return random.one(ALL);
     }
 
     /** A key as a client might send it: occasionally empty. */
     ByteString given() {
-        return dice.mille(5) ? ByteString.EMPTY : any();
+        return random.perMille(5) ? ByteString.EMPTY : any();
     }
 
     /** A range end for the key, in any of the possible forms. */
     ByteString end(ByteString key) {
-        return switch (dice.below(8)) {
+        return switch (random.below(8)) {
             case 0, 1 -> ByteString.EMPTY;
             case 2 -> ZERO;
             case 3 -> prefixEnd(key);
@@ -72,11 +72,11 @@ final class Keys {
     }
 
     ByteString value() {
-        return switch (dice.below(12)) {
+        return switch (random.below(12)) {
             case 0 -> ByteString.EMPTY;
-            case 1 -> bytes("long ".repeat(1 + dice.below(60)));
+            case 1 -> bytes("long ".repeat(1 + random.below(60)));
             case 2 -> bytes("\u00ff\u0000");
-            default -> bytes("v" + dice.below(9));
+            default -> bytes("v" + random.below(9));
         };
     }
 }

@@ -47,7 +47,7 @@ class KubernetesFaultsIT {
     @ParameterizedTest(name = "peer {0}")
     @ValueSource(ints = {1, 2, 3})
     @Tag("slow") // On each push: JetcdSessionsIT
-    void shouldGoOnElsewhereWhenThePeerIsKilled(int killed) {
+    void shouldResumeOnAnotherPeerWhenThePeerIsKilled(int killed) {
         ComparedServer first = cairn.endpoint(killed);
         List<ComparedServer> others =
                 cairn.endpoints().stream().filter(e -> e != first).toList();
@@ -68,7 +68,7 @@ class KubernetesFaultsIT {
 
             ComparedServer elsewhere = apiserver.next();
             // If the leader was killed, a new one must be elected before a watch can require a leader.
-            elsewhere.awaitAnswer(cairn::tail);
+            elsewhere.awaitReady(cairn::tail);
             try (ObservedWatch after = ObservedWatch.requiringLeader(elsewhere)) {
                 after.create(watch(prefix, resumeAt(before.responses())));
                 after.awaitEvents(0, SOME);
@@ -89,11 +89,11 @@ class KubernetesFaultsIT {
                             .map(e -> e.getKv().getModRevision())
                             .toList());
             System.out.println("peer " + killed + " killed: " + events.size() + " events of " + writer.size()
-                    + " writes, " + unknown.size() + " of these without an answer");
+                    + " writes, " + unknown.size() + " of these without a response");
         } finally {
             cairn.kill(killed);
             cairn.restart(killed);
-            first.awaitAnswer(cairn::tail);
+            first.awaitReady(cairn::tail);
         }
     }
 
@@ -118,11 +118,11 @@ class KubernetesFaultsIT {
         Apiserver apiserver = new Apiserver(List.of(left));
         long listed = apiserver.listed("lost/");
         try (ObservedWatch requiring = ObservedWatch.requiringLeader(left);
-                ObservedWatch patient = new ObservedWatch(left)) {
+                ObservedWatch plain = new ObservedWatch(left)) {
             requiring.create(watch("lost/", listed + 1));
-            patient.create(watch("lost/", listed + 1));
+            plain.create(watch("lost/", listed + 1));
             requiring.await(0, "created", WatchResponse::getCreated);
-            patient.await(0, "created", WatchResponse::getCreated);
+            plain.await(0, "created", WatchResponse::getCreated);
             try {
                 cairn.kill(1);
                 cairn.kill(2);
@@ -134,16 +134,16 @@ class KubernetesFaultsIT {
                     cairn.kill(peer);
                     cairn.restart(peer);
                 }
-                cairn.endpoints().forEach(e -> e.awaitAnswer(cairn::tail));
+                cairn.endpoints().forEach(e -> e.awaitReady(cairn::tail));
             }
             apiserver.written(write(key("lost/a"), 0, OBJECT));
-            List<Event> events = patient.awaitEvents(0, 1);
+            List<Event> events = plain.awaitEvents(0, 1);
             assertEquals(key("lost/a"), events.get(0).getKv().getKey());
             try (ObservedWatch again = ObservedWatch.requiringLeader(left)) {
                 again.create(watch("lost/", listed + 1));
                 assertEquals(events, again.awaitEvents(0, 1));
             }
-            assertTrue(patient.responses().stream().noneMatch(WatchResponse::getCanceled));
+            assertTrue(plain.responses().stream().noneMatch(WatchResponse::getCanceled));
         }
     }
 }

@@ -80,11 +80,11 @@ class KubernetesKvIT {
     /** A resource version is the revision of one write: two objects that share one break every watcher. */
     @Test
     void shouldGiveEveryWriteARevisionOfItsOwn() {
-        List<CompletableFuture<Answer>> writes = IntStream.range(0, 600)
-                .mapToObj(i -> cairn.endpoint(1 + i % 3).ask(write(key("unique/" + i), 0, OBJECT)))
+        List<CompletableFuture<RpcResult>> writes = IntStream.range(0, 600)
+                .mapToObj(i -> cairn.endpoint(1 + i % 3).callAsync(write(key("unique/" + i), 0, OBJECT)))
                 .toList();
         Set<Long> revisions = new TreeSet<>();
-        for (CompletableFuture<Answer> write : writes) {
+        for (CompletableFuture<RpcResult> write : writes) {
             revisions.add(((TxnResponse) write.join().message()).getHeader().getRevision());
         }
         assertEquals(600, revisions.size());
@@ -115,7 +115,7 @@ class KubernetesKvIT {
             apiserver.txn(write(key("list/" + (40 + keys.size())), 0, OBJECT));
             ByteString after = page.getKvs(page.getKvsCount() - 1).getKey().concat(Keys.ZERO);
             page = apiserver.range(prefix("list/").setKey(after).setLimit(10).setRevision(revision));
-            assertTrue(page.getHeader().getRevision() > revision, "the header tells the newest revision");
+            assertTrue(page.getHeader().getRevision() > revision, "the header has the newest revision");
         }
         assertEquals(25, keys.size());
         assertEquals(keys.stream().sorted(Comparator.naturalOrder()).toList(), keys);
@@ -148,22 +148,22 @@ class KubernetesKvIT {
         long at = won.getHeader().getRevision();
         CompactionRequest compact =
                 CompactionRequest.newBuilder().setRevision(at).build();
-        assertEquals(Code.OK, apiserver.next().answer(compact).code());
-        Answer again = apiserver.next().answer(compact);
+        assertEquals(Code.OK, apiserver.next().call(compact).code());
+        RpcResult again = apiserver.next().call(compact);
         assertTrue(again.isError(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"));
-        Answer expired =
-                apiserver.next().answer(prefix("compact/").setRevision(at - 1).build());
+        RpcResult expired =
+                apiserver.next().call(prefix("compact/").setRevision(at - 1).build());
         assertTrue(expired.isError(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"));
         assertEquals(1, apiserver.range(prefix("compact/").setRevision(at)).getKvsCount());
     }
 
     /** The apiserver requests watch progress only from servers whose version it can parse and trusts. */
     @Test
-    void shouldTellAVersionThatIsTrusted() {
+    void shouldReportAVersionThatTheApiserverTrusts() {
         StatusResponse status = (StatusResponse)
-                apiserver.next().answer(StatusRequest.getDefaultInstance()).message();
+                apiserver.next().call(StatusRequest.getDefaultInstance()).message();
         assertTrue(status.getVersion().matches("3\\.([6-9]|\\d\\d)\\.\\d+"), status::getVersion);
         assertTrue(status.getDbSize() > 0);
-        assertEquals(Code.OK, apiserver.next().answer(prefix("health").build()).code());
+        assertEquals(Code.OK, apiserver.next().call(prefix("health").build()).code());
     }
 }

@@ -139,8 +139,8 @@ class KubernetesWatchIT {
             for (int i = 0; i < kinds; i++) {
                 stream.create(watch("many/" + i + "/", listed + 1));
             }
-            List<CompletableFuture<Answer>> writes = IntStream.range(0, 2 * kinds)
-                    .mapToObj(i -> apiserver.next().ask(write(key("many/" + i % kinds + "/" + i), 0, OBJECT)))
+            List<CompletableFuture<RpcResult>> writes = IntStream.range(0, 2 * kinds)
+                    .mapToObj(i -> apiserver.next().callAsync(write(key("many/" + i % kinds + "/" + i), 0, OBJECT)))
                     .toList();
             writes.forEach(w -> assertTrue(outcome(w.join()).getSucceeded()));
             stream.awaitBookmark(apiserver.listed("many/"));
@@ -160,7 +160,7 @@ class KubernetesWatchIT {
     /** The apiserver can serve consistent reads from its cache because no older event follows a progress response. */
     @ParameterizedTest
     @MethodSource("both")
-    void shouldTellWhenItIsAsFarAsALinearizableRead(String server) {
+    void shouldReportProgressUpToTheRevisionOfALinearizableRead(String server) {
         Apiserver apiserver = apiserver(server);
         try (ObservedWatch stream = stream(server)) {
             long listed = apiserver.listed("progress/");
@@ -188,7 +188,7 @@ class KubernetesWatchIT {
     /** The apiserver responds with 410 Gone, and the watcher relists. */
     @ParameterizedTest
     @MethodSource("both")
-    void shouldSendBackToTheListWhoComesTooLate(String server) {
+    void shouldForceARelistWhenTheStartRevisionIsCompacted(String server) {
         Apiserver apiserver = apiserver(server);
         long first = apiserver.written(write(key("late/a"), 0, OBJECT));
         long second = apiserver.written(write(key("late/a"), first, OBJECT));
@@ -198,7 +198,7 @@ class KubernetesWatchIT {
             stream.awaitEvents(0, 2);
             CompactionRequest compact =
                     CompactionRequest.newBuilder().setRevision(third).build();
-            assertEquals(Code.OK, servers.endpoint(server).answer(compact).code());
+            assertEquals(Code.OK, servers.endpoint(server).call(compact).code());
 
             stream.create(watch("late/", first + 1));
             WatchResponse end = stream.await(0, "compacted", r -> r.getWatchId() == 1 && r.getCanceled());
@@ -207,7 +207,8 @@ class KubernetesWatchIT {
             assertEquals(0, end.getHeader().getRevision());
             assertEquals(List.of(), stream.events(1));
             for (ComparedServer endpoint : servers.endpoints(server)) {
-                Answer page = endpoint.answer(prefix("late/").setRevision(first).build());
+                RpcResult page =
+                        endpoint.call(prefix("late/").setRevision(first).build());
                 assertTrue(page.isError(Code.OUT_OF_RANGE, COMPACTED), page::toString);
             }
 
@@ -237,8 +238,8 @@ class KubernetesWatchIT {
         for (int round = 0; round < 50; round++) {
             ByteString one = bytes("one " + round);
             ByteString two = bytes("two " + round);
-            CompletableFuture<Answer> first = apiserver.next().ask(write(key, version, one));
-            CompletableFuture<Answer> second = apiserver.next().ask(write(key, version, two));
+            CompletableFuture<RpcResult> first = apiserver.next().callAsync(write(key, version, one));
+            CompletableFuture<RpcResult> second = apiserver.next().callAsync(write(key, version, two));
             TxnResponse a = outcome(first.join());
             TxnResponse b = outcome(second.join());
             assertNotEquals(a.getSucceeded(), b.getSucceeded(), "one wins");
@@ -269,46 +270,46 @@ class KubernetesWatchIT {
     void shouldLetOneOfManyCompact(String server) {
         Apiserver apiserver = apiserver(server);
         apiserver.written(write(key("compact/a"), 0, OBJECT));
-        List<CompactionTurn> turns = IntStream.range(0, 3)
-                .mapToObj(i -> new CompactionTurn(apiserver.next()))
+        List<ApiserverCompactor> compactors = IntStream.range(0, 3)
+                .mapToObj(i -> new ApiserverCompactor(apiserver.next()))
                 .toList();
         try (ObservedWatch stream = stream(server)) {
-            stream.create(CompactionTurn.watch());
+            stream.create(ApiserverCompactor.watch());
             stream.create(watch("compact/", apiserver.listed("compact/") + 1));
             stream.await(0, "created", r -> r.getCreated() && r.getWatchId() == 1);
-            List<Long> told = new ArrayList<>();
+            List<Long> received = new ArrayList<>();
             for (int round = 1; round <= 4; round++) {
                 long now = apiserver.written(write(key("compact/" + round), 0, OBJECT));
-                List<CompletableFuture<Answer>> claims =
-                        turns.stream().map(t -> t.claim(now)).toList();
+                List<CompletableFuture<RpcResult>> proposals =
+                        compactors.stream().map(t -> t.propose(now)).toList();
                 int winners = 0;
-                for (int i = 0; i < turns.size(); i++) {
-                    winners += turns.get(i).end(outcome(claims.get(i).join())) ? 1 : 0;
+                for (int i = 0; i < compactors.size(); i++) {
+                    winners += compactors.get(i).end(outcome(proposals.get(i).join())) ? 1 : 0;
                 }
                 assertEquals(1, winners, "of round " + round);
-                told.add(now);
+                received.add(now);
                 // A compaction may remove events that a watch has not delivered yet.
                 stream.awaitEvents(0, round);
                 stream.awaitEvents(1, round);
             }
             List<Event> rounds = stream.awaitEvents(0, 4);
             assertEquals(
-                    told,
+                    received,
                     rounds.stream()
                             .map(e -> Long.valueOf(e.getKv().getValue().toStringUtf8()))
                             .toList());
             assertEquals(
                     List.of(1L, 2L, 3L, 4L),
                     rounds.stream().map(e -> e.getKv().getVersion()).toList());
-            long compacted = told.get(2);
+            long compacted = received.get(2);
             assertEquals(
                     4,
                     apiserver.range(prefix("compact/").setRevision(compacted)).getCount());
-            Answer before = apiserver
+            RpcResult before = apiserver
                     .next()
-                    .answer(prefix("compact/").setRevision(compacted - 1).build());
+                    .call(prefix("compact/").setRevision(compacted - 1).build());
             assertTrue(before.isError(Code.OUT_OF_RANGE, COMPACTED), before::toString);
-            assertEquals(told, revisions(stream.awaitEvents(1, 4)));
+            assertEquals(received, revisions(stream.awaitEvents(1, 4)));
         }
     }
 
@@ -317,25 +318,25 @@ class KubernetesWatchIT {
     @MethodSource("both")
     void shouldDeleteAllThatShareALease(String server) {
         Apiserver apiserver = apiserver(server);
-        long asked = System.nanoTime();
-        Answer granted = apiserver
+        long requested = System.nanoTime();
+        RpcResult granted = apiserver
                 .next()
-                .answer(LeaseGrantRequest.newBuilder()
+                .call(LeaseGrantRequest.newBuilder()
                         .setTTL(LEASE_TTL.toSeconds())
                         .build());
         assertEquals(Code.OK, granted.code(), granted::toString);
         long lease = ((LeaseGrantResponse) granted.message()).getID();
         List<ByteString> keys =
                 IntStream.range(100, 140).mapToObj(i -> key("events/" + i)).toList();
-        List<CompletableFuture<Answer>> writes = keys.stream()
-                .map(k -> apiserver.next().ask(write(k, 0, OBJECT, lease)))
+        List<CompletableFuture<RpcResult>> writes = keys.stream()
+                .map(k -> apiserver.next().callAsync(write(k, 0, OBJECT, lease)))
                 .toList();
         writes.forEach(w -> assertTrue(outcome(w.join()).getSucceeded()));
         long listed = apiserver.listed("events/");
         try (ObservedWatch stream = stream(server)) {
             stream.create(watch("events/", listed + 1));
             List<Event> events = stream.awaitEvents(0, keys.size());
-            assertTrue(System.nanoTime() - asked >= LEASE_TTL.toNanos(), "before its time");
+            assertTrue(System.nanoTime() - requested >= LEASE_TTL.toNanos(), "expired early");
             assertEquals(keys, events.stream().map(e -> e.getKv().getKey()).toList());
             assertTrue(
                     events.stream()
@@ -349,9 +350,9 @@ class KubernetesWatchIT {
                 assertEquals(0, left.getCount());
                 assertEquals(listed + 1, left.getHeader().getRevision());
             }
-            Answer ended = apiserver
+            RpcResult ended = apiserver
                     .next()
-                    .answer(LeaseTimeToLiveRequest.newBuilder().setID(lease).build());
+                    .call(LeaseTimeToLiveRequest.newBuilder().setID(lease).build());
             assertEquals(-1, ((LeaseTimeToLiveResponse) ended.message()).getTTL(), ended::toString);
             WatchRules.check(stream.responses());
         }

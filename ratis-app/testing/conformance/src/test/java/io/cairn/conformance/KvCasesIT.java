@@ -8,7 +8,7 @@ import com.google.protobuf.Message;
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.DeleteRangeRequest;
 import io.cairn.conformance.CaseFile.Case;
-import io.cairn.conformance.Pair.Exchange;
+import io.cairn.conformance.ServerPair.Exchange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,14 +44,14 @@ class KvCasesIT {
 
     private static EtcdMember etcd;
     private static CairnPeers cairn;
-    private static Pair pair;
+    private static ServerPair pair;
     private static long compacted;
 
     @BeforeAll
     static void start() {
         etcd = new EtcdMember(directory);
         cairn = new CairnPeers(1, directory);
-        pair = new Pair(etcd.endpoint());
+        pair = new ServerPair(etcd.endpoint());
     }
 
     @AfterAll
@@ -61,7 +61,7 @@ class KvCasesIT {
         System.out.println("KV cases: " + pair.exchanges() + " exchanges; differences allowed: " + pair.allowed());
         List<String> unseen =
                 ERRORS.stream().filter(e -> !pair.errors().contains(e)).toList();
-        assertEquals(List.of(), unseen, "errors that no case brought about");
+        assertEquals(List.of(), unseen, "errors that no case triggered");
     }
 
     static Stream<Case> cases() {
@@ -71,7 +71,7 @@ class KvCasesIT {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void shouldAnswerAsEtcd(Case tested) {
+    void shouldRespondLikeEtcd(Case tested) {
         alike(DeleteRangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build());
         long start = pair.revision();
         List<Exchange> different = new ArrayList<>();

@@ -11,7 +11,7 @@ import io.cairn.api.etcd.LeaseLeasesRequest;
 import io.cairn.api.etcd.LeaseTimeToLiveRequest;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
-import io.cairn.conformance.Pair.Exchange;
+import io.cairn.conformance.ServerPair.Exchange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,21 +42,21 @@ class LeaseExpiryIT {
 
     @Test
     @Tag("slow") // On each push: LeaseTest, KubernetesWatchIT
-    void shouldEndWhatEtcdEnds(@TempDir Path directory) {
-        Dice dice = new Dice(Dice.seed("LeaseExpiryIT"));
+    void shouldExpireTheSameKeysAsEtcd(@TempDir Path directory) {
+        SeededRandom random = new SeededRandom(SeededRandom.seed("LeaseExpiryIT"));
         try (EtcdMember etcd = new EtcdMember(directory);
                 CairnPeers cairn = new CairnPeers(3, directory)) {
-            Pair pair = new Pair(etcd.endpoint());
-            RandomRun run = new RandomRun(pair, cairn.endpoints(), dice);
-            LeaseRequests requests = new LeaseRequests(dice);
+            ServerPair pair = new ServerPair(etcd.endpoint());
+            RandomRun run = new RandomRun(pair, cairn.endpoints(), random);
+            LeaseRequests requests = new LeaseRequests(random);
             List<ComparedServer> servers = Stream.concat(Stream.of(etcd.endpoint()), cairn.endpoints().stream())
                     .toList();
             // No expiring lease exists yet: these writes measure the machine's speed.
-            LeaseRequests.STAYING.forEach(id -> run.exchange(grant(id, 100_000 + id)));
+            LeaseRequests.LONG_LIVED.forEach(id -> run.exchange(grant(id, 100_000 + id)));
             Duration pace = write(run, requests);
             long ttl = TTL_MIN_SECONDS + TTL_FACTOR * (pace.toMillis() / 1000 + 1);
-            for (long id : LeaseRequests.ENDING) {
-                run.exchange(grant(id, ttl + dice.below(TTL_SPREAD_SECONDS)));
+            for (long id : LeaseRequests.EXPIRING) {
+                run.exchange(grant(id, ttl + random.below(TTL_SPREAD_SECONDS)));
             }
             write(run, requests);
             ending(pair, cairn.endpoint(1), servers);
@@ -80,22 +80,22 @@ class LeaseExpiryIT {
     }
 
     /** Waits for all expiries, then compares the events that each server sent its watchers. */
-    private static void ending(Pair pair, ComparedServer peer, List<ComparedServer> servers) {
+    private static void ending(ServerPair pair, ComparedServer peer, List<ComparedServer> servers) {
         Exchange before = same(pair.exchange(ALL, peer));
         long last = pair.revision();
         Map<Long, List<Event>> expected =
                 expected(((RangeResponse) before.etcd().message()).getKvsList());
         int count = expected.values().stream().mapToInt(List::size).sum();
         for (ComparedServer server : servers) {
-            try (LeaseEnds ends = new LeaseEnds(server, last)) {
-                ends.await(Set.copyOf(LeaseRequests.STAYING));
-                assertEquals(expected, ends.byLease(count), () -> "told by " + server.name());
+            try (LeaseExpiryObserver ends = new LeaseExpiryObserver(server, last)) {
+                ends.await(Set.copyOf(LeaseRequests.LONG_LIVED));
+                assertEquals(expected, ends.byLease(count), () -> "sent by " + server.name());
             }
         }
         Exchange after = same(pair.exchange(ALL, peer));
         assertEquals(last + expected.size(), pair.revision(), () -> "one revision for each lease: " + after);
         same(pair.exchange(ALL.toBuilder().setRevision(last).build(), peer));
-        for (long id : LeaseRequests.ENDING) {
+        for (long id : LeaseRequests.EXPIRING) {
             same(pair.exchange(
                     LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build(), peer));
         }
@@ -114,7 +114,7 @@ class LeaseExpiryIT {
     private static Map<Long, List<Event>> expected(List<KeyValue> kvs) {
         Map<Long, List<Event>> expected = new TreeMap<>();
         for (KeyValue kv : kvs) {
-            if (LeaseRequests.ENDING.contains(kv.getLease())) {
+            if (LeaseRequests.EXPIRING.contains(kv.getLease())) {
                 expected.computeIfAbsent(kv.getLease(), l -> new ArrayList<>())
                         .add(Event.newBuilder()
                                 .setType(Event.EventType.DELETE)
@@ -127,7 +127,7 @@ class LeaseExpiryIT {
     }
 
     /** Formerly leased keys can be written again, and the hashes match after a compaction. */
-    private static void afterwards(Pair pair, RandomRun run, LeaseRequests requests) {
+    private static void afterwards(ServerPair pair, RandomRun run, LeaseRequests requests) {
         run.exchange(LeaseLeasesRequest.getDefaultInstance());
         requests.afterwards().forEach(run::exchange);
         run.exchange(CompactionRequest.newBuilder()

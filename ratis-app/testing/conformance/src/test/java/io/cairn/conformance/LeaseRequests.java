@@ -15,24 +15,24 @@ import java.util.stream.Stream;
 /** Random writes that attach keys to leases, move them between leases, and detach them. */
 final class LeaseRequests {
     /** Leases that expire during the test. */
-    static final List<Long> ENDING = LongStream.rangeClosed(101, 112).boxed().toList();
+    static final List<Long> EXPIRING = LongStream.rangeClosed(101, 112).boxed().toList();
 
     /** Leases that outlive the test, in expiry order. */
-    static final List<Long> STAYING = List.of(1L, 2L);
+    static final List<Long> LONG_LIVED = List.of(1L, 2L);
 
     private static final List<Long> ALL =
-            Stream.concat(ENDING.stream(), STAYING.stream()).toList();
+            Stream.concat(EXPIRING.stream(), LONG_LIVED.stream()).toList();
 
-    private final Dice dice;
+    private final SeededRandom random;
     private final Keys keys;
 
-    LeaseRequests(Dice dice) {
-        this.dice = dice;
-        this.keys = new Keys(dice);
+    LeaseRequests(SeededRandom random) {
+        this.random = random;
+        this.keys = new Keys(random);
     }
 
     Message next() {
-        int choice = dice.below(100);
+        int choice = random.below(100);
         if (choice < 60) {
             return put(keys.any());
         }
@@ -47,11 +47,11 @@ final class LeaseRequests {
         }
         if (choice < 98) {
             return LeaseTimeToLiveRequest.newBuilder()
-                    .setID(dice.one(ALL))
+                    .setID(random.one(ALL))
                     .setKeys(true)
                     .build();
         }
-        return LeaseRevokeRequest.newBuilder().setID(dice.one(ENDING)).build();
+        return LeaseRevokeRequest.newBuilder().setID(random.one(EXPIRING)).build();
     }
 
     private RequestOp operation() {
@@ -60,17 +60,17 @@ final class LeaseRequests {
 
     private PutRequest put(ByteString key) {
         PutRequest.Builder put = PutRequest.newBuilder().setKey(key).setValue(keys.value());
-        if (dice.mille(100)) {
+        if (random.perMille(100)) {
             return put.setIgnoreLease(true).build();
         }
-        return put.setLease(dice.mille(850) ? dice.one(ALL) : 0).build();
+        return put.setLease(random.perMille(850) ? random.one(ALL) : 0).build();
     }
 
     /** Two puts of one key: with an expired lease, then without a lease. */
     List<PutRequest> afterwards() {
         PutRequest put = PutRequest.newBuilder().setKey(keys.any()).build();
         return List.of(
-                put.toBuilder().setLease(dice.one(ENDING)).build(),
+                put.toBuilder().setLease(random.one(EXPIRING)).build(),
                 put.toBuilder().setPrevKv(true).build());
     }
 }

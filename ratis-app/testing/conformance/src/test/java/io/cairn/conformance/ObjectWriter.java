@@ -2,6 +2,7 @@ package io.cairn.conformance;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.TxnResponse;
+import io.cairn.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 final class ObjectWriter implements AutoCloseable {
     private static final int OBJECTS_MAX = 100_000;
 
-    private record Written(ByteString key, Answer answer) {}
+    private record Written(ByteString key, RpcResult result) {}
 
     private final Apiserver apiserver;
     private final String prefix;
@@ -33,22 +34,22 @@ final class ObjectWriter implements AutoCloseable {
     private void run() {
         for (int i = 0; i < OBJECTS_MAX && !stopped; i++) {
             ByteString key = Apiserver.key(prefix + i);
-            written.add(new Written(key, apiserver.next().answer(Apiserver.write(key, 0, Apiserver.OBJECT))));
+            written.add(new Written(key, apiserver.next().call(Apiserver.write(key, 0, Apiserver.OBJECT))));
         }
     }
 
     /** Revisions of the acknowledged creates. Like {@link #unknown}, call only after {@link #stop}. */
     TreeSet<Long> created() {
         return written.stream()
-                .filter(w -> w.answer().message() instanceof TxnResponse response && response.getSucceeded())
-                .map(w -> Pair.header(w.answer()).orElseThrow().getRevision())
+                .filter(w -> w.result().message() instanceof TxnResponse response && response.getSucceeded())
+                .map(w -> ServerPair.header(w.result()).orElseThrow().getRevision())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Keys of the unacknowledged creates, which may or may not exist. */
     Set<ByteString> unknown() {
         return written.stream()
-                .filter(w -> w.answer().message() == null)
+                .filter(w -> w.result().message() == null)
                 .map(Written::key)
                 .collect(Collectors.toSet());
     }
@@ -60,15 +61,7 @@ final class ObjectWriter implements AutoCloseable {
     /** Blocks until the in-flight write completes. */
     void stop() {
         stopped = true;
-        try {
-            thread.join(ComparedServer.CALL_TIMEOUT.plusSeconds(1).toMillis());
-            if (thread.isAlive()) {
-                throw new AssertionError("a write without an answer");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
-        }
+        Await.termination(thread);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.WatchProgressRequest;
 import io.cairn.api.etcd.WatchRequest;
 import io.cairn.api.etcd.WatchResponse;
+import io.cairn.testkit.Await;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
@@ -14,7 +15,6 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +24,6 @@ final class ObservedWatch implements AutoCloseable {
 
     /** A peer must first detect the loss of its leader, then wait to see whether another is elected. */
     private static final Duration END_TIMEOUT = Duration.ofMinutes(2);
-
-    /** Polls like the apiserver, which repeats the request until it gets the response it needs. */
-    private static final long ASK_INTERVAL_MILLIS = 100;
 
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
@@ -179,18 +176,14 @@ final class ObservedWatch implements AutoCloseable {
 
     /** Requests progress until the stream reaches the revision, and returns the responses up to that point. */
     List<WatchResponse> awaitBookmark(long revision) {
-        long deadline = System.nanoTime() + REQUEST_TIMEOUT.toNanos();
-        while (System.nanoTime() - deadline < 0) {
+        Predicate<WatchResponse> reached = r -> isBookmark(r) && r.getHeader().getRevision() >= revision;
+        // Like the apiserver, repeats the request until it gets the response it needs.
+        Await.until(server + " reports progress up to revision " + revision, () -> {
             requestProgress();
-            pause();
-            List<WatchResponse> all = responses();
-            for (int i = 0; i < all.size(); i++) {
-                if (isBookmark(all.get(i)) && all.get(i).getHeader().getRevision() >= revision) {
-                    return all.subList(0, i + 1);
-                }
-            }
-        }
-        throw new AssertionError("not from " + server + ": progress up to revision " + revision);
+            return responses().stream().anyMatch(reached);
+        });
+        List<WatchResponse> all = responses();
+        return all.subList(0, all.indexOf(await(0, "progress", reached)) + 1);
     }
 
     /** Whether this is a progress response rather than a rejected watch. */
@@ -198,18 +191,9 @@ final class ObservedWatch implements AutoCloseable {
         return response.getWatchId() == -1 && !response.getCanceled();
     }
 
-    private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(ASK_INTERVAL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
-        }
-    }
-
     private void waitUntil(long deadline, String what) {
         if (deadline - System.nanoTime() < 0 || end != null) {
-            throw new AssertionError("not from " + server + ": " + what + "; the stream "
+            throw new AssertionError("not received from " + server + ": " + what + "; the stream "
                     + (end == null ? "is open" : "ended with " + end));
         }
         waitForMore(deadline);

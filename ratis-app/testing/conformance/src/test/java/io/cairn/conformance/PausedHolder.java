@@ -4,9 +4,9 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.Op;
 import io.cairn.client.Txn;
 import io.cairn.client.concurrency.HeldLock;
+import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Holds a lock until another client announces that it has taken it, then prints its own view of the lock. */
 final class PausedHolder {
@@ -27,9 +27,7 @@ final class PausedHolder {
                         .build();
                 HeldLock lock = client.locks().acquire(args[1])) {
             System.out.print(HOLDS);
-            while (client.kv().get(TAKEN).isEmpty()) {
-                TimeUnit.MILLISECONDS.sleep(10);
-            }
+            Await.until("the lock is taken over", () -> client.kv().get(TAKEN).isPresent());
             boolean held = lock.isHeld();
             Txn write = Txn.when(lock.guard()).then(Op.put("written", "too late"));
             boolean written = client.kv().commit(write).succeeded();

@@ -10,19 +10,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Thousands of random requests, each answered by a real etcd and by Cairn, over one peer and over three. */
+/** Thousands of random requests, each sent to a real etcd and to Cairn, over one peer and over three. */
 @RequiresEtcd
 class RandomKvIT {
     @ParameterizedTest(name = "{1} requests to {0} peers")
     @CsvSource({"1, 1500", "3, 300"})
-    void shouldAnswerAsEtcd(int peers, int requests, @TempDir Path directory) {
+    void shouldRespondLikeEtcd(int peers, int requests, @TempDir Path directory) {
         compare(peers, requests, directory);
     }
 
     /** Kept at this length: etcd 3.7.4 may crash after some ten thousand requests. */
     @Test
     @Tag("slow")
-    void shouldAnswerAsEtcdForLong(@TempDir Path directory) {
+    void shouldRespondLikeEtcdInALongRun(@TempDir Path directory) {
         compare(1, 6_000, directory);
     }
 
@@ -31,7 +31,7 @@ class RandomKvIT {
     void shouldHashTheNewestRevisionAfterACompactionAtZero(@TempDir Path directory) {
         try (EtcdMember etcd = new EtcdMember(directory);
                 CairnPeers cairn = new CairnPeers(1, directory)) {
-            RandomRun run = new RandomRun(new Pair(etcd.endpoint()), cairn.endpoints(), new Dice(0));
+            RandomRun run = new RandomRun(new ServerPair(etcd.endpoint()), cairn.endpoints(), new SeededRandom(0));
             CompactionRequest.Builder compaction =
                     CompactionRequest.newBuilder().setPhysical(true);
             run.exchange(compaction.setRevision(0).build());
@@ -42,21 +42,21 @@ class RandomKvIT {
     }
 
     private static void compare(int peers, int requests, Path directory) {
-        long seed = Dice.seed("RandomKvIT with " + peers + " peers");
+        long seed = SeededRandom.seed("RandomKvIT with " + peers + " peers");
         long from = System.nanoTime();
         try (EtcdMember etcd = new EtcdMember(directory);
                 CairnPeers cairn = new CairnPeers(peers, directory)) {
-            Pair pair = new Pair(etcd.endpoint());
-            Dice dice = new Dice(seed);
-            RandomKvRequests kv = new RandomKvRequests(dice, pair::revision);
-            RandomRun run = new RandomRun(pair, cairn.endpoints(), dice);
+            ServerPair pair = new ServerPair(etcd.endpoint());
+            SeededRandom random = new SeededRandom(seed);
+            RandomKvRequests kv = new RandomKvRequests(random, pair::revision);
+            RandomRun run = new RandomRun(pair, cairn.endpoints(), random);
             for (int i = 0; i < requests; i++) {
                 run.exchange(kv.next());
             }
             run.finish();
             Duration took = Duration.ofNanos(System.nanoTime() - from);
             System.out.println("with " + peers + " peers: " + pair.exchanges() + " requests in " + took.toSeconds()
-                    + " s, up to revision " + pair.revision() + "; errors alike: "
+                    + " s, up to revision " + pair.revision() + "; matching errors: "
                     + pair.errors().size() + " kinds; differences allowed: " + pair.allowed());
         }
     }

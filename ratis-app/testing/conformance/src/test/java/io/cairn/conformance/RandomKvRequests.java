@@ -20,15 +20,15 @@ final class RandomKvRequests {
     /** Leases that may exist. Keys are never attached to any other. */
     static final List<Long> LEASES = List.of(11L, 12L, 13L, 14L, -15L);
 
-    private final Dice dice;
+    private final SeededRandom random;
     private final Keys keys;
     private final LongSupplier revision;
     private long compacted;
 
     /** @param revision supplies the newest known revision */
-    RandomKvRequests(Dice dice, LongSupplier revision) {
-        this.dice = dice;
-        this.keys = new Keys(dice);
+    RandomKvRequests(SeededRandom random, LongSupplier revision) {
+        this.random = random;
+        this.keys = new Keys(random);
         this.revision = revision;
     }
 
@@ -42,7 +42,7 @@ final class RandomKvRequests {
     }
 
     Message next() {
-        int choice = dice.below(1000);
+        int choice = random.below(1000);
         if (choice < 330) {
             return put(true);
         }
@@ -56,7 +56,7 @@ final class RandomKvRequests {
             return lease();
         }
         if (choice < 970) {
-            return new TxnRequests(dice, this).next();
+            return new TxnRequests(random, this).next();
         }
         if (choice < 982) {
             return compact();
@@ -69,20 +69,20 @@ final class RandomKvRequests {
 
     /** No lease expires during a test, and TTLs are far enough apart to make the expiry order unambiguous. */
     private Message lease() {
-        int which = dice.below(LEASES.size());
+        int which = random.below(LEASES.size());
         long id = LEASES.get(which);
-        return switch (dice.below(8)) {
+        return switch (random.below(8)) {
             case 0, 1, 2 ->
                 LeaseGrantRequest.newBuilder()
                         .setID(id)
-                        .setTTL(dice.mille(30) ? 9_000_000_001L : 100_000L * (which + 1))
+                        .setTTL(random.perMille(30) ? 9_000_000_001L : 100_000L * (which + 1))
                         .build();
             case 3, 4 -> LeaseRevokeRequest.newBuilder().setID(id).build();
             case 5 -> LeaseLeasesRequest.getDefaultInstance();
             default ->
                 LeaseTimeToLiveRequest.newBuilder()
                         .setID(id)
-                        .setKeys(dice.mille(700))
+                        .setKeys(random.perMille(700))
                         .build();
         };
     }
@@ -92,19 +92,19 @@ final class RandomKvRequests {
         PutRequest.Builder put = PutRequest.newBuilder()
                 .setKey(keys.given())
                 .setValue(keys.value())
-                .setPrevKv(dice.mille(300));
-        if (dice.mille(60)) {
-            put.setLease(dice.one(LEASES));
+                .setPrevKv(random.perMille(300));
+        if (random.perMille(60)) {
+            put.setLease(random.one(LEASES));
         }
-        if (keep && dice.mille(60)) {
+        if (keep && random.perMille(60)) {
             put.setIgnoreValue(true);
-            if (dice.mille(900)) {
+            if (random.perMille(900)) {
                 put.clearValue();
             }
         }
-        if (keep && dice.mille(60)) {
+        if (keep && random.perMille(60)) {
             put.setIgnoreLease(true);
-            if (dice.mille(900)) {
+            if (random.perMille(900)) {
                 put.clearLease();
             }
         }
@@ -115,23 +115,23 @@ final class RandomKvRequests {
         ByteString key = keys.given();
         RangeRequest.Builder range = RangeRequest.newBuilder()
                 .setKey(key)
-                .setRangeEnd(dice.mille(300) ? ByteString.EMPTY : keys.end(key))
-                .setSerializable(dice.mille(300))
-                .setKeysOnly(dice.mille(150))
-                .setCountOnly(dice.mille(100));
-        if (dice.mille(400)) {
-            range.setLimit(dice.one(List.of(1L, 1L, 2L, 3L, 7L, 100L, -1L, Long.MAX_VALUE)));
+                .setRangeEnd(random.perMille(300) ? ByteString.EMPTY : keys.end(key))
+                .setSerializable(random.perMille(300))
+                .setKeysOnly(random.perMille(150))
+                .setCountOnly(random.perMille(100));
+        if (random.perMille(400)) {
+            range.setLimit(random.one(List.of(1L, 1L, 2L, 3L, 7L, 100L, -1L, Long.MAX_VALUE)));
         }
-        if (dice.mille(300)) {
+        if (random.perMille(300)) {
             range.setRevision(revisionToRead());
         }
-        if (dice.mille(400)) {
-            range.setSortOrderValue(dice.below(3)).setSortTargetValue(dice.below(5));
+        if (random.perMille(400)) {
+            range.setSortOrderValue(random.below(3)).setSortTargetValue(random.below(5));
         }
-        if (dice.mille(200)) {
+        if (random.perMille(200)) {
             range.setMinModRevision(bound()).setMaxModRevision(bound());
         }
-        if (dice.mille(100)) {
+        if (random.perMille(100)) {
             range.setMinCreateRevision(bound()).setMaxCreateRevision(bound());
         }
         return range.build();
@@ -140,34 +140,34 @@ final class RandomKvRequests {
     /** A recent revision, usually not compacted; occasionally a future one. */
     long revisionToRead() {
         long now = revision.getAsLong();
-        return switch (dice.below(20)) {
-            case 0 -> now + 1 + dice.below(2);
-            case 1 -> -dice.below(3);
-            case 2, 3 -> Math.max(0, compacted - 1 + dice.below(3));
+        return switch (random.below(20)) {
+            case 0 -> now + 1 + random.below(2);
+            case 1 -> -random.below(3);
+            case 2, 3 -> Math.max(0, compacted - 1 + random.below(3));
             case 4, 5, 6 -> now;
-            default -> Math.max(1, now - dice.below(40));
+            default -> Math.max(1, now - random.below(40));
         };
     }
 
     private long bound() {
-        return dice.mille(400) ? 0 : Math.max(0, revision.getAsLong() - dice.below(60));
+        return random.perMille(400) ? 0 : Math.max(0, revision.getAsLong() - random.below(60));
     }
 
     /** @param openEnd whether the range may extend to the end of the key space */
     DeleteRangeRequest deleteRange(boolean openEnd) {
         ByteString key = keys.given();
         // Usually delete few keys, or the store would soon be nearly empty.
-        ByteString end = dice.mille(700) ? ByteString.EMPTY : keys.end(key);
+        ByteString end = random.perMille(700) ? ByteString.EMPTY : keys.end(key);
         return DeleteRangeRequest.newBuilder()
                 .setKey(key)
                 .setRangeEnd(end.equals(Keys.ZERO) && !openEnd ? ByteString.EMPTY : end)
-                .setPrevKv(dice.mille(400))
+                .setPrevKv(random.perMille(400))
                 .build();
     }
 
     private CompactionRequest compact() {
         long now = revision.getAsLong();
-        long at = dice.mille(150) ? compacted - 1 + dice.below(2) : now - dice.below(30) + dice.below(3);
+        long at = random.perMille(150) ? compacted - 1 + random.below(2) : now - random.below(30) + random.below(3);
         if (at > compacted && at <= now) {
             compacted = at;
         }

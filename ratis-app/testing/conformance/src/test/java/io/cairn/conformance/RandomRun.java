@@ -10,7 +10,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.TxnRequest;
-import io.cairn.conformance.Pair.Exchange;
+import io.cairn.conformance.ServerPair.Exchange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,23 +24,23 @@ import java.util.stream.Stream;
 final class RandomRun {
     private static final int READS_MAX = 32;
 
-    private final Pair pair;
+    private final ServerPair pair;
     private final List<ComparedServer> peers;
-    private final Dice dice;
+    private final SeededRandom random;
     private final List<CompletableFuture<Exchange>> reads = new ArrayList<>();
     private ComparedServer wroteLast;
 
-    RandomRun(Pair pair, List<ComparedServer> peers, Dice dice) {
+    RandomRun(ServerPair pair, List<ComparedServer> peers, SeededRandom random) {
         this.pair = pair;
         this.peers = peers;
-        this.dice = dice;
+        this.random = random;
         this.wroteLast = peers.get(0);
     }
 
     /** @throws AssertionError on the first mismatch */
     void exchange(Message request) {
         if (isRead(request)) {
-            reads.add(pair.start(request, isOfOnePeer(request) ? wroteLast : dice.one(peers)));
+            reads.add(pair.start(request, readsLocalState(request) ? wroteLast : random.one(peers)));
             if (reads.size() >= READS_MAX) {
                 finish();
             }
@@ -48,7 +48,7 @@ final class RandomRun {
         }
         finish();
         boolean writes = !(request instanceof TxnRequest txn) || !isReadOnly(txn);
-        ComparedServer peer = writes ? dice.one(peers) : wroteLast;
+        ComparedServer peer = writes ? random.one(peers) : wroteLast;
         Exchange exchange = pair.exchange(request, peer);
         check(exchange);
         // A peer may reject a request locally, before it has applied writes made through other peers.
@@ -64,7 +64,7 @@ final class RandomRun {
     }
 
     private void check(Exchange exchange) {
-        assertTrue(exchange.same(), () -> dice + ", exchange " + pair.exchanges() + ":\n" + exchange);
+        assertTrue(exchange.same(), () -> random + ", exchange " + pair.exchanges() + ":\n" + exchange);
     }
 
     private static boolean isRead(Message request) {
@@ -80,7 +80,7 @@ final class RandomRun {
                 .allMatch(RequestOp::hasRequestRange);
     }
 
-    private static boolean isOfOnePeer(Message request) {
+    private static boolean readsLocalState(Message request) {
         return !(request instanceof RangeRequest range) || range.getSerializable();
     }
 }

@@ -29,19 +29,19 @@ class RandomWatchIT {
 
     @Test
     @Tag("slow")
-    void shouldDeliverWhatEtcdDeliversForLong(@TempDir Path directory) {
+    void shouldDeliverWhatEtcdDeliversInALongRun(@TempDir Path directory) {
         compare(1, 150, directory);
     }
 
     private static void compare(int peers, int rounds, Path directory) {
-        long seed = Dice.seed("RandomWatchIT with " + peers + " peers");
-        Dice dice = new Dice(seed);
+        long seed = SeededRandom.seed("RandomWatchIT with " + peers + " peers");
+        SeededRandom random = new SeededRandom(seed);
         try (EtcdMember etcd = new EtcdMember(directory);
                 CairnPeers cairn = new CairnPeers(peers, directory);
                 WatchPair watches = new WatchPair(etcd.endpoint(), cairn.endpoint(1))) {
-            Pair pair = new Pair(etcd.endpoint());
-            RandomKvRequests kv = new RandomKvRequests(dice, pair::revision);
-            RandomRun run = new RandomRun(pair, cairn.endpoints(), dice);
+            ServerPair pair = new ServerPair(etcd.endpoint());
+            RandomKvRequests kv = new RandomKvRequests(random, pair::revision);
+            RandomRun run = new RandomRun(pair, cairn.endpoints(), random);
             for (int round = 0; round < rounds; round++) {
                 for (int i = 0; i < REQUESTS_PER_ROUND; i++) {
                     run.exchange(kv.next());
@@ -50,13 +50,13 @@ class RandomWatchIT {
                 run.finish();
                 // A follower may deliver events late. There are no writes from here on.
                 watches.compare(pair.revision());
-                for (int i = dice.below(4); i > 0; i--) {
-                    watches.create(request(dice, kv, pair.revision()), kv.compacted());
+                for (int i = random.below(4); i > 0; i--) {
+                    watches.create(request(random, kv, pair.revision()), kv.compacted());
                 }
                 watches.compare(pair.revision());
                 while (watches.ids().size() > WATCHES_MAX
-                        || dice.mille(300) && !watches.ids().isEmpty()) {
-                    watches.cancel(dice.mille(100) ? 1_000_000 + dice.below(9) : dice.one(watches.ids()));
+                        || random.perMille(300) && !watches.ids().isEmpty()) {
+                    watches.cancel(random.perMille(100) ? 1_000_000 + random.below(9) : random.one(watches.ids()));
                 }
             }
             watches.sentByCairn().forEach(WatchRules::check);
@@ -73,26 +73,26 @@ class RandomWatchIT {
                 .build();
     }
 
-    private static WatchCreateRequest request(Dice dice, RandomKvRequests kv, long now) {
-        ByteString key = dice.mille(50) ? ByteString.EMPTY : kv.keys().any();
+    private static WatchCreateRequest request(SeededRandom random, RandomKvRequests kv, long now) {
+        ByteString key = random.perMille(50) ? ByteString.EMPTY : kv.keys().any();
         WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder()
                 .setKey(key)
-                .setRangeEnd(dice.mille(700) ? kv.keys().end(key) : ByteString.EMPTY)
-                .setPrevKv(dice.mille(500))
-                .setFragment(dice.mille(200));
+                .setRangeEnd(random.perMille(700) ? kv.keys().end(key) : ByteString.EMPTY)
+                .setPrevKv(random.perMille(500))
+                .setFragment(random.perMille(200));
         long compacted = kv.compacted();
-        switch (dice.below(6)) {
+        switch (random.below(6)) {
             case 0 -> request.setStartRevision(0);
-            case 1 -> request.setStartRevision(now + 1 + dice.below(30));
-            case 2 -> request.setStartRevision(Math.max(0, compacted - 1 - dice.below(5)));
+            case 1 -> request.setStartRevision(now + 1 + random.below(30));
+            case 2 -> request.setStartRevision(Math.max(0, compacted - 1 - random.below(5)));
             // Skip the compacted revision: etcd 3.4.23 loses deletions there. WatchConformanceIT covers it.
-            default -> request.setStartRevision(compacted + 1 + dice.below((int) (now - compacted)));
+            default -> request.setStartRevision(compacted + 1 + random.below((int) (now - compacted)));
         }
-        if (dice.mille(200)) {
-            request.addFiltersValue(dice.below(2));
+        if (random.perMille(200)) {
+            request.addFiltersValue(random.below(2));
         }
-        if (dice.mille(150)) {
-            request.setWatchId(1 + dice.below(30));
+        if (random.perMille(150)) {
+            request.setWatchId(1 + random.below(30));
         }
         return request.build();
     }

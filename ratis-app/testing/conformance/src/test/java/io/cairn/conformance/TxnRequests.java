@@ -14,9 +14,9 @@ final class TxnRequests {
     private static final int DEPTH_MAX = 3;
     private static final int ATTEMPTS = 20;
 
-    private final Dice dice;
+    private final SeededRandom random;
     private final RandomKvRequests requests;
-    private final boolean careful;
+    private final boolean avoidsDuplicates;
     private final boolean readOnly;
 
     /** Whether puts may keep a key's value or lease. Combinations that crash etcd 3.4.23 are excluded. */
@@ -24,12 +24,12 @@ final class TxnRequests {
 
     private final Set<ByteString> written = new HashSet<>();
 
-    TxnRequests(Dice dice, RandomKvRequests requests) {
-        this.dice = dice;
+    TxnRequests(SeededRandom random, RandomKvRequests requests) {
+        this.random = random;
         this.requests = requests;
-        this.careful = dice.mille(850);
-        this.readOnly = dice.mille(200);
-        this.keep = dice.mille(500);
+        this.avoidsDuplicates = random.perMille(850);
+        this.readOnly = random.perMille(200);
+        this.keep = random.perMille(500);
     }
 
     TxnRequest next() {
@@ -38,20 +38,20 @@ final class TxnRequests {
 
     private TxnRequest txn(int depth) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        for (int i = dice.below(3); i > 0; i--) {
+        for (int i = random.below(3); i > 0; i--) {
             txn.addCompare(compare());
         }
-        for (int i = dice.below(5); i > 0; i--) {
+        for (int i = random.below(5); i > 0; i--) {
             txn.addSuccess(operation(depth));
         }
-        for (int i = dice.below(4); i > 0; i--) {
+        for (int i = random.below(4); i > 0; i--) {
             txn.addFailure(operation(depth));
         }
         return txn.build();
     }
 
     private RequestOp operation(int depth) {
-        int choice = readOnly ? 0 : dice.below(100);
+        int choice = readOnly ? 0 : random.below(100);
         RequestOp.Builder op = RequestOp.newBuilder();
         if (choice < 35) {
             return op.setRequestRange(requests.range()).build();
@@ -65,12 +65,12 @@ final class TxnRequests {
         if (choice < 99 && depth < DEPTH_MAX) {
             return op.setRequestTxn(txn(depth + 1)).build();
         }
-        return dice.mille(100) ? op.build() : op.setRequestPut(put()).build();
+        return random.perMille(100) ? op.build() : op.setRequestPut(put()).build();
     }
 
     private PutRequest put() {
         PutRequest put = requests.put(keep);
-        for (int i = 0; careful && i < ATTEMPTS && !written.add(put.getKey()); i++) {
+        for (int i = 0; avoidsDuplicates && i < ATTEMPTS && !written.add(put.getKey()); i++) {
             put = requests.put(keep);
         }
         return put;
@@ -78,13 +78,13 @@ final class TxnRequests {
 
     private DeleteRangeRequest deleteRange() {
         DeleteRangeRequest delete = requests.deleteRange(!keep);
-        for (int i = 0; careful && i < ATTEMPTS && !isApart(delete); i++) {
+        for (int i = 0; avoidsDuplicates && i < ATTEMPTS && !isDisjoint(delete); i++) {
             delete = requests.deleteRange(!keep);
         }
         return delete;
     }
 
-    private boolean isApart(DeleteRangeRequest delete) {
+    private boolean isDisjoint(DeleteRangeRequest delete) {
         return delete.getRangeEnd().isEmpty()
                 ? written.add(delete.getKey())
                 : delete.getRangeEnd().equals(Keys.ZERO);
@@ -92,17 +92,17 @@ final class TxnRequests {
 
     private Compare compare() {
         Compare.Builder compare = Compare.newBuilder().setKey(requests.keys().given());
-        if (dice.mille(250)) {
+        if (random.perMille(250)) {
             compare.setRangeEnd(requests.keys().end(compare.getKey()));
         }
-        compare.setTargetValue(dice.mille(20) ? 9 : dice.below(5));
-        compare.setResultValue(dice.mille(20) ? 9 : dice.below(4));
-        switch (dice.mille(930) ? compare.getTargetValue() : dice.below(6)) {
-            case 0 -> compare.setVersion(dice.below(4));
-            case 1 -> compare.setCreateRevision(dice.mille(500) ? 0 : requests.revisionToRead());
-            case 2 -> compare.setModRevision(dice.mille(300) ? 0 : requests.revisionToRead());
+        compare.setTargetValue(random.perMille(20) ? 9 : random.below(5));
+        compare.setResultValue(random.perMille(20) ? 9 : random.below(4));
+        switch (random.perMille(930) ? compare.getTargetValue() : random.below(6)) {
+            case 0 -> compare.setVersion(random.below(4));
+            case 1 -> compare.setCreateRevision(random.perMille(500) ? 0 : requests.revisionToRead());
+            case 2 -> compare.setModRevision(random.perMille(300) ? 0 : requests.revisionToRead());
             case 3 -> compare.setValue(requests.keys().value());
-            case 4 -> compare.setLease(dice.mille(500) ? 0 : dice.one(RandomKvRequests.LEASES));
+            case 4 -> compare.setLease(random.perMille(500) ? 0 : random.one(RandomKvRequests.LEASES));
             default -> compare.clearTargetUnion();
         }
         return compare.build();

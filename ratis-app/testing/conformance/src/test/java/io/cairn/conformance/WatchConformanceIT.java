@@ -58,9 +58,9 @@ class WatchConformanceIT {
 
     /** Executes a {@link CaseFile} line and returns the response's revision. */
     private static long run(String server, String line) {
-        Answer answer = servers.endpoint(server).answer(CaseFile.request(line, 0, 0, 0));
-        assertEquals(Code.OK, answer.code(), answer::toString);
-        return Pair.header(answer).orElseThrow().getRevision();
+        RpcResult result = servers.endpoint(server).call(CaseFile.request(line, 0, 0, 0));
+        assertEquals(Code.OK, result.code(), result::toString);
+        return ServerPair.header(result).orElseThrow().getRevision();
     }
 
     private static WatchResponse created(ObservedWatch stream, WatchCreateRequest.Builder request) {
@@ -77,7 +77,7 @@ class WatchConformanceIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldGiveIdsAsEtcd(String server) {
+    void shouldAssignWatchIdsLikeEtcd(String server) {
         try (ObservedWatch stream = new ObservedWatch(servers.endpoint(server))) {
             long[] wanted = {7, 7, 0, 0, 2, 0};
             long[] given = {7, -1, 0, 1, 2, 3};
@@ -110,7 +110,7 @@ class WatchConformanceIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldDeliverARevisionAtOnce(String server) {
+    void shouldDeliverARevisionInOneResponse(String server) {
         try (ObservedWatch stream = new ObservedWatch(servers.endpoint(server))) {
             created(stream, prefix("once/").setPrevKv(true));
             created(stream, watch("once/b"));
@@ -135,7 +135,7 @@ class WatchConformanceIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldLeaveOutWhatIsFiltered(String server) {
+    void shouldOmitFilteredEvents(String server) {
         try (ObservedWatch stream = new ObservedWatch(servers.endpoint(server))) {
             created(stream, watch("filter").addFilters(WatchCreateRequest.FilterType.NOPUT));
             created(stream, watch("filter").addFilters(WatchCreateRequest.FilterType.NODELETE));
@@ -152,7 +152,7 @@ class WatchConformanceIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldBeginWhereItIsTold(String server) {
+    void shouldStartAtTheRequestedRevision(String server) {
         long first = run(server, "Put key: \"begin\" value: \"1\"");
         long second = run(server, "Put key: \"begin\" value: \"2\"");
         try (ObservedWatch stream = new ObservedWatch(servers.endpoint(server))) {
@@ -193,7 +193,7 @@ class WatchConformanceIT {
 
     /** etcd does this since 3.4.38, 3.5.24 and 3.6.6. */
     @Test
-    void shouldRefuseToBeginBeforeTheBeginning() {
+    void shouldRejectANegativeStartRevision() {
         try (ObservedWatch stream = new ObservedWatch(servers.endpoint("cairn"))) {
             WatchResponse refused = created(stream, watch("a").setStartRevision(-1));
             assertTrue(refused.getCanceled());
@@ -205,7 +205,7 @@ class WatchConformanceIT {
     /** A backlog is delivered in batches of 1000 revisions. */
     @ParameterizedTest
     @MethodSource("both")
-    void shouldCatchUpInPieces(String server) {
+    void shouldDeliverABacklogInBatches(String server) {
         long first = run(server, "Put key: \"backlog\"");
         long last = LongStream.range(0, 1099)
                 .map(i -> run(server, "Put key: \"backlog\""))
@@ -228,7 +228,7 @@ class WatchConformanceIT {
     /** Fragmentation is opt-in. Fragments are consecutive, and all but the last are flagged. */
     @ParameterizedTest
     @MethodSource("both")
-    void shouldCutALargeRevision(String server) {
+    void shouldFragmentALargeRevision(String server) {
         for (int i = 0; i < 4; i++) {
             run(server, "Put key: \"large/" + i + "\" value: bytes(900000)");
         }
@@ -239,16 +239,16 @@ class WatchConformanceIT {
             stream.awaitEvents(0, 4);
             stream.awaitEvents(1, 4);
             assertEquals(1, count(stream, 1));
-            List<WatchResponse> pieces = stream.responses().stream()
+            List<WatchResponse> chunks = stream.responses().stream()
                     .filter(r -> r.getEventsCount() > 0)
                     .dropWhile(r -> r.getWatchId() != 0)
                     .limit(count(stream, 0))
                     .toList();
-            assertTrue(pieces.size() > 1);
-            for (int i = 0; i < pieces.size(); i++) {
-                assertEquals(0, pieces.get(i).getWatchId());
-                assertEquals(i < pieces.size() - 1, pieces.get(i).getFragment());
-                assertTrue(pieces.get(i).getSerializedSize() < 2 << 20);
+            assertTrue(chunks.size() > 1);
+            for (int i = 0; i < chunks.size(); i++) {
+                assertEquals(0, chunks.get(i).getWatchId());
+                assertEquals(i < chunks.size() - 1, chunks.get(i).getFragment());
+                assertTrue(chunks.get(i).getSerializedSize() < 2 << 20);
             }
         }
     }
@@ -256,7 +256,7 @@ class WatchConformanceIT {
     /** No client request may end the stream or disturb its other watches. */
     @ParameterizedTest
     @MethodSource("both")
-    void shouldBearHostileClients(String server) {
+    void shouldSurviveHostileRequests(String server) {
         try (ObservedWatch stream = new ObservedWatch(servers.endpoint(server))) {
             created(stream, watch("hostile").setWatchId(99_999));
             stream.send(WatchRequest.getDefaultInstance());

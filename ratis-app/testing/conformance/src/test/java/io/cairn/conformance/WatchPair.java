@@ -22,9 +22,9 @@ final class WatchPair implements AutoCloseable {
      * A watch on both servers, with the same id on each.
      *
      * @param from the first revision it delivers
-     * @param placeInEtcd index where its responses start on the stream; an earlier watch may have had the same id
+     * @param etcdOffset index where its responses start on the stream; an earlier watch may have had the same id
      */
-    private record Watched(WatchCreateRequest request, long from, int placeInEtcd, int placeInCairn) {
+    private record Watched(WatchCreateRequest request, long from, int etcdOffset, int cairnOffset) {
         boolean wants(Event event) {
             ByteString key = event.getKv().getKey();
             ByteString first = request.getKey().isEmpty() ? Keys.ZERO : request.getKey();
@@ -96,7 +96,7 @@ final class WatchPair implements AutoCloseable {
         cairn.create(request);
         WatchResponse a = etcd.await(fromEtcd, "created, for " + request, WatchResponse::getCreated);
         WatchResponse b = cairn.await(fromCairn, "created, for " + request, WatchResponse::getCreated);
-        assertEquals(Normal.of(a), Normal.of(b), request::toString);
+        assertEquals(Normalizer.of(a), Normalizer.of(b), request::toString);
         if (a.getCanceled()) {
             return;
         }
@@ -104,7 +104,7 @@ final class WatchPair implements AutoCloseable {
         if (request.getStartRevision() > 0 && request.getStartRevision() < compacted) {
             a = etcd.await(fromEtcd, "compacted, for " + request, r -> r.getWatchId() == id && r.getCanceled());
             b = cairn.await(fromCairn, "compacted, for " + request, r -> r.getWatchId() == id && r.getCanceled());
-            assertEquals(Normal.of(a), Normal.of(b), request::toString);
+            assertEquals(Normalizer.of(a), Normalizer.of(b), request::toString);
             // Until it is cancelled, its id stays taken.
             watches.put(id, new Watched(request, Long.MAX_VALUE, fromEtcd, fromCairn));
             return;
@@ -125,7 +125,7 @@ final class WatchPair implements AutoCloseable {
         if (watched != null && watched.from() < Long.MAX_VALUE) {
             WatchResponse a = etcd.await(fromEtcd, "cancelled " + id, r -> r.getWatchId() == id && r.getCanceled());
             WatchResponse b = cairn.await(fromCairn, "cancelled " + id, r -> r.getWatchId() == id && r.getCanceled());
-            assertEquals(Normal.of(a), Normal.of(b), "cancel " + id);
+            assertEquals(Normalizer.of(a), Normalizer.of(b), "cancel " + id);
         }
     }
 
@@ -146,7 +146,7 @@ final class WatchPair implements AutoCloseable {
             compareEtcd(id, watched, expected);
             assertEquals(
                     expected,
-                    cairn.awaitEvents(watched.placeInCairn(), id, expected.size()),
+                    cairn.awaitEvents(watched.cairnOffset(), id, expected.size()),
                     () -> "of Cairn: " + watched.request());
             deliveries += expected.size();
         });
@@ -157,15 +157,15 @@ final class WatchPair implements AutoCloseable {
         if (lostByEtcd.contains(watched)) {
             return;
         }
-        List<Event> told = etcd.eventsInTime(watched.placeInEtcd(), id, expected.size());
-        if (told.size() < expected.size() && expected.containsAll(told)) {
+        List<Event> received = etcd.eventsInTime(watched.etcdOffset(), id, expected.size());
+        if (received.size() < expected.size() && expected.containsAll(received)) {
             lostByEtcd.add(watched);
             System.out.println(
-                    "etcd told " + told.size() + " of " + expected.size() + " events to " + watched.request());
+                    "etcd delivered " + received.size() + " of " + expected.size() + " events to " + watched.request());
             assertTrue(lostByEtcd.size() <= LOST_BY_ETCD_MAX, "etcd lost events of " + lostByEtcd);
             return;
         }
-        assertEquals(expected, told, () -> "of etcd: " + watched.request());
+        assertEquals(expected, received, () -> "of etcd: " + watched.request());
     }
 
     private static List<Event> upTo(ObservedWatch all, long revision) {

@@ -57,13 +57,13 @@ final class WatchRules {
                             + response);
             assertTrue(revision >= within, () -> "out of order: " + response);
             within = revision;
-            rightKind(event);
+            checkFields(event);
         }
         assertTrue(response.getHeader().getRevision() >= within, () -> "header behind its events: " + response);
         delivered.put(response.getWatchId(), within);
     }
 
-    private static void rightKind(Event event) {
+    private static void checkFields(Event event) {
         if (event.getType() == Event.EventType.DELETE) {
             assertEquals(0, event.getKv().getCreateRevision() + event.getKv().getVersion(), event::toString);
             assertTrue(event.getKv().getValue().isEmpty(), event::toString);

@@ -11,11 +11,11 @@ abstract class WithEtcdctl {
     @TempDir
     static Path directory;
 
-    static EtcdctlBoth both;
+    static EtcdctlPair both;
 
     @BeforeAll
     static void start() throws IOException {
-        both = new EtcdctlBoth(directory);
+        both = new EtcdctlPair(directory);
     }
 
     @AfterAll

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one way in which tests wait: for a condition, a value, assertions, a future or a latch, or while a condition must
+ * The one way in which tests wait: for a condition, a value, assertions, a future, a latch or a thread, or while a condition must
  * keep holding. Every wait has a deadline that is generous enough for a loaded machine. Thread-safe.
  */
 public final class Await {
@@ -91,6 +91,11 @@ public final class Await {
         return Objects.requireNonNull(last.get());
     }
 
+    /** Retries the call while the server is unreachable or returns an error, and returns the first response. */
+    public static <T> T response(String what, Callable<T> call) {
+        return value(what, call, any -> true);
+    }
+
     /** The result of the future. */
     public static <T> T result(Future<T> future) throws ExecutionException {
         try {
@@ -111,6 +116,11 @@ public final class Await {
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
+    }
+
+    /** Waits until the thread has terminated. */
+    public static void termination(Thread thread) {
+        until("thread " + thread.getName() + " terminates", () -> !thread.isAlive());
     }
 
     /**
@@ -134,7 +144,7 @@ public final class Await {
      */
     public static void passes(Assertions assertions) {
         AtomicReference<AssertionError> last = new AtomicReference<>();
-        until(() -> "what was asserted last: " + last.get(), LONG, () -> {
+        until(() -> "the assertions pass; last failure: " + last.get(), LONG, () -> {
             try {
                 assertions.run();
                 return true;
@@ -145,7 +155,7 @@ public final class Await {
         });
     }
 
-    /** Sleeps for one poll interval. */
+    /** Backs off for one poll interval, in a loop that generates load or takes samples. */
     public static void pause() {
         pause(POLL_INTERVAL);
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * it; any thread may query it.
  */
 public final class ChildProcess implements AutoCloseable {
-    private static final Duration GONE_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final String name;
     private final List<Process> all = new CopyOnWriteArrayList<>();
@@ -34,7 +34,7 @@ public final class ChildProcess implements AutoCloseable {
      */
     public void start(ProcessBuilder command, Path output) {
         if (alive()) {
-            throw new IllegalStateException(name + " runs already");
+            throw new IllegalStateException(name + " is already running");
         }
         paused = false;
         Process started;
@@ -73,7 +73,7 @@ public final class ChildProcess implements AutoCloseable {
         Process now = process;
         if (now != null) {
             now.destroyForcibly();
-            exitCode(GONE_TIMEOUT);
+            exitCode(EXIT_TIMEOUT);
             paused = false;
         }
     }
@@ -105,10 +105,10 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /** Whether the process exited within the timeout or was not running. */
-    public boolean exited(Duration within) {
+    public boolean exited(Duration timeout) {
         Process now = process;
         try {
-            return now == null || now.waitFor(within.toMillis(), TimeUnit.MILLISECONDS);
+            return now == null || now.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);
@@ -118,11 +118,11 @@ public final class ChildProcess implements AutoCloseable {
     /**
      * Waits for the process to end by itself.
      *
-     * @throws AssertionError when it still runs after that time
+     * @throws AssertionError when it is still running after that time
      */
-    public int exitCode(Duration within) {
-        if (!exited(within)) {
-            throw new AssertionError(name + " still runs after " + within);
+    public int exitCode(Duration timeout) {
+        if (!exited(timeout)) {
+            throw new AssertionError(name + " is still running after " + timeout);
         }
         return started().exitValue();
     }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +23,13 @@ public final class Cluster implements AutoCloseable {
      * @param flags for every peer
      */
     public Cluster(Path directory, int size, String... flags) {
-        this(directory, Stream.generate(Place::onLoopback).limit(size).toList(), flags);
+        this(directory, Stream.generate(ServerAddress::onLoopback).limit(size).toList(), flags);
     }
 
-    /** Peers at the given places; not started yet. */
-    public Cluster(Path directory, List<Place> places, String... flags) {
-        for (Place place : places) {
-            peers.add(new PeerProcess("n" + (peers.size() + 1), directory, place));
+    /** Peers at the given addresses; not started yet. */
+    public Cluster(Path directory, List<ServerAddress> addresses, String... flags) {
+        for (ServerAddress address : addresses) {
+            peers.add(new PeerProcess("n" + (peers.size() + 1), directory, address));
         }
         List<String> all = new ArrayList<>(Arrays.asList(flags));
         all.add("--initial-cluster="
@@ -39,7 +39,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Adds a peer configured to join the existing cluster, without starting it. */
     public PeerProcess joiner(Path directory) {
-        PeerProcess joiner = new PeerProcess("n" + (peers.size() + 1), directory, Place.onLoopback());
+        PeerProcess joiner = new PeerProcess("n" + (peers.size() + 1), directory, ServerAddress.onLoopback());
         joiner.flags(joinerFlags(joiner));
         peers.add(joiner);
         return joiner;
@@ -78,11 +78,10 @@ public final class Cluster implements AutoCloseable {
     /** Waits for a ready leader among the given peers, or among all if none are given. */
     public PeerProcess awaitLeader(PeerProcess... among) {
         List<PeerProcess> candidates = among.length == 0 ? peers : Arrays.asList(among);
-        AtomicReference<PeerProcess> found = new AtomicReference<>();
-        Await.until(
-                "a leader among " + candidates.stream().map(PeerProcess::name).toList(),
-                () -> found.updateAndGet(none -> leader(candidates)) != null);
-        return found.get();
+        String what =
+                "a leader among " + candidates.stream().map(PeerProcess::name).toList();
+        return Await.value(what, () -> Optional.ofNullable(leader(candidates)), Optional::isPresent)
+                .orElseThrow();
     }
 
     /** The ready leader with the highest term, or null if no candidate reports being one. */
@@ -97,7 +96,7 @@ public final class Cluster implements AutoCloseable {
                     leader = peer;
                 }
             } catch (StatusRuntimeException unreachable) {
-                continue;
+                // Not a leader that clients could use.
             }
         }
         return leader;
@@ -119,8 +118,8 @@ public final class Cluster implements AutoCloseable {
         for (PeerProcess peer : peers) {
             int hash = peer.client().hash(revision).getHash();
             if (hash != expected) {
-                throw new AssertionError("at revision " + revision + " " + peer.name() + " has the hash " + hash
-                        + ", and " + peers.get(0).name() + " " + expected);
+                throw new AssertionError("at revision " + revision + " " + peer.name() + " has hash " + hash + ", and "
+                        + peers.get(0).name() + " " + expected);
             }
         }
     }

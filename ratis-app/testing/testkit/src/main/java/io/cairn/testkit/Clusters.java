@@ -13,48 +13,48 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * field, clusters created before the first test are shared by all tests and closed after the last.
  */
 public final class Clusters implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
-    private final List<Cluster> made = new ArrayList<>();
-    private int forAll;
+    private final List<Cluster> created = new ArrayList<>();
+    private int sharedCount;
 
     /** Peers on loopback; not started yet. */
     public Cluster of(int size, Path directory, String... flags) {
-        return keep(new Cluster(directory, size, flags));
+        return register(new Cluster(directory, size, flags));
     }
 
-    public Cluster of(List<Place> places, Path directory, String... flags) {
-        return keep(new Cluster(directory, places, flags));
+    public Cluster of(List<ServerAddress> addresses, Path directory, String... flags) {
+        return register(new Cluster(directory, addresses, flags));
     }
 
-    private Cluster keep(Cluster cluster) {
-        made.add(cluster);
+    private Cluster register(Cluster cluster) {
+        created.add(cluster);
         return cluster;
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        forAll = made.size();
+        sharedCount = created.size();
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
         try {
             if (context.getExecutionException().isPresent()) {
-                made.forEach(c -> System.err.println(
-                        context.getDisplayName() + " failed; what its peers said last:\n" + c.tails()));
+                created.forEach(c -> System.err.println(
+                        context.getDisplayName() + " failed; the ends of its peers' logs:\n" + c.tails()));
             }
         } finally {
-            end(forAll);
+            closeFrom(sharedCount);
         }
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        end(0);
+        closeFrom(0);
     }
 
-    private void end(int from) {
-        List<Cluster> over = made.subList(from, made.size());
-        over.forEach(Cluster::close);
-        over.clear();
+    private void closeFrom(int from) {
+        List<Cluster> finished = created.subList(from, created.size());
+        finished.forEach(Cluster::close);
+        finished.clear();
     }
 }

@@ -16,49 +16,42 @@ import java.util.stream.Stream;
 public final class Directories {
     private Directories() {}
 
-    public static List<Path> files(Path folder) {
-        try (Stream<Path> all = Files.walk(folder)) {
+    public static List<Path> files(Path directory) {
+        try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(Files::isRegularFile).toList();
         } catch (UncheckedIOException | IOException e) {
             if (e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException) {
-                return Files.exists(folder) ? files(folder) : List.of();
+                return Files.exists(directory) ? files(directory) : List.of();
             }
             throw new AssertionError(e);
         }
     }
 
-    public static Path make(Path folder) {
+    public static Path make(Path directory) {
         try {
-            return Files.createDirectories(folder);
+            return Files.createDirectories(directory);
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
-    public static long bytes(Path folder) {
-        long sum = 0;
-        for (Path file : files(folder)) {
-            try {
-                sum += Files.size(file);
-            } catch (NoSuchFileException deleted) {
-                continue;
-            } catch (IOException e) {
-                throw new AssertionError(e);
-            }
-        }
-        return sum;
+    public static long bytes(Path directory) {
+        // The length of a file that was deleted meanwhile is 0.
+        return files(directory).stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     }
 
-    public static void delete(Path folder) {
-        Await.until(folder + " is deleted", () -> {
-            try (Stream<Path> all = Files.walk(folder)) {
+    public static void delete(Path directory) {
+        Await.until(directory + " is deleted", () -> {
+            try (Stream<Path> all = Files.walk(directory)) {
                 for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
                     Files.deleteIfExists(path);
                 }
             } catch (UncheckedIOException | NoSuchFileException | DirectoryNotEmptyException changedMeanwhile) {
-                return !Files.exists(folder);
+                return !Files.exists(directory);
             }
-            return !Files.exists(folder);
+            return !Files.exists(directory);
         });
     }
 

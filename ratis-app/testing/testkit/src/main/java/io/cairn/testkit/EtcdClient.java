@@ -2,6 +2,8 @@ package io.cairn.testkit;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.etcd.AlarmMember;
+import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.HashKVRequest;
 import io.cairn.api.etcd.HashKVResponse;
@@ -34,8 +36,8 @@ public final class EtcdClient implements AutoCloseable {
 
     private final ManagedChannel channel;
 
-    public EtcdClient(Place place) {
-        this(place.host(), place.clientPort());
+    public EtcdClient(ServerAddress address) {
+        this(address.host(), address.clientPort());
     }
 
     public EtcdClient(String host, int port) {
@@ -64,8 +66,8 @@ public final class EtcdClient implements AutoCloseable {
         return kv(CALL_TIMEOUT);
     }
 
-    public KVGrpc.KVBlockingStub kv(Duration within) {
-        return KVGrpc.newBlockingStub(channel()).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    public KVGrpc.KVBlockingStub kv(Duration timeout) {
+        return KVGrpc.newBlockingStub(channel()).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     public AdminGrpc.AdminBlockingStub admin() {
@@ -138,6 +140,10 @@ public final class EtcdClient implements AutoCloseable {
     public MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
         return MaintenanceGrpc.newBlockingStub(channel())
                 .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    public List<AlarmMember> alarms() {
+        return maintenance().alarm(AlarmRequest.getDefaultInstance()).getAlarmsList();
     }
 
     /** Linearizable. */

@@ -21,19 +21,19 @@ public final class Etcdctl {
      */
     public record Run(int exitCode, String out, String err) {}
 
-    private static final Duration END_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
 
     private final String endpoints;
-    private final Path folder;
+    private final Path directory;
 
     /**
      * @param endpoints comma-separated
      * @param directory a dedicated directory for input and output files
      */
-    public Etcdctl(String endpoints, Path folder) {
+    public Etcdctl(String endpoints, Path directory) {
         this.endpoints = endpoints;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /** Splits a line into words; a quoted string is one word. */
@@ -48,7 +48,7 @@ public final class Etcdctl {
 
     /** The working directory. */
     public Path directory() {
-        return folder;
+        return directory;
     }
 
     /** Starts a command that does not end by itself; the caller ends it. */
@@ -62,7 +62,7 @@ public final class Etcdctl {
 
     /** Runs a command; fails if it does not exit in time. */
     public Run run(List<String> arguments, String input) throws IOException, InterruptedException {
-        return run(arguments, input, END_TIMEOUT, false);
+        return run(arguments, input, EXIT_TIMEOUT, false);
     }
 
     /** Runs a non-terminating command for the given time and returns its output. */
@@ -70,20 +70,20 @@ public final class Etcdctl {
         return run(arguments, "", time, true);
     }
 
-    private Run run(List<String> arguments, String input, Duration within, boolean endless)
+    private Run run(List<String> arguments, String input, Duration timeout, boolean endless)
             throws IOException, InterruptedException {
-        Path in = Files.writeString(folder.resolve("in"), input);
-        Path out = folder.resolve("out");
-        Path err = folder.resolve("err");
+        Path in = Files.writeString(directory.resolve("in"), input);
+        Path out = directory.resolve("out");
+        Path err = directory.resolve("err");
         Process process = builder(arguments)
                 .redirectInput(in.toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())
                 .start();
-        if (!process.waitFor(within.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             process.destroyForcibly().waitFor();
             if (!endless) {
-                throw new AssertionError("etcdctl did not end: " + arguments);
+                throw new AssertionError("etcdctl did not exit: " + arguments);
             }
         }
         return new Run(process.exitValue(), text(out), text(err));
@@ -100,6 +100,6 @@ public final class Etcdctl {
                 "--command-timeout=60s",
                 "--dial-timeout=20s"));
         command.addAll(arguments);
-        return new ProcessBuilder(command).directory(folder.toFile());
+        return new ProcessBuilder(command).directory(directory.toFile());
     }
 }

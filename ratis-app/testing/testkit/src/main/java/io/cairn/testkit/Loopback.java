@@ -6,29 +6,29 @@ import java.util.Set;
 
 /** All peers on one address, for users who cannot create networks. Supports no fault injection. */
 public final class Loopback implements Network {
-    private final List<Place> places = new ArrayList<>();
+    private final List<ServerAddress> addresses = new ArrayList<>();
 
     public Loopback(int size) {
         for (int i = 0; i < size; i++) {
-            another();
+            allocateAddress();
         }
     }
 
     @Override
-    public Place another() {
-        Place place = Place.onLoopback();
-        places.add(place);
-        return place;
+    public ServerAddress allocateAddress() {
+        ServerAddress address = ServerAddress.onLoopback();
+        addresses.add(address);
+        return address;
     }
 
     @Override
-    public Set<Power> powers() {
+    public Set<Capability> capabilities() {
         return Set.of();
     }
 
     @Override
-    public List<Place> places() {
-        return List.copyOf(places);
+    public List<ServerAddress> addresses() {
+        return List.copyOf(addresses);
     }
 
     @Override

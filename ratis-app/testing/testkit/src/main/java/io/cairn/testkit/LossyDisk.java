@@ -21,11 +21,11 @@ public final class LossyDisk implements AutoCloseable {
     private static final String CUT = "use Fcntl; for (@ARGV) { sysopen(my $disk, $_, O_RDONLY) or die;"
             + " my $how = pack(\"L\", 2); ioctl($disk, 0x8004587D, $how) or die }";
 
-    private static final boolean POSSIBLE = Shell.isRoot()
-            && Shell.tried("test -e /dev/loop-control && perl -MFcntl -e 1 && mkfs.ext4 -V && fsfreeze --version")
-                    .well();
+    private static final boolean SUPPORTED = Shell.isRoot()
+            && Shell.tryRun("test -e /dev/loop-control && perl -MFcntl -e 1 && mkfs.ext4 -V && fsfreeze --version")
+                    .succeeded();
 
-    private static final Duration FAILS_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(10);
     private static final String FILL = "fill";
 
     private final Path directory;
@@ -41,8 +41,8 @@ public final class LossyDisk implements AutoCloseable {
     }
 
     /** Whether this machine supports lossy disks. */
-    public static boolean possible() {
-        return POSSIBLE;
+    public static boolean isSupported() {
+        return SUPPORTED;
     }
 
     /**
@@ -86,8 +86,8 @@ public final class LossyDisk implements AutoCloseable {
         Shell.run("echo testkit > /sys/fs/ext4/$(basename $(findmnt -no SOURCE '" + directory + "'))/trigger_fs_error");
         Await.until(
                 "no writes are possible in " + directory,
-                FAILS_TIMEOUT,
-                () -> !Shell.tried("touch '" + directory.resolve(FILL) + "'").well());
+                READ_ONLY_TIMEOUT,
+                () -> !Shell.tryRun("touch '" + directory.resolve(FILL) + "'").succeeded());
     }
 
     /** Syncs the disk, then blocks all writes and syncs until it is thawed. */
@@ -109,7 +109,7 @@ public final class LossyDisk implements AutoCloseable {
     public synchronized void fill() {
         full = true;
         // dd is expected to fail once the disk is full.
-        Shell.tried("dd if=/dev/zero bs=64k of='" + directory.resolve(FILL) + "'");
+        Shell.tryRun("dd if=/dev/zero bs=64k of='" + directory.resolve(FILL) + "'");
     }
 
     /** Frees the space used by {@link #fill}. */
@@ -154,7 +154,7 @@ public final class LossyDisk implements AutoCloseable {
         closed = true;
         thaw();
         if (mounted) {
-            Shell.tried("umount '" + directory + "' || umount -l '" + directory + "'");
+            Shell.tryRun("umount '" + directory + "' || umount -l '" + directory + "'");
             mounted = false;
         }
     }

@@ -17,17 +17,18 @@ public final class LossyDisks implements BeforeEachCallback, AfterEachCallback {
     /** Many times what a peer writes in a test. */
     private static final int MEBIBYTES = 512;
 
-    private final List<LossyDisk> made = new ArrayList<>();
+    private final List<LossyDisk> created = new ArrayList<>();
 
     @Override
     public void beforeEach(ExtensionContext context) {
         assumeTrue(
-                LossyDisk.possible(), "NOT RUN: cutting the power of a disk needs root, loop devices, ext4 and perl");
+                LossyDisk.isSupported(),
+                "NOT RUN: cutting the power of a disk needs root, loop devices, ext4 and perl");
     }
 
     public LossyDisk on(Path directory) {
         LossyDisk disk = LossyDisk.on(directory, MEBIBYTES);
-        made.add(disk);
+        created.add(disk);
         return disk;
     }
 
@@ -38,15 +39,15 @@ public final class LossyDisks implements BeforeEachCallback, AfterEachCallback {
 
     /** Cuts power to all disks. */
     public void cut() {
-        LossyDisk.cut(made);
+        LossyDisk.cut(created);
     }
 
     public void powerOn() {
-        made.forEach(LossyDisk::powerOn);
+        created.forEach(LossyDisk::powerOn);
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        made.forEach(LossyDisk::close);
+        created.forEach(LossyDisk::close);
     }
 }

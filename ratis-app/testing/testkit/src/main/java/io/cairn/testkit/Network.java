@@ -6,7 +6,7 @@ import java.util.Set;
 /** The network between peers, which are numbered from 1. One thread injects and heals faults; any may query it. */
 public sealed interface Network extends AutoCloseable permits Loopback, NetworkNamespaces {
     /** The faults that a network can inject. */
-    enum Power {
+    enum Capability {
         /** Disconnecting one peer completely. */
         UNPLUG,
         /** Silence, resets and loss between two peers, in one direction or both. */
@@ -17,12 +17,12 @@ public sealed interface Network extends AutoCloseable permits Loopback, NetworkN
         DELAY
     }
 
-    Set<Power> powers();
+    Set<Capability> capabilities();
 
-    List<Place> places();
+    List<ServerAddress> addresses();
 
-    /** Allocates a place for one more peer. */
-    Place another();
+    /** Allocates an address for one more peer. */
+    ServerAddress allocateAddress();
 
     /** Heals everything. */
     void heal();

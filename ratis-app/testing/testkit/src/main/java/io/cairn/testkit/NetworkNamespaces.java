@@ -27,8 +27,8 @@ public final class NetworkNamespaces implements Network {
 
     private final String bridge = "cc" + PID;
     private final String net;
-    private final boolean nft = Shell.tried("nft --version").well();
-    private final List<Place> places = new ArrayList<>();
+    private final boolean nft = Shell.tryRun("nft --version").succeeded();
+    private final List<ServerAddress> addresses = new ArrayList<>();
 
     /** @throws IllegalStateException if the namespaces cannot be created; nothing is left behind */
     public NetworkNamespaces(int size) {
@@ -37,7 +37,7 @@ public final class NetworkNamespaces implements Network {
             Shell.run("ip link add " + bridge + " type bridge && ip addr add " + net + OUTSIDE + "/24 dev " + bridge
                     + " && ip link set " + bridge + " up");
             for (int i = 0; i < size; i++) {
-                another();
+                allocateAddress();
             }
         } catch (IllegalStateException e) {
             close();
@@ -46,15 +46,15 @@ public final class NetworkNamespaces implements Network {
     }
 
     /** Whether namespaces can be created on this machine. */
-    public static boolean possible() {
+    public static boolean isSupported() {
         String probe = "cc" + PID + "-probe";
         return Shell.isRoot()
-                && Shell.tried("ip netns add " + probe + " && ip netns del " + probe)
-                        .well();
+                && Shell.tryRun("ip netns add " + probe + " && ip netns del " + probe)
+                        .succeeded();
     }
 
     private static String freeRange() {
-        String taken = Shell.tried("ip -o -4 addr").said();
+        String taken = Shell.tryRun("ip -o -4 addr").output();
         int first = (int) (ProcessHandle.current().pid() % RANGES);
         for (int i = 0; i < RANGES; i++) {
             String range = RANGE + (first + i) % RANGES + ".";
@@ -66,20 +66,22 @@ public final class NetworkNamespaces implements Network {
     }
 
     @Override
-    public Place another() {
-        int number = places.size() + 1;
-        String space = space(number);
+    public ServerAddress allocateAddress() {
+        int number = addresses.size() + 1;
+        String namespace = namespace(number);
         String outside = outside(number);
-        places.add(new Place(List.of("ip", "netns", "exec", space), net + number, CLIENT_PORT, PEER_PORT, HTTP_PORT));
-        Shell.run("ip netns add " + space + " && ip link add " + outside + " type veth peer name eth0 netns " + space
+        addresses.add(new ServerAddress(
+                List.of("ip", "netns", "exec", namespace), net + number, CLIENT_PORT, PEER_PORT, HTTP_PORT));
+        Shell.run("ip netns add " + namespace + " && ip link add " + outside + " type veth peer name eth0 netns "
+                + namespace
                 + " && ip link set " + outside + " master " + bridge + " up"
-                + " && ip -n " + space + " link set lo up"
-                + " && ip -n " + space + " addr add " + net + number + "/24 dev eth0"
-                + " && ip -n " + space + " link set eth0 up");
-        return places.get(number - 1);
+                + " && ip -n " + namespace + " link set lo up"
+                + " && ip -n " + namespace + " addr add " + net + number + "/24 dev eth0"
+                + " && ip -n " + namespace + " link set eth0 up");
+        return addresses.get(number - 1);
     }
 
-    private static String space(int number) {
+    private static String namespace(int number) {
         return "cc" + PID + "-n" + number;
     }
 
@@ -88,20 +90,22 @@ public final class NetworkNamespaces implements Network {
     }
 
     @Override
-    public Set<Power> powers() {
-        Set<Power> powers = EnumSet.of(Power.UNPLUG, Power.SLOW);
+    public Set<Capability> capabilities() {
+        Set<Capability> capabilities = EnumSet.of(Capability.UNPLUG, Capability.SLOW);
         if (nft) {
-            powers.add(Power.FILTER);
+            capabilities.add(Capability.FILTER);
         }
-        if (nft && Shell.tried(redirection(1, 1, 1) + " && " + undirected(1)).well()) {
-            powers.add(Power.DELAY);
+        if (nft
+                && Shell.tryRun(redirection(1, 1, 1) + " && " + removeRedirection(1))
+                        .succeeded()) {
+            capabilities.add(Capability.DELAY);
         }
-        return powers;
+        return capabilities;
     }
 
     @Override
-    public List<Place> places() {
-        return List.copyOf(places);
+    public List<ServerAddress> addresses() {
+        return List.copyOf(addresses);
     }
 
     /** Drops packets from one peer to another; the reverse direction is unaffected. */
@@ -120,10 +124,10 @@ public final class NetworkNamespaces implements Network {
     }
 
     private void routes(int number, String verb) {
-        for (int other = 1; other <= places.size(); other++) {
+        for (int other = 1; other <= addresses.size(); other++) {
             if (other != number) {
-                Shell.run("ip -n " + space(number) + " route " + verb + " blackhole " + net + other + " && ip -n "
-                        + space(other) + " route " + verb + " blackhole " + net + number);
+                Shell.run("ip -n " + namespace(number) + " route " + verb + " blackhole " + net + other + " && ip -n "
+                        + namespace(other) + " route " + verb + " blackhole " + net + number);
             }
         }
     }
@@ -139,7 +143,7 @@ public final class NetworkNamespaces implements Network {
     }
 
     private void filter(int number, String rule) {
-        Shell.run("ip netns exec " + space(number) + " nft 'add table inet testkit; add chain inet testkit in"
+        Shell.run("ip netns exec " + namespace(number) + " nft 'add table inet testkit; add chain inet testkit in"
                 + " { type filter hook input priority 0; }; add rule inet testkit in iif eth0 " + rule + "'");
     }
 
@@ -150,13 +154,13 @@ public final class NetworkNamespaces implements Network {
     }
 
     private String redirection(int from, int to, int port) {
-        return "ip netns exec " + space(from) + " nft 'add table ip testkitway; add chain ip testkitway out"
+        return "ip netns exec " + namespace(from) + " nft 'add table ip testkitway; add chain ip testkitway out"
                 + " { type nat hook output priority -100; }; add rule ip testkitway out ip daddr " + net + to
-                + " tcp dport " + places.get(to - 1).peerPort() + " dnat to " + outsideHost() + ":" + port + "'";
+                + " tcp dport " + addresses.get(to - 1).peerPort() + " dnat to " + outsideHost() + ":" + port + "'";
     }
 
-    private static String undirected(int number) {
-        return "ip netns exec " + space(number) + " nft delete table ip testkitway";
+    private static String removeRedirection(int number) {
+        return "ip netns exec " + namespace(number) + " nft delete table ip testkitway";
     }
 
     /** The address of this process, seen from the peers. */
@@ -171,29 +175,29 @@ public final class NetworkNamespaces implements Network {
 
     /** Limits a peer's combined bandwidth to other peers and clients. */
     public void slow(int number, int kilobitsPerSecond) {
-        Shell.run("tc -n " + space(number) + " qdisc replace dev eth0 root tbf rate " + kilobitsPerSecond
+        Shell.run("tc -n " + namespace(number) + " qdisc replace dev eth0 root tbf rate " + kilobitsPerSecond
                 + "kbit burst 16kb latency 400ms");
     }
 
     @Override
     public void heal() {
-        for (int i = 1; i <= places.size(); i++) {
+        for (int i = 1; i <= addresses.size(); i++) {
             if (nft) {
-                Shell.tried("ip netns exec " + space(i) + " nft delete table inet testkit");
-                Shell.tried(undirected(i));
+                Shell.tryRun("ip netns exec " + namespace(i) + " nft delete table inet testkit");
+                Shell.tryRun(removeRedirection(i));
             }
-            Shell.tried("tc -n " + space(i) + " qdisc del dev eth0 root");
+            Shell.tryRun("tc -n " + namespace(i) + " qdisc del dev eth0 root");
             Shell.run("ip link set " + outside(i) + " up");
         }
     }
 
     @Override
     public void close() {
-        for (int i = 1; i <= places.size(); i++) {
+        for (int i = 1; i <= addresses.size(); i++) {
             // The kernel removes a namespace's link asynchronously, but the next run needs the name immediately.
-            Shell.tried("ip link del " + outside(i));
-            Shell.tried("ip netns del " + space(i));
+            Shell.tryRun("ip link del " + outside(i));
+            Shell.tryRun("ip netns del " + namespace(i));
         }
-        Shell.tried("ip link del " + bridge);
+        Shell.tryRun("ip link del " + bridge);
     }
 }

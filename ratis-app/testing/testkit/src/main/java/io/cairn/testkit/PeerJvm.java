@@ -39,10 +39,10 @@ public final class PeerJvm {
             .collect(Collectors.joining(File.pathSeparator));
 
     /** From Java 25 on, the archive also holds method profiles and uses different flags. */
-    private static final boolean LEARNS = Runtime.version().feature() >= 25;
+    private static final boolean AOT_CACHE = Runtime.version().feature() >= 25;
 
-    private static final String SAVE = LEARNS ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=";
-    private static final String USE = LEARNS ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
+    private static final String SAVE = AOT_CACHE ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=";
+    private static final String USE = AOT_CACHE ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
 
     private static final List<String> JAVA = java(unpacked());
     private static final List<String> ARCHIVE = archive();
@@ -80,12 +80,13 @@ public final class PeerJvm {
     private static Path unpacked() {
         String arch = System.getProperty("os.arch").equals("amd64") ? "64" : "-" + System.getProperty("os.arch");
         String name = "librocksdbjni-linux" + arch + ".so";
-        Path file = TARGET.resolve("native-" + ProcessHandle.current().pid()).resolve(name);
+        Path directory = TARGET.resolve("native-" + ProcessHandle.current().pid());
+        Path file = directory.resolve(name);
         for (String entry : PATH.split(File.pathSeparator)) {
             if (entry.contains("rocksdbjni")) {
                 try (JarFile jar = new JarFile(entry);
                         InputStream library = jar.getInputStream(jar.getEntry(name))) {
-                    Files.createDirectories(file.getParent());
+                    Files.createDirectories(directory);
                     Files.copy(library, file);
                 } catch (IOException e) {
                     System.out.println("PeerJvm: peers start slowly: " + e);
@@ -93,14 +94,14 @@ public final class PeerJvm {
             }
         }
         // Deleted in the opposite order.
-        file.getParent().toFile().deleteOnExit();
+        directory.toFile().deleteOnExit();
         file.toFile().deleteOnExit();
-        return file.getParent();
+        return directory;
     }
 
     private static List<String> archive() {
         if (Stream.of(PATH.split(File.pathSeparator)).anyMatch(entry -> Files.isDirectory(Path.of(entry)))) {
-            System.out.println("PeerJvm: not archived, because some are not in jars; peers start slowly");
+            System.out.println("PeerJvm: not archived, because some classes are not in jars; peers start slowly");
             return List.of();
         }
         Path file = TARGET.resolve("peer-classes.archive");
@@ -135,8 +136,8 @@ public final class PeerJvm {
 
     /** Runs a peer that archives its loaded classes to the file on exit. */
     private static void load(Path directory, Path file) {
-        PeerProcess peer = new PeerProcess("n1", directory, Place.onLoopback());
-        PeerProcess partner = new PeerProcess("n2", directory, Place.onLoopback());
+        PeerProcess peer = new PeerProcess("n1", directory, ServerAddress.onLoopback());
+        PeerProcess partner = new PeerProcess("n2", directory, ServerAddress.onLoopback());
         List<String> both = List.of("--initial-cluster=n1=" + peer.peerUrl() + ",n2=" + partner.peerUrl());
         try (peer;
                 partner) {

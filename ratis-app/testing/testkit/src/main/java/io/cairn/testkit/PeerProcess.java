@@ -30,7 +30,7 @@ public final class PeerProcess implements AutoCloseable {
     private static final int STATUS_MILLIS = 3000;
 
     private static final int TAIL_LINES = 60;
-    private static final int LAST_WORDS = 3;
+    private static final int SUMMARY_LINES = 3;
 
     /** Makes file permissions apply to root. The process stays root, so the class path stays readable. */
     private static final String WITHOUT_PRIVILEGE =
@@ -39,19 +39,19 @@ public final class PeerProcess implements AutoCloseable {
     private final String name;
     private final Path directory;
     private final ChildProcess process;
-    private volatile Place place;
+    private volatile ServerAddress address;
     private volatile EtcdClient client;
     private List<String> flags = List.of();
     private List<String> jvm = List.of();
     private boolean unprivileged;
 
     /** @param directory holds the data directory and the logs of this peer */
-    public PeerProcess(String name, Path directory, Place place) {
+    public PeerProcess(String name, Path directory, ServerAddress address) {
         this.name = name;
         this.directory = directory;
-        this.place = place;
+        this.address = address;
         this.process = new ChildProcess(name);
-        this.client = new EtcdClient(place);
+        this.client = new EtcdClient(address);
     }
 
     public String name() {
@@ -63,17 +63,17 @@ public final class PeerProcess implements AutoCloseable {
         return directory.resolve(name);
     }
 
-    public Place place() {
-        return place;
+    public ServerAddress address() {
+        return address;
     }
 
     public String peerUrl() {
-        return place.peerUrl();
+        return address.peerUrl();
     }
 
     /** Allocates a new peer URL, effective from the next start. */
     public String newPeerUrl() {
-        place = place.withPeerPort(Ports.free());
+        address = address.withPeerPort(Ports.free());
         return peerUrl();
     }
 
@@ -93,7 +93,7 @@ public final class PeerProcess implements AutoCloseable {
 
     /** Whether {@link #dropPrivilege} works on this machine. */
     public static boolean canDropPrivilege() {
-        return !Shell.isRoot() || Shell.tried(WITHOUT_PRIVILEGE + " true").well();
+        return !Shell.isRoot() || Shell.tryRun(WITHOUT_PRIVILEGE + " true").succeeded();
     }
 
     /** Sets whether file permissions apply to the peer even when tests run as root, from the next start. */
@@ -115,20 +115,20 @@ public final class PeerProcess implements AutoCloseable {
         client.close();
         Directories.make(directory);
         process.start(new ProcessBuilder(command(archive, changed)), stderr());
-        client = new EtcdClient(place);
+        client = new EtcdClient(address);
     }
 
     private List<String> command(List<String> archive, String... changed) {
-        List<String> command = new ArrayList<>(place.prefix());
+        List<String> command = new ArrayList<>(address.prefix());
         if (unprivileged) {
             command.addAll(List.of(WITHOUT_PRIVILEGE.split(" ")));
         }
-        List<String> ofJvm = new ArrayList<>(archive);
-        ofJvm.addAll(jvm);
-        ofJvm.add("-Dcairn.log.file=" + log());
-        command.addAll(PeerJvm.command(ofJvm, "io.cairn.server.PeerMain"));
+        List<String> jvmFlags = new ArrayList<>(archive);
+        jvmFlags.addAll(jvm);
+        jvmFlags.add("-Dcairn.log.file=" + log());
+        command.addAll(PeerJvm.command(jvmFlags, "io.cairn.server.PeerMain"));
         Map<String, String> byName = new LinkedHashMap<>();
-        Stream.of(List.of("--name=" + name, "--data-dir=" + data()), place.flags(), flags, List.of(changed))
+        Stream.of(List.of("--name=" + name, "--data-dir=" + data()), address.flags(), flags, List.of(changed))
                 .flatMap(List::stream)
                 .forEach(flag -> byName.put(flag.substring(0, flag.indexOf('=')), flag));
         command.addAll(byName.values());
@@ -209,25 +209,28 @@ public final class PeerProcess implements AutoCloseable {
     /** Takes a thread dump. */
     public String threads() {
         Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        return Shell.tried("'" + jcmd + "' " + process.pid() + " Thread.print").said();
+        return Shell.tryRun("'" + jcmd + "' " + process.pid() + " Thread.print").output();
     }
 
-    /** Waits for the process to end by itself; fails when it still runs after that time. */
-    public int exitCode(Duration within) {
-        return process.exitCode(within);
+    /** Waits for the process to end by itself; fails when it is still running after that time. */
+    public int exitCode(Duration timeout) {
+        return process.exitCode(timeout);
     }
 
     /** Waits until the peer reports that it is ready. */
     public void awaitReady() {
-        Await.until(() -> name + " is ready" + (alive() ? "" : "; " + end()), Await.LONG, () -> status().getReady());
+        Await.until(
+                () -> name + " is ready" + (alive() ? "" : "; " + describeExit()),
+                Await.LONG,
+                () -> status().getReady());
         client.awaitConnected();
     }
 
     /** Describes the exit briefly enough for a one-line failure summary when test output is truncated. */
-    private String end() {
-        List<String> said = errors().lines().toList();
-        return "it ended with " + exitCode(Duration.ZERO) + ", saying "
-                + said.subList(Math.max(0, said.size() - LAST_WORDS), said.size());
+    private String describeExit() {
+        List<String> output = errors().lines().toList();
+        return "it exited with code " + exitCode(Duration.ZERO) + ", printing "
+                + output.subList(Math.max(0, output.size() - SUMMARY_LINES), output.size());
     }
 
     /** Fetches a path from the peer's HTTP port. */
@@ -240,13 +243,13 @@ public final class PeerProcess implements AutoCloseable {
     }
 
     private URL url(String path) throws MalformedURLException {
-        return URI.create(place.httpUrl() + path).toURL();
+        return URI.create(address.httpUrl() + path).toURL();
     }
 
     /** Deletes the data directory. The peer must be stopped. */
     public void wipe() {
         if (alive()) {
-            throw new IllegalStateException(name + " runs");
+            throw new IllegalStateException(name + " is running");
         }
         Directories.delete(data());
     }

@@ -22,7 +22,7 @@ public final class Ports {
     private static final int ATTEMPTS = 1000;
 
     /** Ports handed out so far. An unbound port could otherwise be picked twice, failing the second server. */
-    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+    private static final Set<Integer> ALLOCATED = ConcurrentHashMap.newKeySet();
 
     private Ports() {}
 
@@ -30,7 +30,7 @@ public final class Ports {
     public static int free() {
         for (int i = 0; i < ATTEMPTS; i++) {
             int port = ThreadLocalRandom.current().nextInt(LOWEST, END);
-            if (isFree(port) && GIVEN.add(port)) {
+            if (isFree(port) && ALLOCATED.add(port)) {
                 return port;
             }
         }

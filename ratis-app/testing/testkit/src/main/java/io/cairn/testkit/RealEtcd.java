@@ -22,7 +22,7 @@ public final class RealEtcd implements AutoCloseable {
 
     private static final int TAIL_CHARS = 6000;
 
-    private final Place place = Place.onLoopback();
+    private final ServerAddress address = ServerAddress.onLoopback();
     private final Path output;
     private final ChildProcess process = new ChildProcess("etcd");
 
@@ -38,17 +38,17 @@ public final class RealEtcd implements AutoCloseable {
                 program.toString(),
                 "--name=n1",
                 "--data-dir=" + directory.resolve("etcd"),
-                "--listen-client-urls=" + place.clientUrl(),
-                "--advertise-client-urls=" + place.clientUrl(),
-                "--listen-peer-urls=" + place.peerUrl(),
-                "--initial-advertise-peer-urls=" + place.peerUrl(),
-                "--initial-cluster=n1=" + place.peerUrl(),
+                "--listen-client-urls=" + address.clientUrl(),
+                "--advertise-client-urls=" + address.clientUrl(),
+                "--listen-peer-urls=" + address.peerUrl(),
+                "--initial-advertise-peer-urls=" + address.peerUrl(),
+                "--initial-cluster=n1=" + address.peerUrl(),
                 "--log-level=warn"));
         command.addAll(List.of(flags));
         process.start(new ProcessBuilder(command), output);
         HttpClient client = HttpClient.newHttpClient();
         try {
-            Await.until(() -> "etcd is healthy; it said:\n" + tail(), Await.LONG, () -> isHealthy(client));
+            Await.until(() -> "etcd is healthy; its output:\n" + tail(), Await.LONG, () -> isHealthy(client));
         } catch (RuntimeException | AssertionError e) {
             process.close();
             throw e;
@@ -69,7 +69,7 @@ public final class RealEtcd implements AutoCloseable {
     }
 
     private boolean isHealthy(HttpClient client) throws InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(place.clientUrl() + "/health"))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(address.clientUrl() + "/health"))
                 .build();
         try {
             return client.send(request, BodyHandlers.discarding()).statusCode() == 200;
@@ -78,8 +78,8 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    public Place place() {
-        return place;
+    public ServerAddress address() {
+        return address;
     }
 
     /** The tail of its output, for diagnosing failures. */

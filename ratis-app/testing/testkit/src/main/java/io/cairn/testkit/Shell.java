@@ -15,31 +15,31 @@ public final class Shell {
     private Shell() {}
 
     /** A command's exit code and output. */
-    public record Ended(int code, String said) {
-        public boolean well() {
-            return code == 0;
+    public record Result(int exitCode, String output) {
+        public boolean succeeded() {
+            return exitCode == 0;
         }
     }
 
     /** @throws IllegalStateException when it takes longer than 90 s */
-    public static Ended tried(String command) {
+    public static Result tryRun(String command) {
         try {
             // Use a file, because a pipe would have to be drained while waiting.
-            Path said = Files.createTempFile("cairn-testkit", ".txt");
+            Path output = Files.createTempFile("cairn-testkit", ".txt");
             try {
                 Process process = new ProcessBuilder("sh", "-c", command)
                         .redirectErrorStream(true)
-                        .redirectOutput(said.toFile())
+                        .redirectOutput(output.toFile())
                         .start();
                 process.getOutputStream().close();
                 if (!process.waitFor(SECONDS, TimeUnit.SECONDS)) {
                     process.destroyForcibly();
-                    throw new IllegalStateException("still runs after " + SECONDS + " s: " + command);
+                    throw new IllegalStateException("still running after " + SECONDS + " s: " + command);
                 }
-                return new Ended(
-                        process.exitValue(), new String(Files.readAllBytes(said), StandardCharsets.UTF_8).strip());
+                return new Result(
+                        process.exitValue(), new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip());
             } finally {
-                Files.deleteIfExists(said);
+                Files.deleteIfExists(output);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -51,9 +51,9 @@ public final class Shell {
 
     /** @throws IllegalStateException when it fails */
     public static void run(String command) {
-        Ended ended = tried(command);
-        if (!ended.well()) {
-            throw new IllegalStateException("'" + command + "' failed: " + ended.said());
+        Result result = tryRun(command);
+        if (!result.succeeded()) {
+            throw new IllegalStateException("'" + command + "' failed: " + result.output());
         }
     }
 

@@ -11,10 +11,10 @@ class NetworkNamespacesTest {
     /** The kernel removes a namespace asynchronously; its link's name must still be reusable immediately. */
     @Test
     void shouldBeMadeAgainRightAfterItsEnd() {
-        assumeTrue(NetworkNamespaces.possible(), "no network namespaces here");
+        assumeTrue(NetworkNamespaces.isSupported(), "no network namespaces here");
         for (int round = 0; round < ROUNDS; round++) {
             try (NetworkNamespaces network = new NetworkNamespaces(2)) {
-                assertEquals(2, network.places().size());
+                assertEquals(2, network.addresses().size());
             }
         }
     }

@@ -5,7 +5,7 @@ import io.cairn.api.admin.Role;
 import io.cairn.chaos.history.Fact.PeerStarted;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Network;
-import io.cairn.testkit.Place;
+import io.cairn.testkit.ServerAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,8 +53,8 @@ public final class ClusterUnderTest implements AutoCloseable {
         this.flags = Stream.concat(flags.stream(), tls == null ? Stream.of() : tls.flags().stream())
                 .toList();
         this.jvmFlags = List.copyOf(jvmFlags);
-        for (Place place : network.places()) {
-            peers.add(peer(place));
+        for (ServerAddress address : network.addresses()) {
+            peers.add(peer(address));
         }
         configureFounders();
     }
@@ -65,8 +65,8 @@ public final class ClusterUnderTest implements AutoCloseable {
         peers.forEach(peer -> peer.flags(founding));
     }
 
-    private PeerUnderTest peer(Place place) {
-        return new PeerUnderTest(peers.size() + retired.size() + 1, directory, place, home, jvmFlags, tls);
+    private PeerUnderTest peer(ServerAddress address) {
+        return new PeerUnderTest(peers.size() + retired.size() + 1, directory, address, home, jvmFlags, tls);
     }
 
     /** The current peers, as the value of {@code --initial-cluster}. */
@@ -163,7 +163,7 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     /** Adds a peer with its own address, configured to join the cluster, without starting it. */
     public PeerUnderTest joiner() {
-        PeerUnderTest joiner = peer(network.another());
+        PeerUnderTest joiner = peer(network.allocateAddress());
         rejoins(joiner);
         if (hasDisks()) {
             joiner.giveDisk();

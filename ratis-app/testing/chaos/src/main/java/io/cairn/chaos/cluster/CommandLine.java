@@ -35,17 +35,17 @@ public final class CommandLine {
     public String run(String command, List<?> arguments) {
         String line = quoted(script) + " " + command + " "
                 + arguments.stream().map(CommandLine::quoted).collect(Collectors.joining(" "));
-        Shell.Ended ended = Shell.tried(line);
-        if (!ended.well()) {
-            throw new Failed(line + " ended with " + ended.code() + ": " + ended.said());
+        Shell.Result ended = Shell.tryRun(line);
+        if (!ended.succeeded()) {
+            throw new Failed(line + " ended with " + ended.exitCode() + ": " + ended.output());
         }
-        return ended.said();
+        return ended.output();
     }
 
     /** Runs a command against a peer, as the root user, and returns the object that it prints. */
     public JsonObject json(PeerUnderTest peer, String command, Object argument) {
         List<Object> arguments = new ArrayList<>(tlsFlags);
-        arguments.addAll(List.of("--endpoints=" + peer.place().clientUrl(), "--write-out=json", argument));
+        arguments.addAll(List.of("--endpoints=" + peer.address().clientUrl(), "--write-out=json", argument));
         String said = run(command, arguments);
         return JsonParser.parseString(said.substring(said.indexOf('{'), said.lastIndexOf('}') + 1))
                 .getAsJsonObject();

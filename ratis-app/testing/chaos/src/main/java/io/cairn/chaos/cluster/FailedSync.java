@@ -31,9 +31,9 @@ public final class FailedSync {
     /** Whether strace is installed and may attach to a process it did not start. The probe takes two seconds. */
     public static boolean possible() {
         return Shell.isRoot()
-                && Shell.tried("sleep 2 & strace -qq -o /dev/null -p $! -e trace=" + SYNCS + " -e inject=" + SYNCS
+                && Shell.tryRun("sleep 2 & strace -qq -o /dev/null -p $! -e trace=" + SYNCS + " -e inject=" + SYNCS
                                 + ":error=EIO:when=1")
-                        .well();
+                        .succeeded();
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.cairn.chaos.cluster;
 
 import io.cairn.testkit.NetworkNamespaces;
-import io.cairn.testkit.Place;
+import io.cairn.testkit.ServerAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,8 +34,9 @@ public final class LatencyProxy implements AutoCloseable {
     }
 
     private SlowPort open(int to) {
-        Place place = network.places().get(to - 1);
-        return new SlowPort(network.outsideHost(), new InetSocketAddress(place.host(), place.peerPort()), each, jitter);
+        ServerAddress address = network.addresses().get(to - 1);
+        return new SlowPort(
+                network.outsideHost(), new InetSocketAddress(address.host(), address.peerPort()), each, jitter);
     }
 
     /** Closes all proxied connections. Heal the network first, so that new connections are direct. */

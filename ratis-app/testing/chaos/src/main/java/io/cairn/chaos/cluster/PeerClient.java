@@ -13,7 +13,7 @@ import io.cairn.api.etcd.MaintenanceGrpc.MaintenanceBlockingStub;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
 import io.cairn.api.etcd.WatchGrpc;
-import io.cairn.testkit.Place;
+import io.cairn.testkit.ServerAddress;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
@@ -50,8 +50,8 @@ public final class PeerClient implements AutoCloseable {
     private volatile boolean ofEtcd;
 
     /** @param tls null for plaintext */
-    PeerClient(Place place, @Nullable SslContext tls) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(place.host(), place.clientPort());
+    PeerClient(ServerAddress address, @Nullable SslContext tls) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.host(), address.clientPort());
         // Callbacks only record results, so they can run on the I/O thread.
         channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls))
                 .disableRetry()

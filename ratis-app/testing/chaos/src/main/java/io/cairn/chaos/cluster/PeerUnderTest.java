@@ -4,7 +4,7 @@ import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.chaos.history.Fact.PeerStarted;
 import io.cairn.testkit.ChildProcess;
 import io.cairn.testkit.LossyDisk;
-import io.cairn.testkit.Place;
+import io.cairn.testkit.ServerAddress;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,7 +41,7 @@ public final class PeerUnderTest implements AutoCloseable {
     private final String name;
     private final int number;
     private final Path directory;
-    private final Place place;
+    private final ServerAddress address;
     private final @Nullable ClusterTls tls;
     private final Path home;
     private final String jvmFlags;
@@ -73,11 +73,17 @@ public final class PeerUnderTest implements AutoCloseable {
      * @param jvmFlags JVM flags in addition to those the script sets
      * @param tls null for plaintext
      */
-    PeerUnderTest(int number, Path directory, Place place, Path home, List<String> jvmFlags, @Nullable ClusterTls tls) {
+    PeerUnderTest(
+            int number,
+            Path directory,
+            ServerAddress address,
+            Path home,
+            List<String> jvmFlags,
+            @Nullable ClusterTls tls) {
         this.number = number;
         this.name = "n" + number;
         this.directory = directory;
-        this.place = tls == null ? place : place.secured();
+        this.address = tls == null ? address : address.secured();
         this.tls = tls;
         this.home = home;
         this.jvmFlags = String.join(" ", jvmFlags);
@@ -101,7 +107,7 @@ public final class PeerUnderTest implements AutoCloseable {
 
     /** Where other peers reach it. */
     public String peerUrl() {
-        return place.peerUrl();
+        return address.peerUrl();
     }
 
     /** The connection for the harness's queries; workload clients have their own. */
@@ -111,17 +117,17 @@ public final class PeerUnderTest implements AutoCloseable {
 
     /** Opens a new connection, which the caller must close. */
     public PeerClient connect() {
-        return new PeerClient(place, tls == null ? null : tls.root());
+        return new PeerClient(address, tls == null ? null : tls.root());
     }
 
     /** The same, for a client that the peer must tell from all others, also where it tells them by user. */
     public PeerClient connectAsOtherUser() {
-        return new PeerClient(place, tls == null ? null : tls.otherUser());
+        return new PeerClient(address, tls == null ? null : tls.otherUser());
     }
 
     /** Its host and ports. */
-    public Place place() {
-        return place;
+    public ServerAddress address() {
+        return address;
     }
 
     void flags(List<String> next) {
@@ -155,10 +161,10 @@ public final class PeerUnderTest implements AutoCloseable {
         if (closed) {
             throw new IllegalStateException(name + " was closed");
         }
-        List<String> command = new ArrayList<>(place.prefix());
+        List<String> command = new ArrayList<>(address.prefix());
         command.add(home.resolve("scripts/start-peer.sh").toString());
         command.addAll(List.of("--name=" + name, "--data-dir=" + data()));
-        command.addAll(place.flags());
+        command.addAll(address.flags());
         command.addAll(flags);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().removeIf(variable -> variable.startsWith("CAIRN_"));

@@ -53,7 +53,7 @@ record CrashPoints(List<Step> steps, boolean power) implements Fault {
 
     @Override
     public boolean possibleHere() {
-        return !power || LossyDisk.possible();
+        return !power || LossyDisk.isSupported();
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 /** The trigger that makes a newly started peer reach a crash point. */
-enum CrashWay {
+public enum CrashWay {
     /** No trigger is needed: startup or client traffic reaches it. */
     BY_ITSELF,
     /** Leadership is transferred to another peer. */
@@ -30,7 +30,7 @@ enum CrashWay {
 
     static final Set<CrashWay> OF_A_RUNNING_CLUSTER = EnumSet.complementOf(EnumSet.of(FOUNDING));
 
-    static CrashWay of(CrashPoint point) {
+    public static CrashWay of(CrashPoint point) {
         return switch (point) {
             case FOUNDERS_ADOPTED, LOG_FORMED, LOG_STARTED, JOINED -> FOUNDING;
             case TERM_WRITTEN, TERM_DURABLE, VOTE_READY, CONFIGURATION_APPLIED -> ELECTION;

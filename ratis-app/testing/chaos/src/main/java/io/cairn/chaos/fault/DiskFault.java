@@ -12,7 +12,7 @@ import java.util.List;
 sealed interface DiskFault extends Fault {
     @Override
     default boolean possibleHere() {
-        return LossyDisk.possible();
+        return LossyDisk.isSupported();
     }
 
     @Override

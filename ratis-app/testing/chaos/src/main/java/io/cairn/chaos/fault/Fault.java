@@ -21,7 +21,7 @@ public sealed interface Fault
     int PEERS = 3;
 
     /** The network capabilities that the fault requires. */
-    default Set<Network.Power> needs() {
+    default Set<Network.Capability> needs() {
         return Set.of();
     }
 

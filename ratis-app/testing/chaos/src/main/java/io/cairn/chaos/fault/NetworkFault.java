@@ -35,8 +35,8 @@ sealed interface NetworkFault extends Fault {
         private static final int PEERS_OF_A_RING = 5;
 
         @Override
-        public Set<Network.Power> needs() {
-            return Set.of(Network.Power.FILTER);
+        public Set<Network.Capability> needs() {
+            return Set.of(Network.Capability.FILTER);
         }
 
         @Override
@@ -96,8 +96,8 @@ sealed interface NetworkFault extends Fault {
      */
     record Delay(Target target, Duration each, Duration jitter, Duration length) implements NetworkFault {
         @Override
-        public Set<Network.Power> needs() {
-            return Set.of(Network.Power.DELAY);
+        public Set<Network.Capability> needs() {
+            return Set.of(Network.Capability.DELAY);
         }
 
         @Override
@@ -122,8 +122,8 @@ sealed interface NetworkFault extends Fault {
     /** Packets between peers get lost. */
     record Loss(int percent, Duration length) implements NetworkFault {
         @Override
-        public Set<Network.Power> needs() {
-            return Set.of(Network.Power.FILTER);
+        public Set<Network.Capability> needs() {
+            return Set.of(Network.Capability.FILTER);
         }
 
         @Override
@@ -140,8 +140,8 @@ sealed interface NetworkFault extends Fault {
     /** Resets all existing and new connections between two peers, repeatedly and for varying pairs. */
     record Resets(int storms, Duration each) implements NetworkFault {
         @Override
-        public Set<Network.Power> needs() {
-            return Set.of(Network.Power.FILTER);
+        public Set<Network.Capability> needs() {
+            return Set.of(Network.Capability.FILTER);
         }
 
         @Override
@@ -163,8 +163,8 @@ sealed interface NetworkFault extends Fault {
     /** Throttles one peer's outgoing traffic, which queues for hundreds of milliseconds under load. */
     record SlowLine(Target target, int kilobitsPerSecond, Duration length) implements NetworkFault {
         @Override
-        public Set<Network.Power> needs() {
-            return Set.of(Network.Power.SLOW);
+        public Set<Network.Capability> needs() {
+            return Set.of(Network.Capability.SLOW);
         }
 
         @Override
@@ -180,8 +180,8 @@ sealed interface NetworkFault extends Fault {
     /** Disconnects one peer from both the other peers and its clients. */
     record Unplug(Target target, Duration length) implements NetworkFault {
         @Override
-        public Set<Network.Power> needs() {
-            return Set.of(Network.Power.UNPLUG);
+        public Set<Network.Capability> needs() {
+            return Set.of(Network.Capability.UNPLUG);
         }
 
         @Override

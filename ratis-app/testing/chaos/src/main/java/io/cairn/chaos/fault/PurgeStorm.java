@@ -27,8 +27,8 @@ record PurgeStorm(int rounds, Absent absent) implements Fault {
     private static final Duration WITHIN = Duration.ofSeconds(25);
 
     @Override
-    public Set<Network.Power> needs() {
-        return absent == Absent.CUT_OFF ? Set.of(Network.Power.FILTER) : Set.of();
+    public Set<Network.Capability> needs() {
+        return absent == Absent.CUT_OFF ? Set.of(Network.Capability.FILTER) : Set.of();
     }
 
     @Override

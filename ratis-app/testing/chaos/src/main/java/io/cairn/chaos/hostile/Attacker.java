@@ -35,7 +35,7 @@ public final class Attacker implements AutoCloseable {
 
     public Attacker(PeerUnderTest victim) {
         this.client = victim.connectAsOtherUser();
-        this.idle = new IdleConnections(victim.place());
+        this.idle = new IdleConnections(victim.address());
     }
 
     /** Returns once the attack is under way. */

@@ -1,6 +1,6 @@
 package io.cairn.chaos.hostile;
 
-import io.cairn.testkit.Place;
+import io.cairn.testkit.ServerAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -27,12 +27,12 @@ final class IdleConnections implements AutoCloseable {
             POST + "X-Padding: " + "x".repeat(60_000),
             POST + "Content-Length: 1000000\r\n\r\n" + " ".repeat(60_000));
 
-    private final Place place;
+    private final ServerAddress address;
     private final List<SocketChannel> connections = new ArrayList<>();
     private int opened;
 
-    IdleConnections(Place place) {
-        this.place = place;
+    IdleConnections(ServerAddress address) {
+        this.address = address;
     }
 
     /** Opens up to this many to each port. */
@@ -40,8 +40,8 @@ final class IdleConnections implements AutoCloseable {
         long deadline = System.nanoTime() + OPEN_TIMEOUT.toNanos();
         for (int i = 0; i < count && System.nanoTime() - deadline < 0; i++) {
             String beginning = BEGINNINGS.get(i % BEGINNINGS.size());
-            open(place.clientPort(), beginning);
-            open(place.httpPort(), beginning);
+            open(address.clientPort(), beginning);
+            open(address.httpPort(), beginning);
         }
     }
 
@@ -49,7 +49,7 @@ final class IdleConnections implements AutoCloseable {
         try {
             SocketChannel connection = SocketChannel.open();
             connections.add(connection);
-            connection.socket().connect(new InetSocketAddress(place.host(), port), CONNECT_MILLIS);
+            connection.socket().connect(new InetSocketAddress(address.host(), port), CONNECT_MILLIS);
             opened++;
             connection.configureBlocking(false);
             connection.write(ByteBuffer.wrap(beginning.getBytes(StandardCharsets.US_ASCII)));

@@ -53,17 +53,17 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
      * supported one, so that a seed gives the same plan on all machines that support its faults.
      *
      * @param names the faults to choose from
-     * @param powers the network's capabilities
+     * @param capabilities the network's capabilities
      * @param peers the minimum cluster size; 0 for three, or occasionally more
      * @param secure whether TLS and authentication are always on, rather than at random
      * @throws IllegalArgumentException if none of the faults is supported
      */
-    static Plan of(long seed, List<String> names, Set<Network.Power> powers, int peers, boolean secure) {
+    static Plan of(long seed, List<String> names, Set<Network.Capability> capabilities, int peers, boolean secure) {
         Random random = new Random(seed);
         List<String> kinds = new ArrayList<>();
-        kinds.add(possible(names, Math.floorMod(seed, names.size()), powers));
+        kinds.add(possible(names, Math.floorMod(seed, names.size()), capabilities));
         if (random.nextInt(100) < SECOND_FAULT_PERCENT) {
-            String second = possible(names, random.nextInt(names.size()), powers);
+            String second = possible(names, random.nextInt(names.size()), capabilities);
             Fault any = Faults.make(second, new Random(0));
             if (!any.isHostileClient() && !any.isDisaster()) {
                 kinds.add(second);
@@ -81,10 +81,10 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
         return new Plan(seed, kinds, faults, flags, Math.max(size, needed), secure || tls);
     }
 
-    private static String possible(List<String> names, int from, Set<Network.Power> powers) {
+    private static String possible(List<String> names, int from, Set<Network.Capability> capabilities) {
         for (int i = 0; i < names.size(); i++) {
             String name = names.get((from + i) % names.size());
-            if (possible(name, powers)) {
+            if (possible(name, capabilities)) {
                 return name;
             }
         }
@@ -92,12 +92,12 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
     }
 
     /** The faults that this machine does not support; others run in their place. */
-    static List<String> leftOut(List<String> names, Set<Network.Power> powers) {
-        return names.stream().filter(name -> !possible(name, powers)).toList();
+    static List<String> leftOut(List<String> names, Set<Network.Capability> capabilities) {
+        return names.stream().filter(name -> !possible(name, capabilities)).toList();
     }
 
-    static boolean possible(String name, Set<Network.Power> powers) {
+    static boolean possible(String name, Set<Network.Capability> capabilities) {
         Fault any = Faults.make(name, new Random(0));
-        return any.possibleHere() && powers.containsAll(any.needs());
+        return any.possibleHere() && capabilities.containsAll(any.needs());
     }
 }

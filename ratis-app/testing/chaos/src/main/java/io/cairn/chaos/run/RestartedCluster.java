@@ -40,7 +40,7 @@ final class RestartedCluster implements AutoCloseable {
         files = RunDirectory.make(directory);
         cluster = new ClusterUnderTest(
                 directory, subject.home(options.home()), new Loopback(Fault.PEERS), Plan.SMALL_DISK, List.of(), null);
-        if (LossyDisk.possible()) {
+        if (LossyDisk.isSupported()) {
             cluster.peers().forEach(PeerUnderTest::giveDisk);
         }
         cluster.start();

@@ -29,8 +29,8 @@ final class Stage {
             "-XX:+UseTransparentHugePages");
 
     private final Options options;
-    private final boolean namespaces = NetworkNamespaces.possible();
-    private final Set<Network.Power> powers;
+    private final boolean namespaces = NetworkNamespaces.isSupported();
+    private final Set<Network.Capability> capabilities;
     private final AtomicReference<Testbed> newest = new AtomicReference<>();
 
     Stage(Options options, PrintStream out) {
@@ -40,9 +40,9 @@ final class Stage {
                     "no network namespaces here (they need root and ip): peers run on loopback, without the faults of the network");
         }
         try (Network network = network(Fault.PEERS)) {
-            powers = Set.copyOf(network.powers());
+            capabilities = Set.copyOf(network.capabilities());
         }
-        List<String> leftOut = Plan.leftOut(options.faults(), powers);
+        List<String> leftOut = Plan.leftOut(options.faults(), capabilities);
         if (!leftOut.isEmpty()) {
             out.println("left out, because this machine lacks rights or tools (nft, loop devices, mkfs.ext4,"
                     + " libfaketime, strace): " + String.join(", ", leftOut));
@@ -55,12 +55,12 @@ final class Stage {
 
     /** Whether one of these faults is possible on this machine. */
     boolean allows(List<String> faults) {
-        return faults.stream().anyMatch(fault -> Plan.possible(fault, powers));
+        return faults.stream().anyMatch(fault -> Plan.possible(fault, capabilities));
     }
 
     /** @param faults names of the faults to choose from */
     Plan plan(long seed, List<String> faults) {
-        return Plan.of(seed, faults, powers, options.peers(), options.secure());
+        return Plan.of(seed, faults, capabilities, options.peers(), options.secure());
     }
 
     /**
@@ -77,7 +77,7 @@ final class Stage {
         Network network = network(plan.peers());
         boolean secure = plan.secure() && options.system() == Subject.CAIRN;
         ClusterTls tls =
-                secure ? new ClusterTls(directory, network.places().get(0).host()) : null;
+                secure ? new ClusterTls(directory, network.addresses().get(0).host()) : null;
         ClusterUnderTest cluster = new ClusterUnderTest(directory, home, network, plan.flags(), allJvmFlags, tls);
         Testbed testbed = new Testbed(plan, options.rate(), cluster, directory, files);
         newest.set(testbed);

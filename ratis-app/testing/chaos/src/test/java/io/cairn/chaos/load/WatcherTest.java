@@ -73,7 +73,7 @@ class WatcherTest {
     void start() throws IOException {
         cluster = new ClusterUnderTest(directory, directory, network, List.of(), List.of(), null);
         forgetful = NettyServerBuilder.forAddress(new InetSocketAddress(
-                        "127.0.0.1", network.places().get(0).clientPort()))
+                        "127.0.0.1", network.addresses().get(0).clientPort()))
                 .addService(new Forgetful())
                 .build()
                 .start();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class PlanTest {
     private static final int ANY_SIZE = 0;
 
-    private static final Set<Network.Power> ALL = EnumSet.allOf(Network.Power.class);
+    private static final Set<Network.Capability> ALL = EnumSet.allOf(Network.Capability.class);
 
     @Test
     void shouldLookAtTheEndsOfLeasesBesideEveryFault() {

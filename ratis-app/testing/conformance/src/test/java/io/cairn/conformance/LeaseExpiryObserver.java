@@ -8,29 +8,24 @@ import io.cairn.api.etcd.LeaseLeasesRequest;
 import io.cairn.api.etcd.LeaseLeasesResponse;
 import io.cairn.api.etcd.LeaseStatus;
 import io.cairn.api.etcd.WatchCreateRequest;
-import java.time.Duration;
+import io.cairn.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** Observes lease expiry on one server while there are no writes. */
-final class LeaseEnds implements AutoCloseable {
-    /** Far longer than any granted TTL. */
-    private static final Duration END_TIMEOUT = Duration.ofSeconds(120);
-
-    private static final long POLL_INTERVAL_MILLIS = 100;
+final class LeaseExpiryObserver implements AutoCloseable {
 
     private final ComparedServer server;
     private final long last;
     private final ObservedWatch stream;
 
     /** @param last revision of the last write; all later revisions are lease expiries */
-    LeaseEnds(ComparedServer server, long last) {
+    LeaseExpiryObserver(ComparedServer server, long last) {
         this.server = server;
         this.last = last;
         this.stream = new ObservedWatch(server);
@@ -43,33 +38,16 @@ final class LeaseEnds implements AutoCloseable {
     }
 
     /** Waits until only the given leases remain. */
-    void await(Set<Long> staying) {
-        long deadline = System.nanoTime() + END_TIMEOUT.toNanos();
-        Set<Long> leases = leases();
-        while (!leases.equals(staying)) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError(server.name() + " still has leases " + leases);
-            }
-            pause();
-            leases = leases();
-        }
+    void await(Set<Long> remaining) {
+        Await.value(server.name() + " has only the leases " + remaining, this::leases, remaining::equals);
     }
 
     private Set<Long> leases() {
-        Answer answer = server.answer(LeaseLeasesRequest.getDefaultInstance());
-        if (!(answer.message() instanceof LeaseLeasesResponse response)) {
-            throw new AssertionError(server.name() + ": " + answer);
+        RpcResult result = server.call(LeaseLeasesRequest.getDefaultInstance());
+        if (!(result.message() instanceof LeaseLeasesResponse response)) {
+            throw new AssertionError(server.name() + ": " + result);
         }
         return response.getLeasesList().stream().map(LeaseStatus::getID).collect(Collectors.toSet());
-    }
-
-    private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
-        }
     }
 
     /** Each lease's delete events, in order and without the revision. Each lease must expire in its own revision. */

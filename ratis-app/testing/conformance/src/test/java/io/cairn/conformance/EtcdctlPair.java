@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * that member's id, {@code $URL} its peer URL, {@code $ADDED} the id of the most recently added member, and
  * {@code $LEASE} a lease id.
  */
-final class EtcdctlBoth implements AutoCloseable {
+final class EtcdctlPair implements AutoCloseable {
     /** Columns of the member list. The lease list has only the first. */
     private static final int ID = 0;
 
@@ -33,7 +33,7 @@ final class EtcdctlBoth implements AutoCloseable {
     private final Etcdctl withCairn;
     private final Map<Etcdctl, String> added = new HashMap<>();
 
-    EtcdctlBoth(Path directory) throws IOException {
+    EtcdctlPair(Path directory) throws IOException {
         etcd = new EtcdMember(directory);
         cairn = new CairnPeers(1, directory);
         withEtcd = new Etcdctl(etcd.endpoint().address(), Files.createDirectory(directory.resolve("with-etcd")));

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
  * @param text the error message; empty on success
  * @param message null if and only if the call failed
  */
-record Answer(Status.Code code, String text, @Nullable Message message) {
+record RpcResult(Status.Code code, String text, @Nullable Message message) {
     private static final int PRINT_CHARS = 3000;
     private static final Pattern REPEATED = Pattern.compile("(\\w)\\1{60,}");
 
-    static Answer of(Message message) {
-        return new Answer(Status.Code.OK, "", message);
+    static RpcResult of(Message message) {
+        return new RpcResult(Status.Code.OK, "", message);
     }
 
-    static Answer of(Status status) {
-        return new Answer(status.getCode(), status.getDescription() == null ? "" : status.getDescription(), null);
+    static RpcResult of(Status status) {
+        return new RpcResult(status.getCode(), status.getDescription() == null ? "" : status.getDescription(), null);
     }
 
     boolean isError(Status.Code expected, String expectedText) {

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Random;
 
 /** Reproducible randomness: everything random in a run derives from one seed. */
-final class Dice {
+final class SeededRandom {
     /** System property that reruns a test with the seed it printed. */
     static final String SEED = "cairn.seed";
 
     private final long seed;
     private final Random random;
 
-    Dice(long seed) {
+    SeededRandom(long seed) {
         this.seed = seed;
         this.random = new Random(seed);
     }
@@ -24,7 +24,7 @@ final class Dice {
     }
 
     /** True with probability {@code times} / 1000. */
-    boolean mille(int times) {
+    boolean perMille(int times) {
         return random.nextInt(1000) < times;
     }
 

@@ -15,18 +15,18 @@ import io.grpc.Status.Code;
 import java.util.concurrent.CompletableFuture;
 
 /** An apiserver's part in compaction: the first to write the shared key compacts to the previous round's revision. */
-final class CompactionTurn {
+final class ApiserverCompactor {
     private static final ByteString KEY = ByteString.copyFromUtf8("compact_rev_key");
 
     private final ComparedServer endpoint;
-    private long claimed;
+    private long proposed;
 
     /** The key's version and value as of the previous round. */
     private long version;
 
     private long revision;
 
-    CompactionTurn(ComparedServer endpoint) {
+    ApiserverCompactor(ComparedServer endpoint) {
         this.endpoint = endpoint;
     }
 
@@ -36,15 +36,15 @@ final class CompactionTurn {
     }
 
     /** @param now the newest revision, for the next round */
-    CompletableFuture<Answer> claim(long now) {
-        claimed = now;
+    CompletableFuture<RpcResult> propose(long now) {
+        proposed = now;
         Compare.Builder unchanged = Compare.newBuilder()
                 .setKey(KEY)
                 .setTarget(Compare.CompareTarget.VERSION)
                 .setVersion(version);
         PutRequest.Builder put =
                 PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(Long.toString(now)));
-        return endpoint.ask(TxnRequest.newBuilder()
+        return endpoint.callAsync(TxnRequest.newBuilder()
                 .addCompare(unchanged)
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put))
                 .addFailure(Apiserver.get(KEY))
@@ -60,12 +60,12 @@ final class CompactionTurn {
             return false;
         }
         if (revision > 0) {
-            Answer compacted = endpoint.answer(
+            RpcResult compacted = endpoint.call(
                     CompactionRequest.newBuilder().setRevision(revision).build());
             assertEquals(Code.OK, compacted.code(), compacted::toString);
         }
         version++;
-        revision = claimed;
+        revision = proposed;
         return true;
     }
 }

@@ -18,18 +18,18 @@ import java.util.List;
  * Ignores the order of keys with equal sort values in sorted ranges. Go's sort is stable only up to 12 elements, so
  * ranges that small must match exactly.
  */
-final class Ties {
+final class SortTies {
     private static final int STABLE_MAX = 12;
 
-    private Ties() {}
+    private SortTies() {}
 
     /** The response with ties in key order. For a tie cut off by the limit, only the count is kept. */
     static Message settled(Message request, Message response) {
-        if (request instanceof RangeRequest range && response instanceof RangeResponse answer) {
-            return range(range, answer);
+        if (request instanceof RangeRequest range && response instanceof RangeResponse result) {
+            return range(range, result);
         }
-        if (request instanceof TxnRequest txn && response instanceof TxnResponse answer) {
-            return txn(txn, answer);
+        if (request instanceof TxnRequest txn && response instanceof TxnResponse result) {
+            return txn(txn, result);
         }
         return response;
     }
@@ -39,13 +39,13 @@ final class Ties {
         TxnResponse.Builder settled = response.toBuilder();
         for (int i = 0; i < Math.min(branch.size(), response.getResponsesCount()); i++) {
             RequestOp op = branch.get(i);
-            ResponseOp answer = response.getResponses(i);
-            if (op.hasRequestRange() && answer.hasResponseRange()) {
+            ResponseOp result = response.getResponses(i);
+            if (op.hasRequestRange() && result.hasResponseRange()) {
                 settled.setResponses(
-                        i, answer.toBuilder().setResponseRange(range(op.getRequestRange(), answer.getResponseRange())));
-            } else if (op.hasRequestTxn() && answer.hasResponseTxn()) {
+                        i, result.toBuilder().setResponseRange(range(op.getRequestRange(), result.getResponseRange())));
+            } else if (op.hasRequestTxn() && result.hasResponseTxn()) {
                 settled.setResponses(
-                        i, answer.toBuilder().setResponseTxn(txn(op.getRequestTxn(), answer.getResponseTxn())));
+                        i, result.toBuilder().setResponseTxn(txn(op.getRequestTxn(), result.getResponseTxn())));
             }
         }
         return settled.build();

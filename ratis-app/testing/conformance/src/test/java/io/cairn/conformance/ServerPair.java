@@ -14,21 +14,21 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the same requests to a real etcd and to Cairn. The responses must match. */
-final class Pair {
-    /** The two normalized responses to one request; {@code because} is set when they still differ. */
+final class ServerPair {
+    /** The two normalized responses to one request; {@code explanation} is set when they still differ. */
     record Exchange(
             Message request,
-            Answer etcd,
-            Answer cairn,
-            @Nullable Difference because) {
+            RpcResult etcd,
+            RpcResult cairn,
+            @Nullable Difference explanation) {
         boolean same() {
-            return etcd.equals(cairn) || because != null;
+            return etcd.equals(cairn) || explanation != null;
         }
 
         @Override
         public String toString() {
-            return Rpc.taking(request).name() + " " + Answer.print(request) + "\n    etcd : " + etcd + "\n    cairn: "
-                    + cairn;
+            return Rpc.taking(request).name() + " " + RpcResult.print(request) + "\n    etcd : " + etcd
+                    + "\n    cairn: " + cairn;
         }
     }
 
@@ -39,7 +39,7 @@ final class Pair {
     private long revision = 1;
     private long exchanges;
 
-    Pair(ComparedServer etcd) {
+    ServerPair(ComparedServer etcd) {
         this.etcd = etcd;
     }
 
@@ -68,47 +68,47 @@ final class Pair {
 
     /** Sends the request to both servers concurrently. */
     CompletableFuture<Exchange> start(Message request, ComparedServer cairn) {
-        return etcd.ask(request).thenCombine(cairn.ask(request), (a, b) -> compared(request, a, b));
+        return etcd.callAsync(request).thenCombine(cairn.callAsync(request), (a, b) -> compared(request, a, b));
     }
 
-    private synchronized Exchange compared(Message request, Answer fromEtcd, Answer fromCairn) {
+    private synchronized Exchange compared(Message request, RpcResult fromEtcd, RpcResult fromCairn) {
         exchanges++;
         header(fromEtcd).ifPresent(h -> revision = Math.max(revision, h.getRevision()));
         if (request instanceof CompactionRequest compaction && fromEtcd.message() != null) {
             compactions.add(compaction.getRevision());
         }
-        Answer a = normal(request, fromEtcd);
-        Answer b = normal(request, fromCairn);
+        RpcResult a = normal(request, fromEtcd);
+        RpcResult b = normal(request, fromCairn);
         if (a.equals(b)) {
             if (a.message() == null) {
                 errors.add(a.code() + " " + a.text());
             }
             return new Exchange(request, a, b, null);
         }
-        Difference because = null;
+        Difference explanation = null;
         for (Difference difference : Difference.values()) {
             if (difference.allows(request, a, b, compactions)) {
-                because = difference;
+                explanation = difference;
                 allowed.merge(difference, 1, Integer::sum);
                 break;
             }
         }
-        return new Exchange(request, a, b, because);
+        return new Exchange(request, a, b, explanation);
     }
 
     /** @param request may contain nested requests at any depth */
-    private static Answer normal(Message request, Answer answer) {
-        Answer normal = Normal.of(answer);
-        return request.toString().contains("keys_only: true") ? Normal.withoutLeases(normal) : normal;
+    private static RpcResult normal(Message request, RpcResult result) {
+        RpcResult normal = Normalizer.of(result);
+        return request.toString().contains("keys_only: true") ? Normalizer.withoutLeases(normal) : normal;
     }
 
-    static Optional<ResponseHeader> header(Answer answer) {
-        if (answer.message() == null) {
+    static Optional<ResponseHeader> header(RpcResult result) {
+        if (result.message() == null) {
             return Optional.empty();
         }
-        var field = answer.message().getDescriptorForType().findFieldByName("header");
-        return field == null || !answer.message().hasField(field)
+        var field = result.message().getDescriptorForType().findFieldByName("header");
+        return field == null || !result.message().hasField(field)
                 ? Optional.empty()
-                : Optional.of((ResponseHeader) answer.message().getField(field));
+                : Optional.of((ResponseHeader) result.message().getField(field));
     }
 }

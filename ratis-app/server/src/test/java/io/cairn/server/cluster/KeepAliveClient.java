@@ -12,52 +12,52 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /** An open keep-alive stream; responses are matched to requests by order, which etcd guarantees. */
-final class KeepAlive implements AutoCloseable, StreamObserver<LeaseKeepAliveResponse> {
-    private record Asked(long id, CompletableFuture<Long> seconds) {}
+final class KeepAliveClient implements AutoCloseable, StreamObserver<LeaseKeepAliveResponse> {
+    private record Pending(long id, CompletableFuture<Long> seconds) {}
 
-    private final Queue<Asked> asked = new ArrayDeque<>();
+    private final Queue<Pending> pending = new ArrayDeque<>();
     private final StreamObserver<LeaseKeepAliveRequest> requests;
 
-    KeepAlive(Channel channel) {
+    KeepAliveClient(Channel channel) {
         requests = LeaseGrpc.newStub(channel).leaseKeepAlive(this);
     }
 
     /** Returns the granted TTL in seconds, or 0 if the lease does not exist. */
-    synchronized CompletableFuture<Long> ask(long id) {
+    synchronized CompletableFuture<Long> send(long id) {
         CompletableFuture<Long> seconds = new CompletableFuture<>();
-        asked.add(new Asked(id, seconds));
+        pending.add(new Pending(id, seconds));
         requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
         return seconds;
     }
 
     long renew(long id) {
-        return LeaseStubs.get(ask(id));
+        return LeaseStubs.get(send(id));
     }
 
     /** Renews ids 1 to count and returns the responses in order. */
     List<Long> renewAll(int count) {
-        List<CompletableFuture<Long>> answers = new ArrayList<>();
+        List<CompletableFuture<Long>> responses = new ArrayList<>();
         for (long id = 1; id <= count; id++) {
-            answers.add(ask(id));
+            responses.add(send(id));
         }
-        return answers.stream().map(LeaseStubs::get).toList();
+        return responses.stream().map(LeaseStubs::get).toList();
     }
 
     @Override
     public synchronized void onNext(LeaseKeepAliveResponse response) {
-        Asked first = asked.remove();
+        Pending first = pending.remove();
         if (first.id() == response.getID()) {
             first.seconds().complete(response.getTTL());
         } else {
             first.seconds()
                     .completeExceptionally(
-                            new AssertionError("answer of " + response.getID() + " in place of " + first.id()));
+                            new AssertionError("response for " + response.getID() + " instead of " + first.id()));
         }
     }
 
     @Override
     public synchronized void onError(Throwable t) {
-        asked.forEach(a -> a.seconds().completeExceptionally(t));
+        pending.forEach(a -> a.seconds().completeExceptionally(t));
     }
 
     @Override

@@ -17,13 +17,13 @@ import java.util.function.UnaryOperator;
  * Removes server-specific values from responses. A server-specific number becomes 1 if set, so its presence is still
  * compared.
  */
-final class Normal {
+final class Normalizer {
     private static final String SOME_URL = "http://some";
 
-    private Normal() {}
+    private Normalizer() {}
 
-    static Answer of(Answer answer) {
-        return answer.message() == null ? answer : Answer.of(of(answer.message()));
+    static RpcResult of(RpcResult result) {
+        return result.message() == null ? result : RpcResult.of(of(result.message()));
     }
 
     static Message of(Message message) {
@@ -48,18 +48,18 @@ final class Normal {
                     .setHash(some(hash.getHash()))
                     .build();
         }
-        return fields(message, Normal::of);
+        return fields(message, Normalizer::of);
     }
 
     /** For responses to keys-only requests. */
-    static Answer withoutLeases(Answer answer) {
-        return answer.message() == null ? answer : Answer.of(withoutLeases(answer.message()));
+    static RpcResult withoutLeases(RpcResult result) {
+        return result.message() == null ? result : RpcResult.of(withoutLeases(result.message()));
     }
 
     private static Message withoutLeases(Message message) {
         return message instanceof KeyValue kv && kv.getValue().isEmpty()
                 ? kv.toBuilder().clearLease().build()
-                : fields(message, Normal::withoutLeases);
+                : fields(message, Normalizer::withoutLeases);
     }
 
     private static Message fields(Message message, UnaryOperator<Message> of) {

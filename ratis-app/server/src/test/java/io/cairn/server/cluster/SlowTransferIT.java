@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * entries after it have been purged. A second snapshot is sent with writers throttled, and that transfer succeeds.
  */
 @Tag("slow")
-class OutrunIT {
+class SlowTransferIT {
     private static final long MIB = 1 << 20;
     private static final long BOUND = 64 * MIB;
     private static final long SENT_PER_SECOND = MIB / 2;
@@ -35,7 +35,7 @@ class OutrunIT {
     private static final int GROWN_IN = 16;
 
     /** The log grows from one 8 MiB segment until only three segments' worth of space is left. */
-    private static final long WRITTEN_UNTIL_LET_GO = BOUND - 4 * (8 * MIB);
+    private static final long WRITTEN_UNTIL_PURGE = BOUND - 4 * (8 * MIB);
 
     /** Transfer time as a multiple of the log's retention time, at the most recently measured write rate. */
     private static final int TIMES_TOO_SLOW = 3;
@@ -46,7 +46,7 @@ class OutrunIT {
     /** More than one may be needed if the writers happen to slow down sharply. */
     private static final int ATTEMPTS = 4;
 
-    private static final Duration FED_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
     private static final String OUTRUN = "the log was not kept long enough for the one before";
     private static final String SLOWED = "writes are slowed down: a peer that they have outrun before";
     private static final String AT_FULL_SPEED = "writes go at full speed again";
@@ -61,7 +61,7 @@ class OutrunIT {
 
     /** Grows the snapshot to this size with incompressible values, under keys that no writer uses. */
     private void growSnapshotTo(long bytes, PeerProcess peer) {
-        Await.until(() -> "a snapshot has " + bytes + " bytes", FED_TIMEOUT, () -> {
+        Await.until(() -> "a snapshot has " + bytes + " bytes", CATCH_UP_TIMEOUT, () -> {
             for (long written = 0; written < bytes / GROWN_IN; written += BALLAST_BYTES) {
                 peer.client().put("ballast/" + ballast, Overwriters.incompressible(ballast++, BALLAST_BYTES));
             }
@@ -89,10 +89,10 @@ class OutrunIT {
         return peers.stream().anyMatch(p -> p.logged().contains(text));
     }
 
-    private static void awaitFed(PeerProcess behind) {
+    private static void awaitCaughtUp(PeerProcess behind) {
         Await.until(
-                () -> "it is fed\n" + behind.tail(),
-                FED_TIMEOUT,
+                () -> "it catches up\n" + behind.tail(),
+                CATCH_UP_TIMEOUT,
                 () -> behind.status().getReady());
     }
 
@@ -105,30 +105,30 @@ class OutrunIT {
             long pace = writers.bytesPerSecond(200);
             // New data accumulates as fast as it is sent, so without throttling every transfer would be outrun.
             writers.freshBytesPerSecond(SENT_PER_SECOND, pace);
-            double keptForSeconds = WRITTEN_UNTIL_LET_GO / (double) pace;
+            double keptForSeconds = WRITTEN_UNTIL_PURGE / (double) pace;
             long bytes = (long) (attempt * TIMES_TOO_SLOW * keptForSeconds * SENT_PER_SECOND);
             growSnapshotTo(Math.max(SNAPSHOT_BYTES_MIN, bytes), live.get(0));
             behind.start();
-            awaitFed(behind);
+            awaitCaughtUp(behind);
         }
-        assertTrue(anyLogged(live, SLOWED), "writers never gave way");
-        Await.until("the log was let go", () -> anyLogged(live, OUTRUN));
+        assertTrue(anyLogged(live, SLOWED), "writes were never throttled");
+        Await.until("the log was purged during the transfer", () -> anyLogged(live, OUTRUN));
     }
 
     @Test
-    void shouldEndATransferThatWritersHaveOutrun() {
+    void shouldCompleteASlowTransferByThrottlingWrites() {
         Cluster cluster = clusters.of(3, directory, FLAGS).start();
         PeerProcess behind = cluster.others(cluster.awaitLeader()).get(0);
         List<PeerProcess> live = cluster.others(behind);
-        Watermark log =
-                Watermark.start(live.stream().map(p -> p.data().resolve("raft")).toList());
+        DirectorySizeSampler log = DirectorySizeSampler.start(
+                live.stream().map(p -> p.data().resolve("raft")).toList());
         Overwriters writers = Overwriters.start(2, VALUE_BYTES, live);
         try (log;
                 writers) {
             outrun(behind, live, writers);
             awaitSameState(cluster);
             Await.until(
-                    "writers have stopped to wait",
+                    "throttling has ended",
                     () -> live.stream()
                             .map(PeerProcess::logged)
                             .allMatch(l -> l.lastIndexOf(AT_FULL_SPEED) >= l.lastIndexOf(SLOWED)));

@@ -6,20 +6,20 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Continuously samples the sizes of some directories and records the largest seen. */
-final class Watermark implements AutoCloseable {
+final class DirectorySizeSampler implements AutoCloseable {
     private final Thread thread;
     private volatile boolean stop;
     private volatile long highest;
     private volatile int polls;
 
-    private Watermark(List<Path> directories) {
-        thread = new Thread(() -> watch(directories), "watermark");
+    private DirectorySizeSampler(List<Path> directories) {
+        thread = new Thread(() -> watch(directories), "directory-size");
     }
 
-    static Watermark start(List<Path> directories) {
-        Watermark watermark = new Watermark(directories);
-        watermark.thread.start();
-        return watermark;
+    static DirectorySizeSampler start(List<Path> directories) {
+        DirectorySizeSampler sampler = new DirectorySizeSampler(directories);
+        sampler.thread.start();
+        return sampler;
     }
 
     private void watch(List<Path> directories) {
@@ -45,11 +45,6 @@ final class Watermark implements AutoCloseable {
     @Override
     public void close() {
         stop = true;
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
-        }
+        Await.termination(thread);
     }
 }

@@ -13,25 +13,25 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A client that randomly puts and deletes a few keys, several at once, through any peer that responds. */
-final class Churn implements AutoCloseable {
+final class RandomTxns implements AutoCloseable {
     static final String PREFIX = "c/";
     private static final int KEYS = 8;
 
     private final List<PeerProcess> peers;
     private final Random random;
     private final AtomicInteger done = new AtomicInteger();
-    private final Thread thread = new Thread(this::run, "churn");
+    private final Thread thread = new Thread(this::run, "random-txns");
     private volatile boolean stop;
 
-    private Churn(List<PeerProcess> peers, long seed) {
+    private RandomTxns(List<PeerProcess> peers, long seed) {
         this.peers = peers;
         this.random = new Random(seed);
     }
 
-    static Churn start(List<PeerProcess> peers, long seed) {
-        Churn churn = new Churn(peers, seed);
-        churn.thread.start();
-        return churn;
+    static RandomTxns start(List<PeerProcess> peers, long seed) {
+        RandomTxns txns = new RandomTxns(peers, seed);
+        txns.thread.start();
+        return txns;
     }
 
     private void run() {
@@ -68,11 +68,6 @@ final class Churn implements AutoCloseable {
     @Override
     public void close() {
         stop = true;
-        try {
-            thread.join(Await.LONG.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
-        }
+        Await.termination(thread);
     }
 }

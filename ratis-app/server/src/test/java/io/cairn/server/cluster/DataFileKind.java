@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.regex.Pattern;
 
 /** The kinds of files in a data directory. */
-enum FlippedBit {
+enum DataFileKind {
     /** All get a flipped bit at once: they are either never read or checked against a manifest's checksums. */
     UNREAD(
             "lock",
@@ -22,8 +22,8 @@ enum FlippedBit {
             "store/.*/(LOCK|LOG.*|IDENTITY|OPTIONS-\\d+)",
             "checkpoints/.*/(CURRENT|MANIFEST-\\d+|OPTIONS-\\d+|IDENTITY)"),
     IDENTITY("identity"),
-    PROMISE("raft/.*/raft-meta"),
-    PROMISE_COPY("raft/.*/raft-meta\\.copy"),
+    HARD_STATE("raft/.*/raft-meta"),
+    HARD_STATE_COPY("raft/.*/raft-meta\\.copy"),
     CONFIGURATION("raft/.*/raft-meta\\.conf"),
     CONFIGURATION_SUM("raft/.*/raft-meta\\.conf\\.sum"),
     CLOSED_LOG("raft/.*/log_\\d+-\\d+"),
@@ -38,7 +38,7 @@ enum FlippedBit {
 
     private final List<Pattern> patterns;
 
-    FlippedBit(String... patterns) {
+    DataFileKind(String... patterns) {
         this.patterns = List.of(patterns).stream().map(Pattern::compile).toList();
     }
 
@@ -54,12 +54,12 @@ enum FlippedBit {
                 .toList();
     }
 
-    boolean isThere(Path data) {
+    boolean exists(Path data) {
         return !files(data).isEmpty();
     }
 
     /** Checks that every non-empty file of a peer belongs to one of the kinds. */
-    static void assertNoneForgotten(Path data) {
+    static void assertAllClassified(Path data) {
         List<Path> forgotten = Directories.files(data).stream()
                 .filter(f -> List.of(values()).stream().noneMatch(k -> k.includes(data, f)))
                 .filter(f -> !f.toString().endsWith(".tmp") && used(f) > 0)

@@ -3,7 +3,7 @@ package io.cairn.testkit;
 import java.util.List;
 
 /**
- * Where a peer runs.
+ * The host and ports of a peer or an etcd member.
  *
  * @param prefix command prefix that runs the peer in its own network; empty for this process's network
  * @param host the listen address
@@ -12,28 +12,29 @@ import java.util.List;
  * @param httpPort for health, status and metrics, always without TLS
  * @param secure whether clients and peers use TLS
  */
-public record Place(List<String> prefix, String host, int clientPort, int peerPort, int httpPort, boolean secure) {
-    public Place {
+public record ServerAddress(
+        List<String> prefix, String host, int clientPort, int peerPort, int httpPort, boolean secure) {
+    public ServerAddress {
         prefix = List.copyOf(prefix);
     }
 
     /** Without TLS. */
-    Place(List<String> prefix, String host, int clientPort, int peerPort, int httpPort) {
+    ServerAddress(List<String> prefix, String host, int clientPort, int peerPort, int httpPort) {
         this(prefix, host, clientPort, peerPort, httpPort, false);
     }
 
-    /** A place on loopback with currently free ports. */
-    public static Place onLoopback() {
-        return new Place(List.of(), "127.0.0.1", Ports.free(), Ports.free(), Ports.free());
+    /** An address on loopback with currently free ports. */
+    public static ServerAddress onLoopback() {
+        return new ServerAddress(List.of(), "127.0.0.1", Ports.free(), Ports.free(), Ports.free());
     }
 
-    public Place withPeerPort(int other) {
-        return new Place(prefix, host, clientPort, other, httpPort, secure);
+    public ServerAddress withPeerPort(int other) {
+        return new ServerAddress(prefix, host, clientPort, other, httpPort, secure);
     }
 
     /** The same with TLS. */
-    public Place secured() {
-        return new Place(prefix, host, clientPort, peerPort, httpPort, true);
+    public ServerAddress secured() {
+        return new ServerAddress(prefix, host, clientPort, peerPort, httpPort, true);
     }
 
     public String clientUrl() {
