@@ -41,11 +41,12 @@ quiet_jvm_flags() {
   ((JAVA_MAJOR < 24)) || QUIET_FLAGS=(--sun-misc-unsafe-memory-access=allow)
 }
 
-# Sets PEER_FLAGS: the same, and leave for the native library of RocksDB.
+# Sets PEER_FLAGS: the same, and permission for the native library of RocksDB and for one write to a final field (docs/ratis.md).
 peer_jvm_flags() {
   quiet_jvm_flags
   PEER_FLAGS=("${QUIET_FLAGS[@]}")
   ((JAVA_MAJOR < 24)) || PEER_FLAGS+=(--enable-native-access=ALL-UNNAMED)
+  ((JAVA_MAJOR < 26)) || PEER_FLAGS+=(--enable-final-field-mutation=ALL-UNNAMED)
 }
 
 # class_archive FILE: sets archive, the flag to use the archive, or to make one where CAIRN_SAVE_CLASSES says. The JVM passes over one

@@ -17,6 +17,7 @@ import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.FirstStart;
 import io.cairn.log.bootstrap.StopReason;
 import io.cairn.log.node.RaftNode;
+import io.cairn.log.ratis.repair.RatisInternals;
 import io.cairn.log.transport.EventLoops;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.statemachine.StateMachine;
@@ -62,6 +63,7 @@ public final class Peer implements AutoCloseable {
     public static Peer start(
             PeerConfig config, @Nullable StateMachine machine, MetricRegistry metrics, FailStop failStop)
             throws StartRefusedException {
+        RatisInternals.resolve();
         FirstStart.check(config.log());
         FreePorts.require(config);
         CloseStack resources = new CloseStack();

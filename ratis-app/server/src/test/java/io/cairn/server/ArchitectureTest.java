@@ -12,6 +12,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.AccessibleObject;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,23 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
+                .check(all);
+    }
+
+    @Test
+    void shouldKeepReflectionInOneClass() {
+        noClasses()
+                .that()
+                .doNotHaveFullyQualifiedName("io.cairn.log.ratis.repair.RatisInternals")
+                .should()
+                .dependOnClassesThat()
+                .areAssignableTo(AccessibleObject.class)
+                .orShould()
+                .callMethod(MethodHandles.class, "privateLookupIn", Class.class, MethodHandles.Lookup.class)
+                .orShould()
+                .dependOnClassesThat()
+                .resideInAPackage("sun.misc..")
+                .because("private members are resolved and checked when a peer starts")
                 .check(all);
     }
 

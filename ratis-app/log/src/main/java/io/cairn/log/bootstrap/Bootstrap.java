@@ -82,7 +82,7 @@ public final class Bootstrap {
                         : "this peer to catch up before it takes part";
                 joining.complete(me);
             }
-            case STARTED -> server.takeCalls();
+            case STARTED -> server.acceptRaftCalls();
             case REMOVED -> throw new StartRefusedException("this peer was removed from its cluster");
         }
         waitingFor = "";
@@ -173,13 +173,13 @@ public final class Bootstrap {
 
     private void begin() throws IOException {
         Identity identity = directory.identity();
-        if (!server.log().formed()) {
-            server.form(identity.clusterId(), new Configuration(identity.founders(), List.of()));
+        if (!server.log().isOpen()) {
+            server.createLog(identity.clusterId(), new Configuration(identity.founders(), List.of()));
         }
         CrashPoint.LOG_FORMED.reached();
         directory.started();
         CrashPoint.LOG_STARTED.reached();
-        server.takeCalls();
+        server.acceptRaftCalls();
     }
 
     private void comeBack(HelloResponse cluster) throws IOException, StartRefusedException, InterruptedException {
@@ -211,7 +211,7 @@ public final class Bootstrap {
         List<Participant> members = participants(cluster);
         members.add(new Participant(me.getId(), me.getPeerUrl(), false));
         directory.join(cluster.getClusterId(), members);
-        server.form(cluster.getClusterId(), new Configuration(members, List.of()));
+        server.createLog(cluster.getClusterId(), new Configuration(members, List.of()));
         joining.complete(me);
     }
 

@@ -64,7 +64,7 @@ public final class Joining {
         if (claims) {
             untilDone(me, Step.CLAIM);
         }
-        server.takeCalls();
+        server.acceptRaftCalls();
         listen(me);
         if (claims) {
             // A claim is a command, and once this peer votes there may be no quorum without it.

@@ -120,7 +120,7 @@ final class LocalReplica implements Replica {
 
     private long firstIndex() {
         try {
-            return log.formed() ? log.files().firstIndex() : 0;
+            return log.isOpen() ? log.files().firstIndex() : 0;
         } catch (IOException e) {
             return 0;
         }
@@ -134,7 +134,7 @@ final class LocalReplica implements Replica {
         if (!waitingFor.get().isEmpty()) {
             return "waits for " + waitingFor.get();
         }
-        if (!log.formed() || log.leader() == 0) {
+        if (!log.isOpen() || log.leader() == 0) {
             return "knows no leader";
         }
         if (hasNoSpace()) {

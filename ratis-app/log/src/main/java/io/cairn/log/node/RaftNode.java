@@ -311,7 +311,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     /** For tests: rejects the messages of these members. The predicate runs on network threads. */
     public void refuse(LongPredicate senders) {
-        ratis.refuse(senders);
+        ratis.rejectCallsFrom(senders);
         core.network().service().refuse(senders);
     }
 

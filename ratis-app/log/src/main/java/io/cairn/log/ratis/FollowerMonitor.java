@@ -1,15 +1,15 @@
 package io.cairn.log.ratis;
 
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.EntryPause;
 import io.cairn.log.ratis.repair.QuorumWatchdog;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -19,52 +19,35 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 import org.jspecify.annotations.Nullable;
 
-/** The leader's view of its followers. Gives up leadership when a majority stops responding. */
-final class FollowerMonitor implements AutoCloseable {
+/** The leader's view of its followers. Gives up leadership when its {@link QuorumWatchdog} says so. */
+final class FollowerMonitor implements QuorumWatchdog.Leadership {
     private final Division division;
     private final EntryPause pause;
-    private final QuorumWatchdog watchdog;
+    private final Function<@Nullable Long, CompletableFuture<?>> transfer;
 
-    /** Gives up leadership. */
-    interface Transfer {
-        /** @param successor the successor, or null for any peer */
-        CompletableFuture<?> to(@Nullable Long successor);
-    }
-
-    FollowerMonitor(Division division, EntryPause pause, Duration electionTimeout, Transfer transfer) {
+    /** @param transfer gives up leadership in favor of a successor, or of any peer if that is null */
+    FollowerMonitor(Division division, EntryPause pause, Function<@Nullable Long, CompletableFuture<?>> transfer) {
         this.division = division;
         this.pause = pause;
-        this.watchdog = new QuorumWatchdog(
-                new QuorumWatchdog.Leadership() {
-                    @Override
-                    public List<List<ServerRpcProto>> voters() {
-                        return otherVoters();
-                    }
-
-                    @Override
-                    public long heldUpAt() {
-                        return diskHoldsUpAt();
-                    }
-
-                    @Override
-                    public void stepDown() {
-                        transfer.to(null);
-                    }
-
-                    @Override
-                    public void handOver() {
-                        transfer.to(liveliest()).whenComplete((done, failure) -> {
-                            if (failure != null) {
-                                stepDown();
-                            }
-                        });
-                    }
-                },
-                electionTimeout);
+        this.transfer = transfer;
     }
 
-    /** One list per configuration that needs a majority; empty if this peer is not the leader. */
-    private List<List<ServerRpcProto>> otherVoters() {
+    @Override
+    public void stepDown() {
+        transfer.apply(null);
+    }
+
+    @Override
+    public void handOver() {
+        transfer.apply(mostRecentVoter()).whenComplete((done, failure) -> {
+            if (failure != null) {
+                stepDown();
+            }
+        });
+    }
+
+    @Override
+    public List<List<ServerRpcProto>> voters() {
         if (!division.getInfo().isLeader()) {
             return List.of();
         }
@@ -76,8 +59,8 @@ final class FollowerMonitor implements AutoCloseable {
     }
 
     /** Skips paused followers, which could not catch up and so would not take over. */
-    private @Nullable Long liveliest() {
-        return otherVoters().stream()
+    private @Nullable Long mostRecentVoter() {
+        return voters().stream()
                 .flatMap(List::stream)
                 .filter(voter -> !pause.isPaused(id(voter)))
                 .min(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
@@ -89,14 +72,18 @@ final class FollowerMonitor implements AutoCloseable {
         return RaftIds.id(RaftPeerId.valueOf(voter.getId().getId()));
     }
 
-    private long diskHoldsUpAt() {
+    @Override
+    public long stalledAt() {
+        long[] matches = division.getInfo().getFollowerMatchIndices();
+        if (matches == null) {
+            // Not the leader.
+            return QuorumWatchdog.NOT_STALLED;
+        }
         long flushed = division.getRaftLog().getFlushIndex();
-        long ahead = Arrays.stream(division.getInfo().getFollowerMatchIndices())
-                .filter(match -> match > flushed)
-                .count();
-        List<List<ServerRpcProto>> voters = otherVoters();
-        boolean without = !voters.isEmpty() && voters.stream().allMatch(others -> 2 * ahead > others.size() + 1);
-        return without ? flushed : QuorumWatchdog.NOT_HELD_UP;
+        long ahead = Arrays.stream(matches).filter(match -> match > flushed).count();
+        List<List<ServerRpcProto>> voters = voters();
+        boolean majorityAhead = !voters.isEmpty() && voters.stream().allMatch(others -> 2 * ahead > others.size() + 1);
+        return majorityAhead ? flushed : QuorumWatchdog.NOT_STALLED;
     }
 
     private List<ServerRpcProto> followers() {
@@ -125,10 +112,5 @@ final class FollowerMonitor implements AutoCloseable {
                 .mapToLong(info -> info.getCommitIndex() + 1)
                 .max()
                 .orElse(0);
-    }
-
-    @Override
-    public void close() {
-        watchdog.close();
     }
 }

@@ -5,7 +5,8 @@ import io.cairn.log.SnapshotControl.LogExtent;
 import io.cairn.log.raft.EntryLog;
 import io.cairn.log.raft.MemberChanges;
 import io.cairn.log.raft.RefusedException;
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftGroups;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.rpc.RaftRpc;
 import io.cairn.log.ratis.storage.ConfigurationDurability;
 import io.cairn.log.ratis.storage.LogFiles;
@@ -40,7 +41,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This peer's replica of the Raft log. It is empty and knows no leader until a {@link RatisServer} has formed it.
+ * This peer's replica of the Raft log. It is empty and knows no leader until a {@link RatisServer} has opened it.
  * Thread-safe; methods do not block unless documented.
  */
 public final class RatisLog implements MemberChanges, EntryLog, PurgedLog {
@@ -62,19 +63,19 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgedLog {
     private volatile @Nullable Running running;
     private volatile @Nullable Converted converted;
 
-    void formed(Running parts) {
+    void open(Running parts) {
         running = parts;
     }
 
     private Running running() {
         Running current = running;
         if (current == null) {
-            throw new IllegalStateException("no log yet");
+            throw new IllegalStateException("the log is not open yet");
         }
         return current;
     }
 
-    /** Null until the log is formed. */
+    /** Null until the log is open. */
     @Nullable
     Division division() {
         Running current = running;
@@ -97,7 +98,7 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgedLog {
     }
 
     /** Whether the log exists yet. */
-    public boolean formed() {
+    public boolean isOpen() {
         return running != null;
     }
 
@@ -210,18 +211,18 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgedLog {
             CompletableFuture<RaftClientReply> reply =
                     ((RaftClientAsynchronousProtocol) current).submitClientRequestAsync(request);
             if (reply.isDone()) {
-                throwRefusal(reply.join().getException());
+                throwRejection(reply.join().getException());
             }
             long index = lastIndex();
             batches.forEach(batch -> expediteCommit(batch.origin(), index));
             return reply;
         } catch (IOException | CompletionException e) {
-            throwRefusal(e instanceof CompletionException ? e.getCause() : e);
+            throwRejection(e instanceof CompletionException ? e.getCause() : e);
             throw new RefusedException(RefusedException.Reason.TOO_BUSY);
         }
     }
 
-    private static void throwRefusal(@Nullable Throwable cause) throws RefusedException {
+    private static void throwRejection(@Nullable Throwable cause) throws RefusedException {
         if (cause == null) {
             return;
         }

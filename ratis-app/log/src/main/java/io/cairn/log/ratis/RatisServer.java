@@ -1,15 +1,19 @@
 package io.cairn.log.ratis;
 
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.log.MemoryPlan;
 import io.cairn.log.raft.LogConsumer;
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftGroups;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.ApplySignal;
 import io.cairn.log.ratis.repair.CandidateOrder;
 import io.cairn.log.ratis.repair.DeadLeader;
 import io.cairn.log.ratis.repair.ElectionTimer;
 import io.cairn.log.ratis.repair.EntryPause;
-import io.cairn.log.ratis.repair.InlineReplies;
 import io.cairn.log.ratis.repair.InstallReplies;
+import io.cairn.log.ratis.repair.QuorumWatchdog;
 import io.cairn.log.ratis.repair.RaftCallGuard;
 import io.cairn.log.ratis.repair.VoteRequests;
 import io.cairn.log.ratis.rpc.PeerTraffic;
@@ -42,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs Ratis behind the peer port, with Cairn's repairs around it. Thread-safe. */
 public final class RatisServer implements AutoCloseable {
-    private static final Duration START_MAX = Duration.ofSeconds(60);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     /**
      * @param directory Ratis' storage directory
@@ -80,7 +84,10 @@ public final class RatisServer implements AutoCloseable {
     private final RaftCallGuard guard;
     private final RaftRpc rpc;
     private final PeerTraffic traffic;
-    private volatile @Nullable FollowerMonitor followers;
+
+    /** One thread serves both: the watchdog acts only on a leader, the election timer only on a follower. */
+    private final Scheduler timers = new ThreadScheduler("raft-timers");
+
     private volatile @Nullable ElectionTimer timer;
 
     RatisServer(
@@ -124,7 +131,7 @@ public final class RatisServer implements AutoCloseable {
     /**
      * Prepares the log.
      *
-     * @param clusterId 0 if this peer has no cluster yet; {@link #form} supplies it later
+     * @param clusterId 0 if this peer has no cluster yet; {@link #createLog} supplies it later
      * @param members the initial configuration, if there is a cluster
      */
     public static RatisServer open(Options options, Connections connections, long clusterId, Configuration members)
@@ -137,46 +144,45 @@ public final class RatisServer implements AutoCloseable {
         return log;
     }
 
-    /** Opens the peer port and, when there is a cluster, the log. Raft calls are refused until {@link #takeCalls}. */
+    /** Opens the peer port and, when there is a cluster, the log. Raft calls are rejected until {@link #acceptRaftCalls}. */
     public void start(long clusterId) throws IOException {
         server.start();
         if (clusterId != 0) {
-            attach(clusterId);
+            openLog(clusterId);
         }
     }
 
-    /** Creates the log for this peer's new cluster. Blocks. Raft calls are rejected until {@link #takeCalls}. */
-    public void form(long clusterId, Configuration members) throws IOException {
+    /** Creates the log for this peer's new cluster. Blocks. Raft calls are rejected until {@link #acceptRaftCalls}. */
+    public void createLog(long clusterId, Configuration members) throws IOException {
         durability.watch(RatisLog.directory(options.directory(), clusterId));
         GroupManagementRequest add = GroupManagementRequest.newAdd(
                 ClientId.randomId(), server.getId(), 1, RaftGroups.group(clusterId, members), false);
-        await(server.groupManagementAsync(add), START_MAX);
-        attach(clusterId);
+        await(server.groupManagementAsync(add));
+        openLog(clusterId);
     }
 
     /** Starts accepting Raft calls. Everything written so far must already be crash-safe. */
-    public void takeCalls() {
+    public void acceptRaftCalls() {
         durability.open();
     }
 
     /** Rejects Raft messages from these peers, by Raft id. For tests. */
-    public void refuse(LongPredicate senders) {
-        guard.refuse(senders);
+    public void rejectCallsFrom(LongPredicate senders) {
+        guard.rejectCallsFrom(senders);
     }
 
-    private void attach(long clusterId) throws IOException {
-        Division found = server.getDivision(RaftIds.groupId(clusterId));
-        configurations.known(found.getRaftConf().getLogEntryIndex());
-        ApplySignal.install(found);
-        InlineReplies.install(found);
-        FollowerMonitor monitor = new FollowerMonitor(
-                found,
-                pause,
-                options.electionTimeout(),
-                successor -> log.transfer(successor, options.electionTimeout()));
-        followers = monitor;
-        log.formed(new RatisLog.Running(found, rpc, monitor, configurations));
-        timer = new ElectionTimer(found, options.electionTimeout());
+    /** Adds the repairs that need a running division, and opens the log to the rest of the peer. */
+    private void openLog(long clusterId) throws IOException {
+        Division division = server.getDivision(RaftIds.groupId(clusterId));
+        Duration timeout = options.electionTimeout();
+        configurations.known(division.getRaftConf().getLogEntryIndex());
+        ApplySignal.install(division);
+        FollowerMonitor followers = new FollowerMonitor(division, pause, successor -> log.transfer(successor, timeout));
+        log.open(new RatisLog.Running(division, rpc, followers, configurations));
+        new QuorumWatchdog(followers, timeout, Clock.SYSTEM).start(timers);
+        ElectionTimer started = new ElectionTimer(division, timeout, Clock.SYSTEM);
+        started.start(timers);
+        timer = started;
     }
 
     private final class Followed implements DeadLeader.Followed {
@@ -197,13 +203,13 @@ public final class RatisServer implements AutoCloseable {
         }
     }
 
-    private static void await(CompletableFuture<?> future, Duration timeout) throws IOException {
+    private static void await(CompletableFuture<?> future) throws IOException {
         try {
-            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            future.get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IOException(e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException("not done within " + timeout);
+            throw new IOException("the log was not created within " + START_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted");
@@ -213,14 +219,7 @@ public final class RatisServer implements AutoCloseable {
     /** Closes the log once all committed entries are applied. Blocks. */
     @Override
     public void close() throws IOException {
-        FollowerMonitor current = followers;
-        if (current != null) {
-            current.close();
-        }
-        ElectionTimer running = timer;
-        if (running != null) {
-            running.close();
-        }
+        timers.close();
         try {
             server.close();
         } finally {

@@ -2,7 +2,7 @@ package io.cairn.log.ratis;
 
 import io.cairn.log.raft.LogConsumer;
 import io.cairn.log.raft.RefusedException;
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.InstallReplies;
 import io.cairn.log.ratis.storage.ConfigurationDurability;
 import io.cairn.log.ratis.storage.LogFileDurability;
@@ -46,9 +46,6 @@ final class RatisStateMachine extends BaseStateMachine {
     private static final CompletableFuture<Void> FLUSHED = CompletableFuture.completedFuture(null);
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
-    /** Part of the name that Ratis gives its one apply thread. */
-    private static final String APPLY_THREAD = "StateMachineUpdater";
-
     private final LogConsumer consumer;
     private final LongSupplier currentTerm;
     private final TermDurability durability;
@@ -72,7 +69,7 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /** Ratis only needs a snapshot's last position; Cairn manages the files. */
-    private record Claim(TermIndex termIndex) implements SnapshotInfo {
+    private record LastIncluded(TermIndex termIndex) implements SnapshotInfo {
         @Override
         public TermIndex getTermIndex() {
             return termIndex;
@@ -117,7 +114,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
         Position reported = consumer.reported();
-        return reported.index() == 0 ? null : new Claim(RaftIds.termIndex(reported));
+        return reported.index() == 0 ? null : new LastIncluded(RaftIds.termIndex(reported));
     }
 
     @Override
@@ -165,14 +162,14 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Ratis also calls this during an install, on an RPC thread, with a configuration that may never be applied. Only
-     * calls on the apply thread correspond to log entries.
+     * Ratis also calls this from within an install request, with a configuration that may never be applied. All other
+     * calls correspond to log entries.
      */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         configurations.written();
-        if (!Thread.currentThread().getName().contains(APPLY_THREAD)) {
-            LOG.debug("told of configuration {} ahead of its entry", index + 1);
+        if (install.isInRequest()) {
+            LOG.debug("an install request carries configuration {}", index + 1);
             return;
         }
         try {
@@ -224,7 +221,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
         if (result != InstallSnapshotResult.SUCCESS) {
-            install.taken();
+            install.consumed();
         }
     }
 
@@ -233,7 +230,7 @@ final class RatisStateMachine extends BaseStateMachine {
         if (member.getPeerId().equals(leader)) {
             durability.ensureOwn(currentTerm.getAsLong());
         }
-        install.ledBy(leader, currentTerm.getAsLong());
+        install.leaderChanged(leader, currentTerm.getAsLong());
         consumer.leadershipChanged();
     }
 

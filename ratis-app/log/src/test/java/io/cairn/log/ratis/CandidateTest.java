@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.storage.TermDurability;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
@@ -89,7 +89,7 @@ class CandidateTest {
 
     private void takePart() throws Exception {
         server.start(CLUSTER);
-        server.takeCalls();
+        server.acceptRaftCalls();
         assertTrue(tried.await(60, TimeUnit.SECONDS), "it did not make its vote durable");
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.DeadLeader;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
@@ -46,7 +46,7 @@ class DeadLeaderTest {
                 new RatisServer.Options(directory, FOLLOWER, "127.0.0.1", port, ELECTION_TIMEOUT), CLUSTER, both);
         try (server) {
             server.start(CLUSTER);
-            server.takeCalls();
+            server.acceptRaftCalls();
             leadAndVanish();
             long gone = System.nanoTime();
             while (server.log().leader() != 0) {

@@ -1,6 +1,6 @@
 package io.cairn.log.ratis;
 
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.transport.RpcMethod;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;

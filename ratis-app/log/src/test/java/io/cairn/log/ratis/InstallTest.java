@@ -82,7 +82,7 @@ class InstallTest {
                 CLUSTER,
                 members);
         server.start(CLUSTER);
-        server.takeCalls();
+        server.acceptRaftCalls();
     }
 
     @AfterEach

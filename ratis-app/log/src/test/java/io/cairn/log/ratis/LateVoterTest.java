@@ -55,7 +55,7 @@ class LateVoterTest {
                     List.of());
             try (RatisServer server = log(port, both, Duration.ofMillis(200))) {
                 server.start(CLUSTER);
-                server.takeCalls();
+                server.acceptRaftCalls();
                 assertTimeoutPreemptively(Duration.ofSeconds(50), () -> {
                     for (int i = 0; i < ATTEMPTS; i++) {
                         voter.accept().close();
@@ -69,7 +69,7 @@ class LateVoterTest {
     @Test
     void shouldAskAgainWhoTakesNoPartYet() throws Exception {
         withRefusingVoter(PATIENT, server -> {
-            server.takeCalls();
+            server.acceptRaftCalls();
             long first = asked.take();
             Long next = asked.poll(60, TimeUnit.SECONDS);
             assertTrue(next != null && next - first < PATIENT.toNanos() / 2, "that was another election");
@@ -80,7 +80,7 @@ class LateVoterTest {
     void shouldAskNobodyBeforeItTakesPartItself() throws Exception {
         withRefusingVoter(Duration.ofMillis(200), server -> {
             assertNull(asked.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS));
-            server.takeCalls();
+            server.acceptRaftCalls();
             assertNotNull(asked.poll(60, TimeUnit.SECONDS));
         });
     }

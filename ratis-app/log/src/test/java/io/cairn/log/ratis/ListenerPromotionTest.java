@@ -2,13 +2,13 @@ package io.cairn.log.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.api.admin.Role;
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.Role;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,6 @@ class ListenerPromotionTest {
     private static final long LISTENER = 0x11573;
 
     private static final long TERM = 1;
-    private static final Duration ENDS_TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -49,7 +48,7 @@ class ListenerPromotionTest {
                 members);
         try (server) {
             server.start(CLUSTER);
-            server.takeCalls();
+            server.acceptRaftCalls();
             ForgedHeartbeat heartbeat = new ForgedHeartbeat(CLUSTER, TERM, LEADER, LISTENER, 0);
             assertTrue(heartbeat.heardAt(port));
             awaitElectionThreads(1);
@@ -70,11 +69,7 @@ class ListenerPromotionTest {
 
     /** A thread that has done its work is there for another moment. */
     private static void awaitElectionThreads(int wanted) {
-        assertTimeoutPreemptively(ENDS_TIMEOUT, () -> {
-            while (electionThreads() != wanted) {
-                Thread.sleep(10);
-            }
-        });
+        Await.until(wanted + " election threads", () -> electionThreads() == wanted);
     }
 
     private static long electionThreads() {

@@ -57,7 +57,7 @@ class LogFileDurabilityTest {
                 members,
                 new TermDurability(delivered::failed, this::sync));
         server.start(CLUSTER);
-        server.takeCalls();
+        server.acceptRaftCalls();
     }
 
     @AfterEach

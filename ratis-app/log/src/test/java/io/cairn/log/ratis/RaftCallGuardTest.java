@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.RaftCallGuard;
 import io.cairn.log.ratis.storage.TermDurability;
 import io.cairn.log.transport.RemoteFailure;
@@ -125,7 +125,7 @@ class RaftCallGuardTest {
     void shouldAdmitOnlyRequestsForThisIdentityOnceItTakesPart(RpcMethod method) {
         assertRefused(RaftCallGuard.NOT_YET, method, OWN, TERM);
         send(RpcMethod.CALL);
-        server.takeCalls();
+        server.acceptRaftCalls();
         assertRefused("another identity", method, 3, TERM);
         assertEquals(0, server.log().term());
         send(method);
@@ -133,14 +133,14 @@ class RaftCallGuardTest {
 
     @Test
     void shouldRefuseAnInstallByALeaderOfAnOlderTerm() {
-        server.takeCalls();
+        server.acceptRaftCalls();
         send(RpcMethod.HEARTBEAT);
         assertRefused("term 4", RpcMethod.INSTALL_SNAPSHOT, OWN, TERM - 1);
     }
 
     @Test
     void shouldAdmitHeartbeatsButNoEntriesWhileThereIsNoRoom() {
-        server.takeCalls();
+        server.acceptRaftCalls();
         delivered.paused = OWN;
         assertRefused("no room", RpcMethod.APPEND_ENTRIES, OWN, TERM);
         send(RpcMethod.HEARTBEAT);
@@ -152,7 +152,7 @@ class RaftCallGuardTest {
     @ParameterizedTest
     @EnumSource(names = {"REQUEST_VOTE", "HEARTBEAT", "INSTALL_SNAPSHOT"})
     void shouldHoldAReplyUntilItsTermIsDurable(RpcMethod method) {
-        server.takeCalls();
+        server.acceptRaftCalls();
         // Ratis replies to the first heartbeat of a term with the term before it.
         send(RpcMethod.HEARTBEAT);
         CompletableFuture<?> reply = sendToSlowDisk(method);
@@ -164,7 +164,7 @@ class RaftCallGuardTest {
 
     @Test
     void shouldSyncForEveryGrantedVote() {
-        server.takeCalls();
+        server.acceptRaftCalls();
         send(RpcMethod.REQUEST_VOTE);
         send(RpcMethod.REQUEST_VOTE);
         assertEquals(2, syncs.get());
@@ -172,7 +172,7 @@ class RaftCallGuardTest {
 
     @Test
     void shouldNotAcknowledgeAResentEntryBeforeItIsDurable() {
-        server.takeCalls();
+        server.acceptRaftCalls();
         send(RpcMethod.REQUEST_VOTE);
         CompletableFuture<?> first = sendToSlowDisk(RpcMethod.APPEND_ENTRIES);
         assertRefused("still writing", RpcMethod.APPEND_ENTRIES, OWN, TERM);
@@ -183,7 +183,7 @@ class RaftCallGuardTest {
 
     @Test
     void shouldNotInstallWhileEntriesAreBeingWritten() {
-        server.takeCalls();
+        server.acceptRaftCalls();
         send(RpcMethod.REQUEST_VOTE);
         CompletableFuture<?> first = sendToSlowDisk(RpcMethod.APPEND_ENTRIES);
         assertRefused("still writing", RpcMethod.INSTALL_SNAPSHOT, OWN, TERM);
@@ -195,7 +195,7 @@ class RaftCallGuardTest {
     /** A closed connection may still deliver what was sent on it, after its successor has delivered more. */
     @Test
     void shouldKeepItsConfigurationWhenAnEarlierRequestArrivesLate() throws Exception {
-        server.takeCalls();
+        server.acceptRaftCalls();
         assertTrue(sendConfigurations(2, configuration(0, OWN, LEADER), configuration(1, OWN, LEADER, 3)));
         sendConfigurations(1, configuration(0, OWN, LEADER));
         assertEquals(3, server.log().configuration().current().size(), "after a late append");
@@ -209,7 +209,7 @@ class RaftCallGuardTest {
 
     @Test
     void shouldLetANewLeaderNumberItsRequestsAfresh() throws Exception {
-        server.takeCalls();
+        server.acceptRaftCalls();
         assertTrue(sendConfigurations(1000, configuration(0, OWN, LEADER)));
         ScriptedPeer.send(port, RpcMethod.INSTALL_SNAPSHOT, request(RpcMethod.INSTALL_SNAPSHOT, OWN, TERM + 1));
         assertEquals(TERM + 1, server.log().term());

@@ -57,7 +57,7 @@ class RatisLogTest {
                 CLUSTER,
                 alone);
         server.start(CLUSTER);
-        server.takeCalls();
+        server.acceptRaftCalls();
         for (int i = 0; i < 6000 && !server.log().leadsReady(); i++) {
             TimeUnit.MILLISECONDS.sleep(10);
         }

@@ -14,8 +14,8 @@ import io.cairn.statemachine.Position;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -24,37 +24,40 @@ import org.junit.jupiter.api.Test;
 /** What Ratis calls, without Ratis. */
 class RatisStateMachineTest {
     private final Delivered delivered = new Delivered();
+    private final InstallReplies install = new InstallReplies(delivered);
     private final RatisStateMachine machine = machine(delivered);
 
-    private static RatisStateMachine machine(LogConsumer consumer) {
+    private RatisStateMachine machine(LogConsumer consumer) {
         return new RatisStateMachine(
                 consumer,
                 () -> 5,
                 new TermDurability((what, cause) -> {}),
                 new ConfigurationDurability(),
                 new LogFileDurability(directory -> {}),
-                new InstallReplies(consumer));
+                install);
     }
 
-    private static void on(String thread, Runnable call) throws Exception {
-        FutureTask<Void> task = new FutureTask<>(call, null);
-        new Thread(task, thread).start();
-        task.get(60, TimeUnit.SECONDS);
-    }
-
-    /** At an install Ratis tells a configuration that is not applied, and may never be, with an index far ahead. */
+    /** An install request carries a configuration that is not applied, and may never be, with an index far ahead. */
     @Test
-    void shouldTakeAConfigurationForAnEntryOnTheApplyThreadOnly() throws Exception {
-        RaftConfigurationProto nobody = RaftConfigurationProto.getDefaultInstance();
-        on("grpc-default-executor-3", () -> machine.notifyConfigurationChanged(0, 500, nobody));
-        assertEquals(Position.START, delivered.last);
-        on("n1@group-StateMachineUpdater", () -> machine.notifyConfigurationChanged(5, 7, nobody));
+    void shouldApplyEveryConfigurationExceptThatOfAnInstallRequest() throws Exception {
+        RaftConfigurationProto empty = RaftConfigurationProto.getDefaultInstance();
+
+        install.handle(InstallSnapshotRequestProto.getDefaultInstance(), () -> {
+            machine.notifyConfigurationChanged(0, 500, empty);
+            assertEquals(Position.START, delivered.last);
+            // The apply thread goes on meanwhile, whatever its name.
+            return CompletableFuture.runAsync(() -> machine.notifyConfigurationChanged(5, 6, empty))
+                    .join();
+        });
+        assertEquals(new Position(5, 7), delivered.last);
+
+        machine.notifyConfigurationChanged(5, 7, empty);
         assertEquals(new Position(5, 8), delivered.last);
         assertEquals(List.of(), List.copyOf(delivered.failures));
     }
 
     @Test
-    void shouldTellOfEveryEndOfTheLog() throws IOException {
+    void shouldReportEveryFailureOrShutdownOfTheLog() throws IOException {
         machine.notifyLogFailed(new IOException("disk"), LogEntryProto.getDefaultInstance());
         machine.notifyLogFailed(new IOException("disk"), null);
         assertEquals(List.of("write of the log", "write of the log"), List.copyOf(delivered.failures));
@@ -68,8 +71,8 @@ class RatisStateMachineTest {
 
     /** Ratis would go on with the next entry after some of what is thrown here. */
     @Test
-    void shouldTellOfWhateverGoesWrongInApply() throws Exception {
-        List<String> told = new ArrayList<>();
+    void shouldReportAnyExceptionInApply() throws Exception {
+        List<String> reported = new ArrayList<>();
         Delivered broken = new Delivered() {
             @Override
             public void advance(Position position) {
@@ -83,16 +86,14 @@ class RatisStateMachineTest {
 
             @Override
             public void failed(String what, Throwable cause) {
-                told.add(what + ": " + cause.getMessage());
+                reported.add(what + ": " + cause.getMessage());
             }
         };
         RatisStateMachine failing = machine(broken);
         assertThrows(FaultException.class, () -> failing.notifyTermIndexUpdated(5, 7));
-        on(
-                "n1@group-StateMachineUpdater",
-                () -> assertThrows(
-                        FaultException.class,
-                        () -> failing.notifyConfigurationChanged(5, 8, RaftConfigurationProto.getDefaultInstance())));
-        assertEquals(List.of("apply of entry 7: a bug", "apply of configuration 8: a bug"), told);
+        assertThrows(
+                FaultException.class,
+                () -> failing.notifyConfigurationChanged(5, 8, RaftConfigurationProto.getDefaultInstance()));
+        assertEquals(List.of("apply of entry 7: a bug", "apply of configuration 8: a bug"), reported);
     }
 }

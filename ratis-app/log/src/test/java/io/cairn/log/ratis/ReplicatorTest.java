@@ -76,7 +76,7 @@ class ReplicatorTest {
         // Every test begins with a lost reply to the first entry of the term.
         losses.set(1);
         server.start(CLUSTER);
-        server.takeCalls();
+        server.acceptRaftCalls();
         Await.until("it leads", server.log()::leadsReady);
         appends.clear();
     }

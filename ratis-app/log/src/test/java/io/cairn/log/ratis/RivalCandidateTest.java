@@ -51,7 +51,7 @@ class RivalCandidateTest {
                 new RatisServer.Options(directory, CANDIDATE, "127.0.0.1", port, ELECTION_TIMEOUT), CLUSTER, both);
         try (server) {
             server.start(CLUSTER);
-            server.takeCalls();
+            server.acceptRaftCalls();
             trial.run(server);
         } finally {
             rival.close();

@@ -1,14 +1,10 @@
 package io.cairn.log.ratis.repair;
 
-import io.cairn.common.concurrent.DaemonThreads;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
@@ -21,20 +17,20 @@ import org.slf4j.LoggerFactory;
  * the end of each timeout and waits another full one if there was any contact, so detecting a dead leader takes up to
  * four times the minimum timeout. If the leader's process is known to have exited, the timeout is skipped.
  */
-public final class ElectionTimer implements AutoCloseable {
+public final class ElectionTimer {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionTimer.class);
 
     private static final int POLLS_PER_TIMEOUT = 20;
 
     private final Follower follower;
     private final long timeoutMillis;
-    private final LongSupplier millis;
-    private final ScheduledExecutorService thread;
+    private final Clock clock;
 
-    private long patienceMillis;
+    /** The randomized timeout of the current round. */
+    private long waitMillis;
 
-    private long lastPoll;
-    private long awakeSince;
+    private long lastPollNanos;
+    private long awakeSinceNanos;
 
     /** The follower operations that the timer needs. */
     interface Follower {
@@ -46,42 +42,34 @@ public final class ElectionTimer implements AutoCloseable {
          *
          * @return false if the caller should retry; see {@link #leaderDied}
          */
-        boolean silence(RaftPeerId leader, long millis);
+        boolean backdateContact(RaftPeerId leader, long millis);
 
-        void standForElection();
+        void campaign();
     }
 
-    public ElectionTimer(Division division, Duration electionTimeout) {
-        this(new RatisFollower(division), electionTimeout, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        long period = timeoutMillis / POLLS_PER_TIMEOUT;
-        thread.scheduleWithFixedDelay(this::tryPoll, period, period, TimeUnit.MILLISECONDS);
+    public ElectionTimer(Division division, Duration electionTimeout, Clock clock) {
+        this(new RatisFollower(division, RatisInternals.get()), electionTimeout, clock);
     }
 
-    /** Ratis may be closing; an exception would end the timer. */
-    private void tryPoll() {
-        try {
-            poll();
-        } catch (RuntimeException e) {
-            LOG.debug("no look: {}", e.toString());
-        }
-    }
-
-    /** Creates a timer that schedules no checks of its own. */
-    ElectionTimer(Follower follower, Duration electionTimeout, LongSupplier millis) {
+    ElectionTimer(Follower follower, Duration electionTimeout, Clock clock) {
         this.follower = follower;
         this.timeoutMillis = electionTimeout.toMillis();
-        this.millis = millis;
-        this.patienceMillis = timeout();
-        this.lastPoll = millis.getAsLong();
-        this.awakeSince = lastPoll;
-        this.thread = DaemonThreads.scheduler("election-timer");
+        this.clock = clock;
+        this.waitMillis = randomTimeout();
+        this.lastPollNanos = clock.nanoTime();
+        this.awakeSinceNanos = lastPollNanos;
+    }
+
+    /** Polls until the scheduler is closed. */
+    public void start(Scheduler scheduler) {
+        scheduler.every(Duration.ofMillis(timeoutMillis).dividedBy(POLLS_PER_TIMEOUT), this::poll);
     }
 
     /**
      * Between 1.25 and 1.75 timeouts. Heartbeats reach followers up to half a timeout apart, and a follower that heard
      * from the leader within the last timeout refuses to vote.
      */
-    private long timeout() {
+    private long randomTimeout() {
         return timeoutMillis * 5 / 4 + ThreadLocalRandom.current().nextLong(timeoutMillis / 2);
     }
 
@@ -94,38 +82,33 @@ public final class ElectionTimer implements AutoCloseable {
      */
     public synchronized boolean leaderDied(RaftPeerId leader) {
         long left = ThreadLocalRandom.current().nextLong(timeoutMillis / 20, timeoutMillis / 4);
-        if (!follower.silence(leader, patienceMillis - left)) {
+        if (!follower.backdateContact(leader, waitMillis - left)) {
             return false;
         }
         // Even if this process was paused, there are no unread messages from the leader.
-        awakeSince = Math.min(awakeSince, millis.getAsLong() - patienceMillis);
+        awakeSinceNanos -= TimeUnit.MILLISECONDS.toNanos(waitMillis);
         return true;
     }
 
     synchronized void poll() {
-        long now = millis.getAsLong();
-        if (now - lastPoll > timeoutMillis / 2) {
+        long now = clock.nanoTime();
+        if (TimeUnit.NANOSECONDS.toMillis(now - lastPollNanos) > timeoutMillis / 2) {
             // This process was paused and may have unread messages from the leader.
-            awakeSince = now;
+            awakeSinceNanos = now;
         }
-        lastPoll = now;
-        long silent = Math.min(follower.silentMillis(), now - awakeSince);
-        if (silent >= patienceMillis) {
-            LOG.info("no leader heard of for {} ms: standing for election", silent);
-            patienceMillis = timeout();
-            follower.standForElection();
+        lastPollNanos = now;
+        long silent = Math.min(follower.silentMillis(), TimeUnit.NANOSECONDS.toMillis(now - awakeSinceNanos));
+        if (silent >= waitMillis) {
+            LOG.info("no heartbeat from the leader for {} ms: starting an election", silent);
+            waitMillis = randomTimeout();
+            follower.campaign();
         }
     }
 
-    @Override
-    public void close() {
-        thread.shutdownNow();
-    }
-
-    private record RatisFollower(Division division) implements Follower {
+    private record RatisFollower(Division division, RatisInternals internals) implements Follower {
         @Override
         public long silentMillis() {
-            if (!division.getInfo().isFollower() || !division.getInfo().isAlive()) {
+            if (!isFollower()) {
                 return 0;
             }
             FollowerInfoProto info = division.getInfo().getRoleInfoProto().getFollowerInfo();
@@ -134,32 +117,31 @@ public final class ElectionTimer implements AutoCloseable {
         }
 
         @Override
-        public boolean silence(RaftPeerId leader, long millis) {
-            Optional<?> state =
-                    (Optional<?>) RatisInternals.call(RatisInternals.call(division, "getRole"), "getFollowerState");
-            if (state.isEmpty() || !leader.equals(division.getInfo().getLeaderId())) {
+        public boolean backdateContact(RaftPeerId leader, long millis) {
+            Thread thread = internals.followerThread(division).orElse(null);
+            if (thread == null || !leader.equals(division.getInfo().getLeaderId())) {
                 return true;
             }
             if (division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() > 0) {
                 return false;
             }
-            RatisInternals.set(
-                    state.get(), "lastRpcTime", Timestamp.currentTime().addTimeMs(-millis));
+            internals.setLastContact(thread, Timestamp.currentTime().addTimeMs(-millis));
             return true;
         }
 
         /** Starts with a pre-vote, so nothing changes if the other peers still hear from the leader. */
         @Override
-        public void standForElection() {
-            try {
-                Method change = division.getClass().getDeclaredMethod("changeToCandidate", boolean.class);
-                change.setAccessible(true);
-                change.invoke(division, false);
-            } catch (InvocationTargetException e) {
-                LOG.debug("it is no follower any more: {}", String.valueOf(e.getCause()));
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("this is another Ratis than 3.3.0", e);
+        public void campaign() {
+            // Ratis changes roles under this monitor.
+            synchronized (division) {
+                if (isFollower()) {
+                    internals.startPreVote(division);
+                }
             }
+        }
+
+        private boolean isFollower() {
+            return division.getInfo().isFollower() && division.getInfo().isAlive();
         }
     }
 }

@@ -1,10 +1,6 @@
 package io.cairn.log.ratis.repair;
 
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -19,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListenerPromotion {
     /** The thread may be waiting for an append to finish; the leader retries rejected requests. */
-    private static final long ENDS_TIMEOUT_SECONDS = 2;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final Supplier<@Nullable Division> division;
 
@@ -35,22 +31,17 @@ public final class ListenerPromotion {
                 || request.getEntriesList().stream().noneMatch(LogEntryProto::hasConfigurationEntry)) {
             return true;
         }
-        try {
-            Object role = RatisInternals.call(current, "getRole");
-            Optional<?> thread = (Optional<?>) RatisInternals.call(role, "getFollowerState");
-            // Recheck the role: if this peer has become a voter meanwhile, it needs its new thread.
-            if (thread.isPresent() && current.getInfo().getCurrentRole() == RaftPeerRole.LISTENER) {
-                ((CompletableFuture<?>) RatisInternals.call(thread.get(), "stopRunning"))
-                        .get(ENDS_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            }
+        Thread thread = RatisInternals.get().followerThread(current).orElse(null);
+        // Recheck the role: if this peer has become a voter meanwhile, it needs its new thread.
+        if (thread == null || current.getInfo().getCurrentRole() != RaftPeerRole.LISTENER) {
             return true;
-        } catch (TimeoutException e) {
-            return false;
+        }
+        thread.interrupt();
+        try {
+            thread.join(STOP_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return false;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("the election thread of a listener failed", e.getCause());
         }
+        return !thread.isAlive();
     }
 }

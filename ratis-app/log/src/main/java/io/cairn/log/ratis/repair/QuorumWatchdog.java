@@ -1,9 +1,9 @@
 package io.cairn.log.ratis.repair;
 
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.slf4j.Logger;
@@ -14,25 +14,27 @@ import org.slf4j.LoggerFactory;
  * no events arrive, and every write is an event, so an isolated leader under write load would never step down. Nor
  * would one with a hung disk: heartbeats need no disk, but nothing commits until the leader has fsynced it.
  */
-public final class QuorumWatchdog implements AutoCloseable {
+public final class QuorumWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumWatchdog.class);
 
-    public static final long NOT_HELD_UP = Long.MIN_VALUE;
+    private static final int CHECKS_PER_TIMEOUT = 4;
+
+    public static final long NOT_STALLED = Long.MIN_VALUE;
 
     private final Leadership leadership;
     private final long hangMillis;
     private final long silentMillis;
-    private final ScheduledExecutorService thread;
+    private final Clock clock;
 
-    /** Confined to the watchdog thread. */
+    /** Confined to the scheduler. */
     private boolean leads;
 
     private long leadsSinceNanos;
 
-    /** Confined to the watchdog thread, like the next field. */
-    private long heldUpAt = NOT_HELD_UP;
+    /** Confined to the scheduler, like the next field. */
+    private long stalledAt = NOT_STALLED;
 
-    private long heldUpSinceNanos;
+    private long stalledSinceNanos;
 
     /** The leader operations that the watchdog needs. */
     public interface Leadership {
@@ -41,9 +43,9 @@ public final class QuorumWatchdog implements AutoCloseable {
 
         /**
          * The last index flushed locally, if a majority could commit later entries without this peer; otherwise
-         * {@link #NOT_HELD_UP}.
+         * {@link #NOT_STALLED}.
          */
-        long heldUpAt();
+        long stalledAt();
 
         /** Steps down without choosing a successor. */
         void stepDown();
@@ -52,32 +54,29 @@ public final class QuorumWatchdog implements AutoCloseable {
         void handOver();
     }
 
-    public QuorumWatchdog(Leadership leadership, Duration electionTimeout) {
+    public QuorumWatchdog(Leadership leadership, Duration electionTimeout, Clock clock) {
         this.leadership = leadership;
         this.hangMillis = electionTimeout.toMillis();
         this.silentMillis = 2 * electionTimeout.toMillis();
-        this.thread = DaemonThreads.scheduler("quorum-watchdog");
-        long period = electionTimeout.toMillis() / 4;
-        thread.scheduleWithFixedDelay(this::check, period, period, TimeUnit.MILLISECONDS);
+        this.clock = clock;
+    }
+
+    /** Checks until the scheduler is closed. */
+    public void start(Scheduler scheduler) {
+        scheduler.every(Duration.ofMillis(hangMillis).dividedBy(CHECKS_PER_TIMEOUT), this::check);
     }
 
     private void check() {
-        try {
-            List<List<ServerRpcProto>> voters = leadership.voters();
-            if (leadsLongEnough(!voters.isEmpty())
-                    && voters.stream().anyMatch(others -> !hasQuorum(others, silentMillis))) {
-                LOG.warn("stepping down: no majority has answered for {} ms", silentMillis);
-                leads = false;
-                leadership.stepDown();
-            } else if (hangs(leadership.heldUpAt())) {
-                LOG.warn(
-                        "handing over: the disk has written nothing for {} ms, and the others can do without",
-                        hangMillis);
-                heldUpAt = NOT_HELD_UP;
-                leadership.handOver();
-            }
-        } catch (RuntimeException e) {
-            LOG.debug("no check: {}", e.toString());
+        List<List<ServerRpcProto>> voters = leadership.voters();
+        if (leadsLongEnough(!voters.isEmpty())
+                && voters.stream().anyMatch(others -> !hasQuorum(others, silentMillis))) {
+            LOG.warn("stepping down: no response from a majority for {} ms", silentMillis);
+            leads = false;
+            leadership.stepDown();
+        } else if (hangs(leadership.stalledAt())) {
+            LOG.warn("transferring leadership: log writes have stalled for {} ms, and a majority is ahead", hangMillis);
+            stalledAt = NOT_STALLED;
+            leadership.handOver();
         }
     }
 
@@ -87,19 +86,19 @@ public final class QuorumWatchdog implements AutoCloseable {
      */
     private boolean leadsLongEnough(boolean now) {
         if (now && !leads) {
-            leadsSinceNanos = System.nanoTime();
+            leadsSinceNanos = clock.nanoTime();
         }
         leads = now;
-        return leads && System.nanoTime() - leadsSinceNanos >= TimeUnit.MILLISECONDS.toNanos(silentMillis);
+        return leads && clock.nanoTime() - leadsSinceNanos >= TimeUnit.MILLISECONDS.toNanos(silentMillis);
     }
 
     private boolean hangs(long now) {
-        if (now == NOT_HELD_UP || now != heldUpAt) {
-            heldUpAt = now;
-            heldUpSinceNanos = System.nanoTime();
+        if (now == NOT_STALLED || now != stalledAt) {
+            stalledAt = now;
+            stalledSinceNanos = clock.nanoTime();
             return false;
         }
-        return System.nanoTime() - heldUpSinceNanos >= TimeUnit.MILLISECONDS.toNanos(hangMillis);
+        return clock.nanoTime() - stalledSinceNanos >= TimeUnit.MILLISECONDS.toNanos(hangMillis);
     }
 
     /** Whether this peer and the voters that responded recently form a majority. */
@@ -108,10 +107,5 @@ public final class QuorumWatchdog implements AutoCloseable {
                 .filter(o -> o.getLastRpcElapsedTimeMs() <= silentMillis)
                 .count();
         return 2 * (heard + 1) > others.size() + 1;
-    }
-
-    @Override
-    public void close() {
-        thread.shutdownNow();
     }
 }

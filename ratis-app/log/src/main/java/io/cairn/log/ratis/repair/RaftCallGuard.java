@@ -1,6 +1,6 @@
 package io.cairn.log.ratis.repair;
 
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.storage.TermDurability;
 import io.cairn.statemachine.CrashPoint;
 import java.io.IOException;
@@ -58,7 +58,7 @@ public final class RaftCallGuard {
     }
 
     /** Rejects requests from these peers, by Raft id. For tests of programs that embed a cluster. */
-    public void refuse(LongPredicate senders) {
+    public void rejectCallsFrom(LongPredicate senders) {
         cutOff = senders;
     }
 
@@ -105,8 +105,8 @@ public final class RaftCallGuard {
         }
         writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
         try {
-            install.askedBy(request);
-            InstallSnapshotReplyProto reply = current.getRaftServer().installSnapshot(request);
+            InstallSnapshotReplyProto reply =
+                    install.handle(request, () -> current.getRaftServer().installSnapshot(request));
             durability.ensure(reply.getTerm());
             return reply;
         } finally {

@@ -1,35 +1,155 @@
 package io.cairn.log.ratis.repair;
 
+import io.cairn.log.StartRefusedException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLConnection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reflective access to Ratis 3.3.0 internals, for workarounds that have no alternative. Throws
- * {@link IllegalStateException} if another Ratis version uses different names.
+ * Every private member of Ratis that Cairn uses; docs/ratis.md says why. All are resolved when the first peer starts,
+ * so that an unsupported Ratis is refused then, and does not fail at the first failover. Thread-safe.
  */
-final class RatisInternals {
-    private static final String OTHER_RATIS = "this is another Ratis than 3.3.0";
+public final class RatisInternals {
+    /** The repairs depend on behavior as well as on names, so no other version is accepted. */
+    static final String VERSION = "3.3.0";
 
-    private RatisInternals() {}
+    private static final String IMPL = "org.apache.ratis.server.impl.";
 
-    /** Calls a method without parameters that throws nothing. */
-    static Object call(Object target, String method) {
+    /** One class each of ratis-server, ratis-server-api and ratis-common; a program's build may mix their versions. */
+    private static final List<String> ONE_CLASS_PER_JAR =
+            List.of(IMPL + "RaftServerImpl", "org.apache.ratis.server.RaftServer", "org.apache.ratis.util.Timestamp");
+
+    private static @Nullable RatisInternals resolved;
+
+    private final Method changeToCandidate;
+    private final Method getRole;
+    private final Method getFollowerState;
+    private final Field lastRpcTime;
+    private final Method catchUp;
+    private final Method getState;
+    private final Method getStateMachineUpdater;
+    private final Field awaitForSignal;
+
+    RatisInternals(ClassLoader loader) throws StartRefusedException {
         try {
-            Method found = target.getClass().getDeclaredMethod(method);
-            found.setAccessible(true);
-            return found.invoke(target);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(OTHER_RATIS, e);
+            for (String name : ONE_CLASS_PER_JAR) {
+                requireVersion(loader, name);
+            }
+            changeToCandidate = method(loader, "RaftServerImpl", "changeToCandidate", boolean.class);
+            getRole = method(loader, "RaftServerImpl", "getRole");
+            getFollowerState = method(loader, "RoleInfo", "getFollowerState");
+            lastRpcTime = field(loader, "FollowerState", "lastRpcTime");
+            catchUp = method(loader, "FollowerInfoImpl", "catchUp");
+            getState = method(loader, "RaftServerImpl", "getState");
+            getStateMachineUpdater = method(loader, "ServerState", "getStateMachineUpdater");
+            awaitForSignal = field(loader, "StateMachineUpdater", "awaitForSignal");
+        } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
+            throw new StartRefusedException(
+                    "Cairn needs an unmodified Apache Ratis " + VERSION + " on the class path: " + e, e);
         }
     }
 
-    static void set(Object target, String field, Object value) {
+    /** Checks the Ratis that is on the class path. Call before a peer opens anything. */
+    public static synchronized RatisInternals resolve() throws StartRefusedException {
+        if (resolved == null) {
+            resolved = new RatisInternals(RatisInternals.class.getClassLoader());
+        }
+        return resolved;
+    }
+
+    /** Like {@link #resolve}, for a peer that has started. */
+    static RatisInternals get() {
         try {
-            Field found = target.getClass().getDeclaredField(field);
-            found.setAccessible(true);
-            found.set(target, value);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(OTHER_RATIS, e);
+            return resolve();
+        } catch (StartRefusedException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+    }
+
+    /** Reads Ratis' own version file: a jar that bundles several libraries keeps that, but not their manifests. */
+    private static void requireVersion(ClassLoader loader, String className)
+            throws IOException, ClassNotFoundException, StartRefusedException {
+        URL classFile = loader.getResource(className.replace('.', '/') + ".class");
+        if (classFile == null) {
+            throw new ClassNotFoundException(className);
+        }
+        URL root = new URL(classFile, "../".repeat(className.split("\\.").length - 1));
+        URLConnection file = new URL(root, "ratis-version.properties").openConnection();
+        // The cache would keep the jar open.
+        file.setUseCaches(false);
+        Properties properties = new Properties();
+        try (InputStream in = file.getInputStream()) {
+            properties.load(in);
+        }
+        String found = properties.getProperty("version");
+        if (!VERSION.equals(found)) {
+            throw new StartRefusedException(
+                    "Cairn needs Apache Ratis " + VERSION + ", but found " + found + " in " + root);
+        }
+    }
+
+    private static Method method(ClassLoader loader, String owner, String name, Class<?>... parameters)
+            throws ReflectiveOperationException {
+        Method method = loader.loadClass(IMPL + owner).getDeclaredMethod(name, parameters);
+        method.setAccessible(true);
+        return method;
+    }
+
+    private static Field field(ClassLoader loader, String owner, String name) throws ReflectiveOperationException {
+        Field field = loader.loadClass(IMPL + owner).getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    /** Makes a follower start a pre-vote. The public {@code startLeaderElection} would skip that. */
+    void startPreVote(Division follower) {
+        call(changeToCandidate, follower, false);
+    }
+
+    /** The thread that times elections; empty unless the division is a follower or a listener. */
+    Optional<Thread> followerThread(Division division) {
+        return ((Optional<?>) call(getFollowerState, call(getRole, division))).map(Thread.class::cast);
+    }
+
+    /** Sets the time at which a {@link #followerThread} last heard from its leader. */
+    void setLastContact(Thread followerThread, Timestamp time) {
+        try {
+            lastRpcTime.set(followerThread, time);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    void markCaughtUp(FollowerInfo follower) {
+        call(catchUp, follower);
+    }
+
+    /**
+     * Replaces the signal that wakes the apply thread.
+     *
+     * @throws IllegalAccessException if the JVM denies writes to final fields (JEP 500)
+     */
+    void setApplySignal(Division division, AwaitForSignal signal) throws IllegalAccessException {
+        awaitForSignal.set(call(getStateMachineUpdater, call(getState, division)), signal);
+    }
+
+    private static Object call(Method method, Object target, Object... arguments) {
+        try {
+            return method.invoke(target, arguments);
+        } catch (IllegalAccessException | InvocationTargetException e) {
+            throw new IllegalStateException("Ratis' " + method.getName() + " failed", e);
         }
     }
 }

@@ -21,7 +21,7 @@ public final class StagedListener {
         }
         RaftConfiguration configuration = appender.getServer().getRaftConf();
         if (configuration.getPeer(follower.getId(), RaftPeerRole.LISTENER) != null) {
-            RatisInternals.call(follower, "catchUp");
+            RatisInternals.get().markCaughtUp(follower);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.cairn.log.ratis.rpc;
 
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;

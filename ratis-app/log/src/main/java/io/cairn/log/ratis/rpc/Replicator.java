@@ -1,6 +1,6 @@
 package io.cairn.log.ratis.rpc;
 
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.EntryPause;
 import io.cairn.log.ratis.repair.StagedListener;
 import io.cairn.log.transport.RpcMethod;

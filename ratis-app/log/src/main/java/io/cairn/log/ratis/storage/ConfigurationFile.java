@@ -1,7 +1,7 @@
 package io.cairn.log.ratis.storage;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.cairn.log.ratis.storage;
 
 import io.cairn.log.SnapshotControl.LogExtent;
 import io.cairn.log.raft.EntryConsumer;
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.storage.LogContents.LogDamage;
 import io.cairn.log.ratis.storage.LogFiles.Segment;
 import io.cairn.statemachine.FaultException;

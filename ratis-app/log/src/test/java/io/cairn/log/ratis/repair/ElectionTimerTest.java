@@ -1,72 +1,75 @@
 package io.cairn.log.ratis.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.MemoryPlan;
-import io.cairn.log.ratis.Delivered;
-import io.cairn.log.ratis.ForgedHeartbeat;
-import io.cairn.log.ratis.RatisServer;
-import io.cairn.log.ratis.model.RaftIds;
-import io.cairn.statemachine.Configuration;
-import io.cairn.statemachine.Configuration.Participant;
-import io.cairn.testkit.Ports;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.log.ratis.IdleFollower;
+import io.cairn.log.ratis.convert.RaftIds;
+import io.cairn.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer.Division;
-import org.junit.jupiter.api.AfterEach;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ElectionTimerTest {
-    private static final long CLUSTER = 9;
     private static final long TIMEOUT = 1000;
     private static final long POLL_INTERVAL = 50;
 
+    private final SimulatedTime time = new SimulatedTime();
     private long now;
     private long heard;
+    private @Nullable RuntimeException failure;
     private final List<Long> elections = new ArrayList<>();
     private final ElectionTimer timer = new ElectionTimer(
             new ElectionTimer.Follower() {
                 @Override
                 public long silentMillis() {
+                    if (failure != null) {
+                        throw failure;
+                    }
                     return now - heard;
                 }
 
                 @Override
-                public boolean silence(RaftPeerId leader, long millis) {
+                public boolean backdateContact(RaftPeerId leader, long millis) {
                     heard = now - millis;
                     return true;
                 }
 
                 @Override
-                public void standForElection() {
+                public void campaign() {
                     elections.add(now - heard);
                     heard = now;
                 }
             },
             Duration.ofMillis(TIMEOUT),
-            () -> now);
+            time);
 
-    @AfterEach
-    void close() {
-        timer.close();
+    private void skip(long millis) {
+        now += millis;
+        time.advance(Duration.ofMillis(millis));
     }
 
     private void passUntil(long then) {
         while (now < then) {
-            now += POLL_INTERVAL;
+            skip(POLL_INTERVAL);
             timer.poll();
         }
     }
 
-    /** However long before that the leader was heard of again and again. */
+    /** However many heartbeats came before. */
     @Test
-    void shouldStandForElectionWithinTwoTimeoutsOfTheLastHeartbeat() {
+    void shouldCampaignWithinTwoTimeoutsOfTheLastHeartbeat() {
         for (int beats = 0; beats < 100; beats++) {
             heard = now;
             passUntil(now + TIMEOUT / 2);
@@ -91,11 +94,11 @@ class ElectionTimerTest {
         assertEquals(1, elections.size());
     }
 
-    /** What the leader said while the process stood still is read in the next moments. */
+    /** Heartbeats that arrived during the pause have not been read yet. */
     @Test
     void shouldGiveTheLeaderTimeAfterAPauseOfItsOwn() {
         passUntil(TIMEOUT / 2);
-        now += 10 * TIMEOUT;
+        skip(10 * TIMEOUT);
         timer.poll();
         passUntil(now + TIMEOUT);
         assertEquals(List.of(), elections);
@@ -103,29 +106,22 @@ class ElectionTimerTest {
         assertEquals(1, elections.size());
     }
 
-    /** Its own timeouts are too long to be over in this test. */
     @Test
     void shouldMakeAFollowerOfRatisACandidate(@TempDir Path directory) throws Exception {
-        int port = Ports.free();
-        Participant self = new Participant(1, "127.0.0.1:" + port, true);
-        Participant leader = new Participant(2, "127.0.0.1:1", true);
-        try (RatisServer server = new Delivered()
-                .log(
-                        new RatisServer.Options(
-                                directory, 1, "127.0.0.1", port, Duration.ofHours(1), null, MemoryPlan.DEFAULT),
-                        CLUSTER,
-                        new Configuration(List.of(self, leader), List.of()))) {
-            server.start(CLUSTER);
-            server.takeCalls();
-            Division division = (Division) RatisInternals.call(server, "division");
-            assertTrue(new ForgedHeartbeat(CLUSTER, 1, leader.id(), self.id(), 0).heardAt(port));
-            try (ElectionTimer impatient = new ElectionTimer(division, Duration.ofMillis(200))) {
-                long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-                while (!division.getInfo().isCandidate() && System.nanoTime() - deadline < 0) {
-                    TimeUnit.MILLISECONDS.sleep(5);
-                }
-                assertTrue(division.getInfo().isCandidate(), () -> "still there is " + impatient);
-            }
+        try (IdleFollower follower = new IdleFollower(directory);
+                Scheduler thread = new ThreadScheduler("test")) {
+            new ElectionTimer(follower.division(), Duration.ofMillis(200), Clock.SYSTEM).start(thread);
+
+            Await.until("a candidate", follower.division().getInfo()::isCandidate);
         }
+    }
+
+    /** The scheduler of a running peer logs it as a warning. */
+    @Test
+    void shouldPassAFailureToItsScheduler() {
+        failure = new IllegalStateException("Ratis has changed");
+        timer.start(time.newScheduler());
+
+        assertSame(failure, assertThrows(IllegalStateException.class, () -> skip(POLL_INTERVAL)));
     }
 }

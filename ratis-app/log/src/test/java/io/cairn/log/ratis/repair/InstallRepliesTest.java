@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.log.ratis.Delivered;
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.statemachine.Position;
 import java.io.IOException;
 import java.util.List;
@@ -31,15 +31,15 @@ class InstallRepliesTest {
         }
     };
     private final InstallReplies install = new InstallReplies(delivered);
-    private CompletableFuture<@Nullable TermIndex> answer;
+    private CompletableFuture<@Nullable TermIndex> result;
 
     @BeforeEach
     void begin() {
-        answer = install.begin(RaftIds.peerId(2), 5, TermIndex.valueOf(4, 500));
+        result = install.begin(RaftIds.peerId(2), 5, TermIndex.valueOf(4, 500));
     }
 
-    private void ask(long leader, long term, long first) {
-        install.askedBy(InstallSnapshotRequestProto.newBuilder()
+    private void request(long leader, long term, long first) {
+        install.beforeRequest(InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                         .setRequestorId(RaftIds.peerId(leader).toByteString()))
                 .setLeaderTerm(term)
@@ -49,82 +49,82 @@ class InstallRepliesTest {
                 .build());
     }
 
-    private void assertGivenUp() {
-        assertTrue(answer.isCompletedExceptionally(), "Ratis does not begin anew");
+    private void assertAbandoned() {
+        assertTrue(result.isCompletedExceptionally(), "Ratis does not start over");
         assertEquals(List.of(), List.copyOf(delivered.failures));
     }
 
     @Test
-    void shouldTellWhenItIsAskedAgain() {
-        ask(2, 5, 500);
-        assertFalse(answer.isDone(), "told what is not here yet");
+    void shouldReleaseTheResultAtTheNextRequest() {
+        request(2, 5, 500);
+        assertFalse(result.isDone(), "released before the fetch finished");
         fetching.complete(new Position(4, 521));
-        assertFalse(answer.isDone(), "told although nobody asked again");
-        ask(2, 5, 510);
-        assertEquals(TermIndex.valueOf(4, 520), answer.join());
-        install.taken();
-        install.ledBy(RaftIds.peerId(3), 6);
+        assertFalse(result.isDone(), "released without another request");
+        request(2, 5, 510);
+        assertEquals(TermIndex.valueOf(4, 520), result.join());
+        install.consumed();
+        install.leaderChanged(RaftIds.peerId(3), 6);
         assertEquals(List.of(), List.copyOf(delivered.failures));
     }
 
     @Test
-    void shouldGoOnWhenTheSameLeadershipIsHeardOfAgain() {
-        install.ledBy(RaftIds.peerId(2), 5);
-        install.taken();
+    void shouldContinueWhenLeaderAndTermAreUnchanged() {
+        install.leaderChanged(RaftIds.peerId(2), 5);
+        install.consumed();
         fetching.complete(null);
-        install.ledBy(RaftIds.peerId(2), 5);
-        ask(2, 5, 500);
-        assertTrue(answer.isDone());
-        assertEquals(null, answer.join());
+        install.leaderChanged(RaftIds.peerId(2), 5);
+        request(2, 5, 500);
+        assertTrue(result.isDone());
+        assertEquals(null, result.join());
     }
 
     @Test
-    void shouldGiveUpWhatIsStillFetchedWhenAnotherLeads() {
-        install.ledBy(RaftIds.peerId(3), 6);
-        assertGivenUp();
-        assertTrue(fetching.isCompletedExceptionally(), "it is fetched for nobody");
+    void shouldAbandonARunningFetchWhenTheLeaderChanges() {
+        install.leaderChanged(RaftIds.peerId(3), 6);
+        assertAbandoned();
+        assertTrue(fetching.isCompletedExceptionally(), "the fetch continues");
     }
 
     @Test
-    void shouldGiveUpWhatIsHereWhenAnotherLeads() {
+    void shouldAbandonAFinishedFetchWhenTheLeaderChanges() {
         fetching.complete(new Position(4, 521));
-        ask(3, 6, 500);
-        install.ledBy(RaftIds.peerId(3), 6);
-        assertGivenUp();
+        request(3, 6, 500);
+        install.leaderChanged(RaftIds.peerId(3), 6);
+        assertAbandoned();
     }
 
     /** It may have been killed while it deleted files of its log, and have them again. */
     @Test
-    void shouldGiveUpWhenTheSameLeadsInALaterTerm() {
+    void shouldAbandonTheFetchWhenTheTermChanges() {
         fetching.complete(new Position(4, 521));
-        ask(2, 7, 500);
-        install.ledBy(RaftIds.peerId(2), 7);
-        assertGivenUp();
+        request(2, 7, 500);
+        install.leaderChanged(RaftIds.peerId(2), 7);
+        assertAbandoned();
     }
 
     @Test
-    void shouldGiveUpWhenTheLogOfTheLeaderBeginsEarlierAfterAll() {
-        ask(2, 5, 499);
-        assertGivenUp();
-        assertTrue(fetching.isCompletedExceptionally(), "it is fetched for nobody");
+    void shouldAbandonTheFetchWhenTheLeaderReportsAnEarlierLogStart() {
+        request(2, 5, 499);
+        assertAbandoned();
+        assertTrue(fetching.isCompletedExceptionally(), "the fetch continues");
     }
 
     @Test
-    void shouldPassOnThatItCouldNotBeFetched() {
-        fetching.completeExceptionally(new IOException("nobody has one"));
-        assertGivenUp();
-        install.ledBy(RaftIds.peerId(3), 6);
-        assertGivenUp();
+    void shouldReportAFailedFetch() {
+        fetching.completeExceptionally(new IOException("no peer has a snapshot"));
+        assertAbandoned();
+        install.leaderChanged(RaftIds.peerId(3), 6);
+        assertAbandoned();
     }
 
     /** Ratis would refuse whatever any leader sends. */
     @Test
-    void shouldStopThePeerWhenTheLeaderChangesBetweenTheQuestionAndTheAnswer() {
+    void shouldStopThePeerWhenTheLeaderChangesBetweenRequestAndReply() {
         fetching.complete(new Position(4, 521));
-        ask(2, 5, 500);
-        install.ledBy(RaftIds.peerId(3), 6);
+        request(2, 5, 500);
+        install.leaderChanged(RaftIds.peerId(3), 6);
         assertEquals(
-                List.of("the log: a snapshot that nobody asks for any more blocks it"),
+                List.of("the log: it is blocked by a snapshot install of a former leader"),
                 List.copyOf(delivered.failures));
     }
 }

@@ -3,10 +3,10 @@ package io.cairn.log.ratis.repair;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
@@ -41,33 +41,32 @@ class QuorumWatchdogTest {
     }
 
     @Test
-    void shouldStepDownWhenOneHalfOfAJointConfigurationIsSilent() throws Exception {
-        assertTrue(stepsDown(List.of(voters(0, 0), voters(LONG_AGO, LONG_AGO)), 60));
-        assertTrue(stepsDown(List.of(voters(LONG_AGO, LONG_AGO), voters(0, 0)), 60));
+    void shouldStepDownWhenOneHalfOfAJointConfigurationIsSilent() {
+        assertTrue(stepsDown(List.of(voters(0, 0), voters(LONG_AGO, LONG_AGO))));
+        assertTrue(stepsDown(List.of(voters(LONG_AGO, LONG_AGO), voters(0, 0))));
     }
 
     @Test
-    void shouldStayWhileBothHalvesAnswerAndWhileItDoesNotLead() throws Exception {
-        assertEquals(false, stepsDown(List.of(voters(0, LONG_AGO), voters(LONG_AGO, 0)), 1));
-        assertEquals(false, stepsDown(List.of(), 1));
+    void shouldDoNothingWhileBothHalvesRespondOrOnAFollower() {
+        assertEquals(false, stepsDown(List.of(voters(0, LONG_AGO), voters(LONG_AGO, 0))));
+        assertEquals(false, stepsDown(List.of()));
     }
 
     @Test
-    void shouldStepDownWhenItsDiskHoldsTheOthersUp() throws Exception {
-        assertTrue(stepsDown(List.of(voters(0, 0)), () -> 7, 60));
+    void shouldStepDownWhenItsDiskStallsAMajority() {
+        assertTrue(stepsDown(List.of(voters(0, 0)), () -> 7));
         AtomicLong written = new AtomicLong();
-        assertEquals(false, stepsDown(List.of(voters(0, 0)), written::incrementAndGet, 1), "slow, but it goes on");
-        assertEquals(false, stepsDown(List.of(voters(0, 0)), () -> QuorumWatchdog.NOT_HELD_UP, 1));
+        assertEquals(false, stepsDown(List.of(voters(0, 0)), written::incrementAndGet), "slow, but it goes on");
+        assertEquals(false, stepsDown(List.of(voters(0, 0)), () -> QuorumWatchdog.NOT_STALLED));
     }
 
-    private static boolean stepsDown(List<List<ServerRpcProto>> voters, int seconds) throws InterruptedException {
-        return stepsDown(voters, () -> QuorumWatchdog.NOT_HELD_UP, seconds);
+    private static boolean stepsDown(List<List<ServerRpcProto>> voters) {
+        return stepsDown(voters, () -> QuorumWatchdog.NOT_STALLED);
     }
 
-    /** Silent for at most two election timeouts of 20 ms: checked every 5 ms. */
-    private static boolean stepsDown(List<List<ServerRpcProto>> voters, LongSupplier heldUpAt, int seconds)
-            throws InterruptedException {
-        CountDownLatch down = new CountDownLatch(1);
+    /** Whether it gives up leadership within ten election timeouts. */
+    private static boolean stepsDown(List<List<ServerRpcProto>> voters, LongSupplier stalledAt) {
+        AtomicBoolean down = new AtomicBoolean();
         QuorumWatchdog.Leadership leadership = new QuorumWatchdog.Leadership() {
             @Override
             public List<List<ServerRpcProto>> voters() {
@@ -75,26 +74,25 @@ class QuorumWatchdogTest {
             }
 
             @Override
-            public long heldUpAt() {
-                return heldUpAt.getAsLong();
+            public long stalledAt() {
+                return stalledAt.getAsLong();
             }
 
             @Override
             public void handOver() {
-                down.countDown();
+                down.set(true);
             }
 
             @Override
             public void stepDown() {
-                down.countDown();
+                down.set(true);
             }
         };
-        QuorumWatchdog watchdog = new QuorumWatchdog(leadership, Duration.ofMillis(20));
-        try {
-            return down.await(seconds, TimeUnit.SECONDS);
-        } finally {
-            watchdog.close();
-        }
+        SimulatedTime time = new SimulatedTime();
+        Duration timeout = Duration.ofMillis(SILENT / 2);
+        new QuorumWatchdog(leadership, timeout, time).start(time.newScheduler());
+        time.advance(timeout.multipliedBy(10));
+        return down.get();
     }
 
     private static List<ServerRpcProto> voters(long... silentMillis) {

@@ -2,7 +2,7 @@ package io.cairn.log.ratis.storage;
 
 import io.cairn.common.Bytes;
 import io.cairn.log.ratis.RatisLog;
-import io.cairn.log.ratis.model.RaftIds;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;

@@ -1,4 +1,4 @@
-package io.cairn.log.ratis.model;
+package io.cairn.log.ratis.convert;
 
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;

@@ -1,6 +1,5 @@
-package io.cairn.log.ratis;
+package io.cairn.log.ratis.convert;
 
-import io.cairn.log.ratis.model.RaftIds;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ public final class RaftGroups {
     }
 
     /** Builds a compare-and-set change that applies only if {@code from} is still current. */
-    static SetConfigurationRequest.Arguments change(
+    public static SetConfigurationRequest.Arguments change(
             RaftConfiguration present, Configuration from, List<Participant> to) {
         int priority = priority(present);
         int next = moves(from.current(), to) ? 1 - priority : priority;
@@ -66,7 +65,7 @@ public final class RaftGroups {
                 .toList();
     }
 
-    static Configuration configuration(RaftConfiguration conf) {
+    public static Configuration configuration(RaftConfiguration conf) {
         return new Configuration(
                 participants(conf.getCurrentPeers(RaftPeerRole.FOLLOWER), conf.getCurrentPeers(RaftPeerRole.LISTENER)),
                 participants(
