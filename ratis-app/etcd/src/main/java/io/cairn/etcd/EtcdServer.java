@@ -2,6 +2,7 @@ package io.cairn.etcd;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.etcd.admin.ReplicaInfo;
 import io.cairn.etcd.corruption.CorruptionCheck;
 import io.cairn.etcd.corruption.HashService;
@@ -129,7 +130,7 @@ public final class EtcdServer implements AutoCloseable {
                         log.leadership(),
                         housekeeping.defragmentation(),
                         new SnapshotBackups(replica.snapshotFiles(), log.snapshots(), log::local)),
-                new SlowRequests(host.log().slowRequest()),
+                new SlowRequests(host.log().slowRequest(), Clock.SYSTEM),
                 network,
                 reachability,
                 traces);

@@ -7,16 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The deduplication table that ensures a batch executes at most once. Immutable; one row per member. */
-record DedupTable(Map<Long, DedupEntry> rows) {
-    static final DedupTable NONE = new DedupTable(Map.of());
+public record DedupTable(Map<Long, DedupEntry> rows) {
+    public static final DedupTable NONE = new DedupTable(Map.of());
 
-    @Nullable
-    DedupEntry row(long origin) {
+    public @Nullable DedupEntry row(long origin) {
         return rows.get(origin);
     }
 
     /** Returns why the batch must be skipped, or null to execute it. */
-    Applied.@Nullable SkipReason skipReason(Batch batch) {
+    public Applied.@Nullable SkipReason skipReason(Batch batch) {
         DedupEntry row = row(batch.origin());
         if (row == null) {
             return Applied.SkipReason.UNKNOWN_ORIGIN;
@@ -30,7 +29,7 @@ record DedupTable(Map<Long, DedupEntry> rows) {
         return batch.sequence() <= row.sequence() ? Applied.SkipReason.DUPLICATE : null;
     }
 
-    DedupTable with(DedupEntry row) {
+    public DedupTable with(DedupEntry row) {
         Map<Long, DedupEntry> next = new HashMap<>(rows);
         next.put(row.origin(), row);
         return new DedupTable(next);

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Methods marked "apply thread" must not run concurrently with each other; all others are thread-safe. If any method
  * throws a {@link io.cairn.statemachine.FaultException}, the process must stop.
  */
-public final class Store implements AutoCloseable {
+public final class Store implements ReplicatedState, AutoCloseable {
     private static final Set<Family> WRITTEN_BY_CLIENTS = EnumSet.complementOf(EnumSet.of(Family.LATEST));
 
     private static final Logger LOG = LoggerFactory.getLogger(Store.class);
@@ -106,6 +106,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** The last entry that was written. Apply thread. */
+    @Override
     public Position position() {
         return metadata.position();
     }
@@ -121,6 +122,7 @@ public final class Store implements AutoCloseable {
      *
      * @return the result of each batch, in order
      */
+    @Override
     public List<Applied> apply(Position position, List<Batch> batches) {
         if (covers(position)) {
             return Collections.nCopies(batches.size(), new Applied.Skipped(Applied.SkipReason.COVERED));
@@ -150,6 +152,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** Creates and removes member and origin rows. Apply thread. */
+    @Override
     public void applyConfiguration(Position position, Configuration configuration) {
         if (covers(position)) {
             return;
@@ -173,6 +176,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** Publishes the position of a no-op entry to readers. Never moves backwards. Apply thread. */
+    @Override
     public void advance(Position position) {
         Published now = published;
         if (now != null && position.index() > now.metadata().position().index()) {
@@ -207,6 +211,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** The newest published state, to be closed by the caller. */
+    @Override
     public View view() {
         return pinned();
     }
@@ -222,6 +227,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** Position of the newest published state: the last applied entry, whether it changed anything or not. */
+    @Override
     public Position published() {
         return current().metadata().position();
     }
@@ -232,6 +238,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** The token signing key in the newest published state; null if authentication is off. Cheap. */
+    @Override
     public @Nullable TokenKey tokenKey() {
         return current().access().tokenKey();
     }
@@ -256,6 +263,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** A peer's batch deduplication row in the newest published state; null if it is not a member. */
+    @Override
     public @Nullable DedupEntry dedupEntry(long id) {
         return current().metadata().origins().row(id);
     }
@@ -292,6 +300,7 @@ public final class Store implements AutoCloseable {
      * @return whether the state was replaced
      * @throws IOException if the files are unusable; the store keeps its current state
      */
+    @Override
     public boolean install(Path files) throws IOException {
         Position offered = readPosition(files);
         if (offered.index() <= metadata.position().index()) {

@@ -1,11 +1,11 @@
 package io.cairn.common.concurrent;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.PriorityQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** A clock that moves only when told to, and schedulers whose tasks run on the thread that moves it. Not thread-safe. */
 public final class SimulatedTime implements Clock {
@@ -14,10 +14,14 @@ public final class SimulatedTime implements Clock {
 
     private static final long ORIGIN_MILLIS = 1_800_000_000_000L;
 
-    private record Task(long atNanos, long order, Runnable action) {}
+    private record Task(long atNanos, long order, Runnable action) implements Comparable<Task> {
+        @Override
+        public int compareTo(Task other) {
+            return atNanos != other.atNanos ? Long.compare(atNanos, other.atNanos) : Long.compare(order, other.order);
+        }
+    }
 
-    private final PriorityQueue<Task> tasks =
-            new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::order));
+    private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private long elapsedNanos;
     private long scheduled;
 
@@ -53,6 +57,56 @@ public final class SimulatedTime implements Clock {
         return new SimulatedScheduler();
     }
 
+    /** A loop whose steps run on the scheduler, and end when that is closed. */
+    public static StepLoop loopOn(Scheduler scheduler) {
+        return new SimulatedLoop(scheduler);
+    }
+
+    private static final class SimulatedLoop implements StepLoop {
+        private final Scheduler scheduler;
+        private LongSupplier step;
+        private Future<?> timer = new Handle();
+
+        /** Whether wakeups are needless: before the start, while a step is due, and after the end. */
+        private boolean awake = true;
+
+        SimulatedLoop(Scheduler scheduler) {
+            this.scheduler = scheduler;
+        }
+
+        @Override
+        public void start(LongSupplier repeated) {
+            step = repeated;
+            scheduler.execute(this::run);
+        }
+
+        @Override
+        public void wake() {
+            if (!awake) {
+                awake = true;
+                scheduler.execute(this::run);
+            }
+        }
+
+        private void run() {
+            timer.cancel(false);
+            awake = false;
+            long nanos = step.getAsLong();
+            if (nanos == DONE) {
+                awake = true;
+            } else {
+                timer = scheduler.schedule(Duration.ofNanos(nanos), this::wake);
+            }
+        }
+    }
+
+    /** Cancelling a CompletableFuture would create an exception, which costs more than most tasks. */
+    private static final class Handle extends FutureTask<Void> {
+        Handle() {
+            super(() -> null);
+        }
+    }
+
     private final class SimulatedScheduler implements Scheduler {
         private boolean closed;
 
@@ -63,14 +117,14 @@ public final class SimulatedTime implements Clock {
 
         @Override
         public Future<?> schedule(Duration delay, Runnable task) {
-            Future<?> handle = new CompletableFuture<>();
+            Future<?> handle = new Handle();
             add(delay, handle, task);
             return handle;
         }
 
         @Override
         public Future<?> every(Duration period, Runnable task) {
-            Future<?> handle = new CompletableFuture<>();
+            Future<?> handle = new Handle();
             repeat(period, handle, task);
             return handle;
         }

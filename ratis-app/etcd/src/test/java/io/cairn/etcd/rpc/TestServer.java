@@ -10,6 +10,7 @@ import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.LeaseGrpc;
 import io.cairn.api.etcd.MaintenanceGrpc;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.etcd.admin.AdminService;
 import io.cairn.etcd.auth.AuthService;
 import io.cairn.etcd.auth.Passwords;
@@ -112,7 +113,8 @@ public final class TestServer implements AutoCloseable {
         Tokens tokens = new SimpleTokens(Duration.ofMinutes(5));
         BooleanSupplier learner = () -> peer.role == Role.LISTENER;
         Failures failures = new Failures(stops::add);
-        Replies replies = new Replies(workers, failures, new SlowRequests(Duration.ofHours(1)), budgets.spools());
+        Replies replies =
+                new Replies(workers, failures, new SlowRequests(Duration.ofHours(1), Clock.SYSTEM), budgets.spools());
         maintenanceService = new MaintenanceService(
                 new MaintenanceService.Parts(peer, peer, peer, peer, QUOTA, peer, peer, peer), replies);
         RequestLimits limits = new RequestLimits(1_572_864, 128, streams);

@@ -11,7 +11,7 @@ import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.store.Applied;
 import io.cairn.statemachine.store.DedupEntry;
-import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.ReplicatedState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class Applier implements LogConsumer {
     public record Listeners(
             OwnBatches own, Installs installs, ReplicatedLog.Listener entries, LongSupplier committed) {}
 
-    private final Store store;
+    private final ReplicatedState store;
     private final OwnIdentity identity;
     private final FailStop failStop;
     private final ApplyProgress progress;
@@ -40,7 +40,12 @@ public final class Applier implements LogConsumer {
     private volatile boolean stopping;
 
     /** @param identity identifies this process's own batches */
-    public Applier(Store store, OwnIdentity identity, ApplyProgress progress, Listeners listeners, FailStop failStop) {
+    public Applier(
+            ReplicatedState store,
+            OwnIdentity identity,
+            ApplyProgress progress,
+            Listeners listeners,
+            FailStop failStop) {
         this.store = store;
         this.identity = identity;
         this.progress = progress;
@@ -76,7 +81,7 @@ public final class Applier implements LogConsumer {
         }
         expectNext(position);
         CrashPoint.ENTRY_DELIVERED.reached();
-        meter.begins(System.nanoTime());
+        meter.begins();
         List<Applied> applied = store.apply(position, batches);
         progress.deliver(position, true);
         CrashPoint.ENTRY_PUBLISHED.reached();
@@ -84,7 +89,7 @@ public final class Applier implements LogConsumer {
         notifyProposer(batches, applied);
         CrashPoint.ENTRY_ANSWERED.reached();
         publish(position);
-        meter.applied(bytes, System.nanoTime(), more(position));
+        meter.applied(bytes, more(position));
     }
 
     /** Whether there is more to apply already. */
@@ -114,7 +119,7 @@ public final class Applier implements LogConsumer {
         CrashPoint.CONFIGURATION_APPLIED.reached();
         progress.deliver(position, true);
         publish(position);
-        meter.went(System.nanoTime(), more(position));
+        meter.skipped(more(position));
         listeners.entries().leadershipChanged();
         // Ids are never reused, so a removed member cannot reappear later in the log.
         if (tookPart && store.dedupEntry(identity.id()) == null) {
@@ -132,7 +137,7 @@ public final class Applier implements LogConsumer {
         store.advance(position);
         progress.deliver(position, false);
         publish(position);
-        meter.went(System.nanoTime(), more(position));
+        meter.skipped(more(position));
     }
 
     private void expectNext(Position position) {

@@ -1,5 +1,6 @@
 package io.cairn.log.apply;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.ApplyGaps;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class ApplyMeter {
     private static final long NO_WORK = Long.MIN_VALUE;
 
-    private final ApplyTimes told;
+    private final ApplyTimes times;
+    private final Clock clock;
     private final AtomicLong bytes = new AtomicLong();
     private long begunAt;
 
@@ -25,13 +27,16 @@ public final class ApplyMeter {
     private volatile long waitingSince = NO_WORK;
 
     private volatile @Nullable GapCount counting;
-    private volatile long countedUntil = System.nanoTime();
+    private volatile long countedUntil;
 
-    public ApplyMeter(ApplyTimes told) {
-        this.told = told;
+    public ApplyMeter(ApplyTimes times, Clock clock) {
+        this.clock = clock;
+        this.countedUntil = clock.nanoTime();
+        this.times = times;
     }
 
-    void begins(long nanos) {
+    void begins() {
+        long nanos = clock.nanoTime();
         begunAt = nanos;
         if (waitingSince == NO_WORK) {
             waitingSince = nanos;
@@ -39,11 +44,12 @@ public final class ApplyMeter {
     }
 
     /** @param more whether an entry after this one is committed already */
-    void applied(int encodedBytes, long nanos, boolean more) {
+    void applied(int encodedBytes, boolean more) {
+        long nanos = clock.nanoTime();
         bytes.setRelease(bytes.get() + encodedBytes);
-        told.applied(nanos - begunAt);
+        times.applied(nanos - begunAt);
         closeGap(nanos);
-        went(nanos, more);
+        waitingSince = more ? nanos : NO_WORK;
     }
 
     private void closeGap(long nanos) {
@@ -52,12 +58,12 @@ public final class ApplyMeter {
         if (count != null) {
             count.add(nanos - since);
         }
-        told.gap(nanos - since, count != null || since - countedUntil < 0);
+        times.gap(nanos - since, count != null || since - countedUntil < 0);
     }
 
     /** Records an entry that has no data for the store. */
-    void went(long nanos, boolean more) {
-        waitingSince = more ? nanos : NO_WORK;
+    void skipped(boolean more) {
+        waitingSince = more ? clock.nanoTime() : NO_WORK;
     }
 
     /** Discards the open gap because the log skips the pending entries. */
@@ -65,7 +71,7 @@ public final class ApplyMeter {
         waitingSince = NO_WORK;
     }
 
-    /** When the apply of the current entry began, by {@link System#nanoTime}. For the apply thread only. */
+    /** When the apply of the current entry began, by {@link Clock#nanoTime}. For the apply thread only. */
     public long begunAt() {
         return begunAt;
     }
@@ -84,10 +90,10 @@ public final class ApplyMeter {
     public ApplyGaps countedGaps() {
         GapCount counted = counting;
         counting = null;
-        long now = System.nanoTime();
+        long now = clock.nanoTime();
         countedUntil = now;
         if (counted == null) {
-            throw new IllegalStateException("nobody counts");
+            throw new IllegalStateException("gaps are not being counted");
         }
         // Read after counting stops, so no gap is missed; one that closes right now may be counted twice.
         long since = waitingSince;

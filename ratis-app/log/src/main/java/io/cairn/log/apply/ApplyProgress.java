@@ -3,12 +3,12 @@ package io.cairn.log.apply;
 import io.cairn.log.raft.AppliedIndex;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.Snapshot;
-import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.ReplicatedState;
 import java.io.IOException;
 
 /** How far the log has been applied, and how far it may be purged. The {@link Applier} writes it; any thread reads it. */
 public final class ApplyProgress {
-    private final Store store;
+    private final ReplicatedState store;
     private final ApplyMeter meter;
     private final AppliedIndex appliedIndex = new AppliedIndex();
 
@@ -22,7 +22,7 @@ public final class ApplyProgress {
     private volatile long lastChange;
 
     /** @param from the position to replay from: that of the snapshot last reported to the log */
-    public ApplyProgress(Store store, Position from, ApplyMeter meter) {
+    public ApplyProgress(ReplicatedState store, Position from, ApplyMeter meter) {
         this.store = store;
         this.meter = meter;
         this.delivered = from;

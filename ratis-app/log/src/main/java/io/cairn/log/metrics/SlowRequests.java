@@ -1,5 +1,6 @@
 package io.cairn.log.metrics;
 
+import io.cairn.common.concurrent.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -16,18 +17,21 @@ public final class SlowRequests {
 
     private final long thresholdNanos;
     private final Consumer<String> lines;
-    private final AtomicLong nextLine = new AtomicLong(System.nanoTime());
+    private final AtomicLong nextLine;
+    private final Clock clock;
     private final AtomicLong leftOut = new AtomicLong();
 
     /** @param threshold the latency at which a request counts as slow */
-    public SlowRequests(Duration threshold) {
-        this(threshold, LOG::info);
+    public SlowRequests(Duration threshold, Clock clock) {
+        this(threshold, clock, LOG::info);
     }
 
     /** @param lines receives the log lines */
-    public SlowRequests(Duration threshold, Consumer<String> lines) {
+    public SlowRequests(Duration threshold, Clock clock, Consumer<String> lines) {
         this.thresholdNanos = threshold.toNanos();
         this.lines = lines;
+        this.clock = clock;
+        this.nextLine = new AtomicLong(clock.nanoTime());
     }
 
     /**
@@ -38,7 +42,7 @@ public final class SlowRequests {
         if (nanos < thresholdNanos) {
             return;
         }
-        long now = System.nanoTime();
+        long now = clock.nanoTime();
         long next = nextLine.get();
         if (now - next < 0 || !nextLine.compareAndSet(next, now + LINE_INTERVAL_NANOS)) {
             leftOut.incrementAndGet();

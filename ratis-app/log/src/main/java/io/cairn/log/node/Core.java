@@ -51,6 +51,7 @@ record Core(
         resources.push(state.store());
         PeerTransport transport = resources.push(host.loops().transport(host.tls()));
 
+        Clock clock = Clock.SYSTEM;
         Identity identity = directory.identity();
         RatisLog log = new RatisLog();
         LongSupplier clusterId = () -> directory.identity().clusterId();
@@ -59,11 +60,11 @@ record Core(
         LogMetrics metrics = new LogMetrics(host.metrics());
         return new Core(
                 options,
-                Clock.SYSTEM,
+                clock,
                 directory,
                 new OwnIdentity(identity.id(), identity.incarnation(), new SecureRandom().nextLong()),
                 state,
-                new ApplyProgress(state.store(), state.from(), new ApplyMeter(metrics)),
+                new ApplyProgress(state.store(), state.from(), new ApplyMeter(metrics, clock)),
                 log,
                 new PeerNetwork(identity.id(), log::configuration, calls, new PeerService(identity.id(), clusterId)),
                 metrics,

@@ -1,5 +1,6 @@
 package io.cairn.log.node;
 
+import io.cairn.common.concurrent.Clock;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -18,15 +19,18 @@ final class Lag {
     private final LongSupplier clusterCommit;
     private final LongSupplier applied;
     private final BooleanSupplier installing;
+    private final Clock clock;
     private volatile long committed;
-    private volatile long nextPoll = System.nanoTime();
+    private volatile long nextPoll;
 
     /**
      * @param clusterCommit highest index known to be committed on any peer
      * @param applied last index applied locally
      * @param installing whether replication is suspended for a snapshot transfer or for lack of disk space
      */
-    Lag(LongSupplier clusterCommit, LongSupplier applied, BooleanSupplier installing) {
+    Lag(LongSupplier clusterCommit, LongSupplier applied, BooleanSupplier installing, Clock clock) {
+        this.clock = clock;
+        this.nextPoll = clock.nanoTime();
         this.clusterCommit = clusterCommit;
         this.applied = applied;
         this.installing = installing;
@@ -37,7 +41,7 @@ final class Lag {
         if (installing.getAsBoolean()) {
             return UNKNOWN;
         }
-        long now = System.nanoTime();
+        long now = clock.nanoTime();
         if (now - nextPoll >= 0) {
             nextPoll = now + POLL_INTERVAL.toNanos();
             committed = clusterCommit.getAsLong();

@@ -1,9 +1,9 @@
 package io.cairn.log.node;
 
+import io.cairn.common.concurrent.StepLoop;
 import io.cairn.log.ReplicatedLog;
 import io.cairn.log.WriteTrace;
 import io.cairn.log.metrics.LogMetrics;
-import io.cairn.log.propose.Proposer;
 import io.cairn.log.raft.LogState;
 import io.cairn.statemachine.store.Applied;
 import java.util.List;
@@ -17,10 +17,10 @@ final class Listeners implements ReplicatedLog.Listener {
     private final List<ReplicatedLog.Listener> all = new CopyOnWriteArrayList<>();
     private final LogState log;
     private final LogMetrics metrics;
-    private final Proposer proposer;
+    private final StepLoop proposer;
     private final AtomicLong lastLeader = new AtomicLong();
 
-    Listeners(LogState log, LogMetrics metrics, Proposer proposer) {
+    Listeners(LogState log, LogMetrics metrics, StepLoop proposer) {
         this.log = log;
         this.metrics = metrics;
         this.proposer = proposer;

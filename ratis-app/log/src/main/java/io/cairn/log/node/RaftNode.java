@@ -3,6 +3,9 @@ package io.cairn.log.node;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.CloseStack;
 import io.cairn.common.HostPort;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.StepLoop;
+import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.log.FailStop;
 import io.cairn.log.LeaderTransfer;
 import io.cairn.log.LogOptions;
@@ -13,6 +16,7 @@ import io.cairn.log.ReplicatedLog;
 import io.cairn.log.Requester;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.StartRefusedException;
+import io.cairn.log.WriteTrace;
 import io.cairn.log.apply.Applier;
 import io.cairn.log.bootstrap.Bootstrap;
 import io.cairn.log.bootstrap.DataDirectory;
@@ -55,6 +59,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +85,9 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private final Core core;
     private final Storage storage;
     private final MemberFeatures features;
+    private final StepLoop proposerLoop = StepLoop.onThread("proposer");
     private final Proposer proposer;
+    private final ReadIndex readIndex;
     private final LinearizableReads reads;
     private final Listeners listeners;
     private final Applier applier;
@@ -108,15 +115,14 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         features = new MemberFeatures(core.id(), core.log()::configuration, core.calls(), host.hasApplication());
         core.serve(CallCase.FEATURES, features);
 
-        SlowRequests slow = new SlowRequests(core.options().slowRequest());
+        SlowRequests slow = new SlowRequests(core.options().slowRequest(), core.clock());
         Lag lag = new Lag(
-                core.log()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff);
+                core.log()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff, core.clock());
+        listeners = new Listeners(core.log(), core.metrics(), proposerLoop);
         proposer = resources.push(proposer(lag, slow));
-        ReadIndex readIndex = new ReadIndex(core.id(), core.log(), core.progress(), core.calls());
-        reads = resources.push(reads(readIndex, slow));
+        readIndex = new ReadIndex(core.id(), core.log(), core.progress(), core.calls());
+        reads = resources.push(reads(slow));
 
-        listeners = new Listeners(core.log(), core.metrics(), proposer);
-        proposer.tracedBy(() -> listeners.trace(core.progress().meter()::begunAt));
         applier = applier();
         ratis = resources.push(ratis(host.tls()));
         // Ratis closing unannounced counts as a fault.
@@ -129,30 +135,41 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     private Proposer proposer(Lag lag, SlowRequests slow) {
         MemoryPlan memory = core.options().memory();
-        GroupCommit groupCommit =
-                new GroupCommit(core.log(), memory, storage.snapshots().schedule()::writeDelayNanos);
+        Scheduler timer = resources.push(new ThreadScheduler("proposer-timer"));
+        GroupCommit groupCommit = new GroupCommit(
+                core.log(),
+                memory,
+                storage.snapshots().schedule()::writeDelayNanos,
+                core.clock(),
+                timer,
+                proposerLoop::wake);
         core.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
-        Proposer created = new Proposer(
+        return new Proposer(
                 core.identity(),
-                new Forwarder(core.id(), groupCommit, core.calls()),
-                new WriteAdmission(() -> joined, storage.snapshots().schedule()::isLogFull, lag::entries),
+                new Forwarder(core.id(), groupCommit, core.calls(), timer, proposerLoop::wake),
+                new WriteAdmission(() -> joined, storage.snapshots().schedule()::isLogFull, lag::entries, core.clock()),
                 slow,
-                memory);
-        groupCommit.pumpedBy(created::wake);
-        return created;
+                traces(),
+                memory,
+                core.clock(),
+                proposerLoop);
     }
 
-    private LinearizableReads reads(ReadIndex readIndex, SlowRequests slow) {
+    private WriteTrace.Source traces() {
+        LongSupplier applyBegan = core.progress().meter()::begunAt;
+        return () -> listeners.trace(applyBegan);
+    }
+
+    private LinearizableReads reads(SlowRequests slow) {
         new ReadIndexService(core.log(), readIndex).register(core.network().service());
         return new LinearizableReads(
-                core.id(),
-                core.log(),
                 core.store(),
                 core.progress().appliedIndex(),
                 readIndex,
-                core.calls(),
                 storage.pressure()::takesNoEntries,
-                slow);
+                slow,
+                core.clock(),
+                new ThreadScheduler("read-timer"));
     }
 
     private Applier applier() {
@@ -219,7 +236,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         bootstrap.run();
         storage.start();
         joined = true;
-        proposer.wake();
+        proposerLoop.wake();
     }
 
     /**
@@ -229,7 +246,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
      */
     public boolean catchUp() throws InterruptedException {
         QuorumProbe probe = new QuorumProbe(core.id(), core.log(), core.calls());
-        if (!new StartBarrier(reads::index, probe::reachesMajority, replica.appliedIndex()::get).await()) {
+        if (!new StartBarrier(readIndex::fromLeader, probe::reachesMajority, replica.appliedIndex()::get).await()) {
             return false;
         }
         // Before this peer's clients can send a command that it has no memory for.

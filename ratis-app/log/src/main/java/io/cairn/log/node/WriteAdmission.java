@@ -1,5 +1,6 @@
 package io.cairn.log.node;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.UnavailableException.Reason;
 import io.cairn.log.propose.ProposalLimits;
 import io.cairn.log.propose.Proposer.Admission;
@@ -21,7 +22,7 @@ final class WriteAdmission implements Admission {
     private final BooleanSupplier hasJoined;
     private final BooleanSupplier logFull;
     private final LongSupplier lag;
-    private final LongSupplier clock;
+    private final Clock clock;
 
     /** Clock time at which the log became full; null if it is not full. */
     private volatile @Nullable Long fullSince;
@@ -31,12 +32,7 @@ final class WriteAdmission implements Admission {
      * @param logFull the log could outgrow its bound
      * @param lag entries that this peer has yet to apply, see {@link Lag}
      */
-    WriteAdmission(BooleanSupplier hasJoined, BooleanSupplier logFull, LongSupplier lag) {
-        this(hasJoined, logFull, lag, System::nanoTime);
-    }
-
-    /** @param clock nanoseconds */
-    WriteAdmission(BooleanSupplier hasJoined, BooleanSupplier logFull, LongSupplier lag, LongSupplier clock) {
+    WriteAdmission(BooleanSupplier hasJoined, BooleanSupplier logFull, LongSupplier lag, Clock clock) {
         this.hasJoined = hasJoined;
         this.logFull = logFull;
         this.lag = lag;
@@ -72,7 +68,7 @@ final class WriteAdmission implements Admission {
             return -1;
         }
         Long since = fullSince;
-        long now = clock.getAsLong();
+        long now = clock.nanoTime();
         if (since == null) {
             fullSince = now;
             return 0;

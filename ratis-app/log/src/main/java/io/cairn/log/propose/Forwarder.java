@@ -1,6 +1,7 @@
 package io.cairn.log.propose;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerCalls.PeerRefusal;
 import io.cairn.log.proto.PeerRequest;
@@ -10,15 +11,19 @@ import io.cairn.log.raft.ProposalLog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 
 /** Sends copies of a batch to the leader, local or remote. Called on the proposer thread. */
 public final class Forwarder {
     private final long ownId;
     private final ProposalLog log;
     private final PeerCalls calls;
+    private final Scheduler timer;
+    private final Runnable wake;
 
-    public Forwarder(long ownId, ProposalLog log, PeerCalls calls) {
+    /** @param wake wakes the proposer, shortly after a copy was rejected or lost */
+    public Forwarder(long ownId, ProposalLog log, PeerCalls calls, Scheduler timer, Runnable wake) {
+        this.timer = timer;
+        this.wake = wake;
         this.ownId = ownId;
         this.log = log;
         this.calls = calls;
@@ -31,10 +36,9 @@ public final class Forwarder {
     /**
      * Sends a copy if the leader has none.
      *
-     * @param wake triggers a retry, shortly after a copy was rejected or lost
      * @return nanoseconds until the next check
      */
-    long send(InFlight batch, Runnable wake) {
+    long send(InFlight batch) {
         log.pump();
         long term = log.term();
         long leader = log.leader();
@@ -63,8 +67,7 @@ public final class Forwarder {
                 batch.appended(copy);
             } else {
                 batch.failed(copy);
-                CompletableFuture.delayedExecutor(pause(failure).toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                        .execute(wake);
+                timer.schedule(pause(failure), wake);
             }
         });
         return ProposalLimits.POLL_INTERVAL.toNanos();

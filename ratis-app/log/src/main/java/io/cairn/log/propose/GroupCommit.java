@@ -1,5 +1,7 @@
 package io.cairn.log.propose;
 
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.MemoryPlan;
 import io.cairn.log.raft.EntryLog;
 import io.cairn.log.raft.ProposalLog;
@@ -7,11 +9,11 @@ import io.cairn.log.raft.RefusedException;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.EntryCodec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,34 +42,37 @@ public final class GroupCommit implements ProposalLog {
     private final EntryLog log;
     private final long bytesMax;
     private final LongUnaryOperator holdNanos;
+    private final Clock clock;
+    private final Scheduler timer;
+    private final Runnable pumper;
     private final ConcurrentLinkedQueue<PendingBatch> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytesWaiting = new AtomicLong();
     private final AtomicInteger commandsWaiting = new AtomicInteger();
-    private final Linger linger;
+    private final Linger linger = new Linger();
     private final AtomicBoolean timerSet = new AtomicBoolean();
     private final AtomicReference<@Nullable Flight> flight = new AtomicReference<>();
 
     /** The peers whose batches were in the last entry. */
     private volatile List<Long> lastOrigins = List.of();
 
-    private volatile Runnable pumper = () -> {};
-
-    /** @param holdNanos maps an entry's size to how long it stays in flight after the log has completed it */
-    public GroupCommit(EntryLog log, MemoryPlan memory, LongUnaryOperator holdNanos) {
-        this(log, memory, holdNanos, new Linger());
-    }
-
-    GroupCommit(EntryLog log, MemoryPlan memory, LongUnaryOperator holdNanos, Linger linger) {
-        this.linger = linger;
+    /**
+     * @param holdNanos maps an entry's size to how long it stays in flight after the log has completed it
+     * @param pumper wakes a thread to call {@link #pump}; the apply thread completes entries but must not append
+     */
+    public GroupCommit(
+            EntryLog log,
+            MemoryPlan memory,
+            LongUnaryOperator holdNanos,
+            Clock clock,
+            Scheduler timer,
+            Runnable pumper) {
         this.log = log;
         this.bytesMax = memory.batchBytes();
         this.holdNanos = holdNanos;
-    }
-
-    /** @param thread wakes a thread to call {@link #pump}; the apply thread completes entries but must not append */
-    public void pumpedBy(Runnable thread) {
-        pumper = thread;
+        this.clock = clock;
+        this.timer = timer;
+        this.pumper = pumper;
     }
 
     @Override
@@ -120,12 +125,12 @@ public final class GroupCommit implements ProposalLog {
 
     /** Whether the next entry should wait for more batches; if so, {@link #pump} is called again in time. */
     private boolean lingers() {
-        long left = linger.remaining(commandsWaiting.get(), bytesWaiting.get(), System.nanoTime());
+        long left = linger.remaining(commandsWaiting.get(), bytesWaiting.get(), clock.nanoTime());
         if (left == 0 || allOriginsAreBack()) {
             return false;
         }
         if (timerSet.compareAndSet(false, true)) {
-            after(left, () -> {
+            timer.schedule(Duration.ofNanos(left), () -> {
                 timerSet.set(false);
                 wakePumper();
             });
@@ -138,13 +143,8 @@ public final class GroupCommit implements ProposalLog {
         return queue.stream().map(pending -> pending.batch().origin()).toList().containsAll(lastOrigins);
     }
 
-    private static void after(long nanos, Runnable quick) {
-        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(quick);
-    }
-
     private boolean append(Flight mine, List<PendingBatch> next) {
-        linger.sent(next.stream().mapToInt(PendingBatch::commands).sum(), System.nanoTime());
+        linger.sent(next.stream().mapToInt(PendingBatch::commands).sum(), clock.nanoTime());
         lastOrigins = next.stream().map(pending -> pending.batch().origin()).toList();
         // The next wait may end sooner than the last one would have.
         timerSet.set(false);
@@ -168,13 +168,13 @@ public final class GroupCommit implements ProposalLog {
         if (nanos == 0) {
             land(mine);
         } else {
-            after(nanos, () -> land(mine));
+            timer.schedule(Duration.ofNanos(nanos), () -> land(mine));
         }
     }
 
     private void land(Flight mine) {
         if (flight.get() == mine) {
-            linger.answered(commandsWaiting.get(), System.nanoTime());
+            linger.answered(commandsWaiting.get(), clock.nanoTime());
         }
         if (flight.compareAndSet(mine, null)) {
             wakePumper();

@@ -31,11 +31,12 @@ final class InFlight {
     private final byte[] bytes;
     private final List<PendingCommand> waiting;
     private final List<WriteTrace> traces = new ArrayList<>();
-    private final long sinceNanos = System.nanoTime();
+    private final long sinceNanos;
     private final AtomicReference<Copy> copy = new AtomicReference<>(new Copy(State.UNSENT, 0, 0));
     private volatile boolean done;
 
-    InFlight(Batch batch, byte[] bytes, List<PendingCommand> waiting) {
+    InFlight(Batch batch, byte[] bytes, List<PendingCommand> waiting, long sinceNanos) {
+        this.sinceNanos = sinceNanos;
         this.batch = batch;
         this.bytes = bytes;
         this.waiting = waiting;

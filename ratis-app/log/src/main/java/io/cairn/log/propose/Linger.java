@@ -1,19 +1,14 @@
 package io.cairn.log.propose;
 
-import java.time.Duration;
-
 /**
  * Decides how long commands wait for more to join them. Clients that were answered together usually send again together.
  * If the commands that queued up meanwhile left without them, the clients would stay split into groups that take turns,
  * and every peer would pay for a log entry per group. Commands that arrive independently of responses gain nothing
  * from waiting, so lingering pauses when it keeps running out of time.
  *
- * <p>Used for a peer's batches and for the leader's entries. Times are {@link System#nanoTime} values. Thread-safe.
+ * <p>Used for a peer's batches and for the leader's entries. Times are monotonic nanoseconds. Thread-safe.
  */
 final class Linger {
-    private final long maxNanos;
-    private final int roundTrips;
-
     /** How many commands are worth waiting for; 0 for none. */
     private int expected;
 
@@ -25,16 +20,6 @@ final class Linger {
     private int misses;
 
     private long pausedNanos;
-
-    Linger() {
-        this(ProposalLimits.LINGER, ProposalLimits.LINGER_ROUND_TRIPS);
-    }
-
-    /** A wait lasts at most {@code max}, and at most {@code roundTrips} times as long as the last round trip. */
-    Linger(Duration max, int roundTrips) {
-        this.maxNanos = max.toNanos();
-        this.roundTrips = roundTrips;
-    }
 
     /** Records that commands have left. */
     synchronized void sent(int commands, long nowNanos) {
@@ -57,7 +42,10 @@ final class Linger {
         if (clients >= ProposalLimits.LINGER_FROM && !isPaused(nowNanos)) {
             // Not for the last eighth, or every straggler would hold up the rest.
             expected = Math.min(clients - clients / 8, ProposalLimits.LINGER_COMMANDS_MAX);
-            deadlineNanos = nowNanos + Math.min(roundTrips * (nowNanos - sentNanos), maxNanos);
+            deadlineNanos = nowNanos
+                    + Math.min(
+                            ProposalLimits.LINGER_ROUND_TRIPS * (nowNanos - sentNanos),
+                            ProposalLimits.LINGER.toNanos());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.cairn.log.read;
 
+import io.cairn.common.concurrent.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -11,19 +12,26 @@ import org.jspecify.annotations.Nullable;
 final class Freshness {
     private static final long NEVER = -1;
 
+    private final Clock clock;
+
     /** Origin for timestamps, so that they can be compared numerically. */
-    private final long start = System.nanoTime();
+    private final long start;
 
     private final AtomicLong known = new AtomicLong(NEVER);
 
+    Freshness(Clock clock) {
+        this.clock = clock;
+        this.start = clock.nanoTime();
+    }
+
     /** A timestamp for {@link #proved}; take it before sending the request to the leader. */
     long now() {
-        return System.nanoTime() - start;
+        return clock.nanoTime() - start;
     }
 
     /** Records that the view has reached the read index requested at the given time. */
-    void proved(long asked) {
-        known.accumulateAndGet(asked, Math::max);
+    void proved(long requested) {
+        known.accumulateAndGet(requested, Math::max);
     }
 
     /** The latest proof of freshness. To bound a view's age, call this before taking the view. */

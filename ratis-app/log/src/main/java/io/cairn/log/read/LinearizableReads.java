@@ -1,31 +1,22 @@
 package io.cairn.log.read;
 
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.Reads;
 import io.cairn.log.Reads.TooStaleException;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.metrics.SlowRequests;
-import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.proto.BarrierRequest;
-import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.raft.AppliedIndex;
-import io.cairn.log.raft.LogState;
 import io.cairn.log.read.ReadRound.WaitingRead;
 import io.cairn.statemachine.TokenKey;
-import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.ReplicatedState;
 import io.cairn.statemachine.store.View;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -36,60 +27,40 @@ import org.jspecify.annotations.Nullable;
  * for the published view to reach it. Reads that arrive while a request is in flight share the next one.
  */
 public final class LinearizableReads implements Reads, AutoCloseable {
-    private final long self;
-    private final long timeoutNanos;
-    private final LogState log;
-    private final Store store;
+    private final ReplicatedState store;
     private final AppliedIndex applied;
-    private final ReadIndex leaderBarrier;
-    private final PeerCalls calls;
+    private final ReadIndex readIndex;
     private final BooleanSupplier cutOff;
     private final SlowRequests slow;
-    private final Queue<WaitingRead> waiting = new ConcurrentLinkedQueue<>();
-    /** Rounds whose reads are dequeued but not yet completed. */
-    private final Set<ReadRound> inProgress = ConcurrentHashMap.newKeySet();
+    private final Clock clock;
+    private final Scheduler timer;
+    private final Freshness freshness;
+    private final Rounds<WaitingRead> rounds = new Rounds<>(this::run);
 
-    private final Freshness freshness = new Freshness();
+    /** Rounds whose reads are dequeued but not yet completed, oldest first. */
+    private final Queue<ReadRound> inProgress = new ConcurrentLinkedQueue<>();
+
     private final AtomicInteger count = new AtomicInteger();
-    private final AtomicBoolean running = new AtomicBoolean();
     private final AtomicBoolean polling = new AtomicBoolean();
-    private final ScheduledExecutorService thread;
     private volatile boolean closed;
 
     /** @param cutOff whether this peer rejects entries, in which case reads must not wait for an apply */
     public LinearizableReads(
-            long self,
-            LogState log,
-            Store store,
+            ReplicatedState store,
             AppliedIndex applied,
-            ReadIndex leaderBarrier,
-            PeerCalls calls,
-            BooleanSupplier cutOff,
-            SlowRequests slow) {
-        this(self, log, store, applied, leaderBarrier, calls, cutOff, slow, ReadLimits.REQUEST_TIMEOUT);
-    }
-
-    /** @param timeout the read timeout */
-    LinearizableReads(
-            long self,
-            LogState log,
-            Store store,
-            AppliedIndex applied,
-            ReadIndex leaderBarrier,
-            PeerCalls calls,
+            ReadIndex readIndex,
             BooleanSupplier cutOff,
             SlowRequests slow,
-            Duration timeout) {
-        this.cutOff = cutOff;
-        this.slow = slow;
-        this.timeoutNanos = timeout.toNanos();
-        this.self = self;
-        this.log = log;
+            Clock clock,
+            Scheduler timer) {
         this.store = store;
         this.applied = applied;
-        this.leaderBarrier = leaderBarrier;
-        this.calls = calls;
-        this.thread = DaemonThreads.scheduler("read-barrier");
+        this.readIndex = readIndex;
+        this.cutOff = cutOff;
+        this.slow = slow;
+        this.clock = clock;
+        this.timer = timer;
+        this.freshness = new Freshness(clock);
     }
 
     @Override
@@ -111,12 +82,11 @@ public final class LinearizableReads implements Reads, AutoCloseable {
             return CompletableFuture.completedFuture(view);
         }
         view.close();
-        return barrier(Math.min(timeoutNanos, ReadLimits.PROOF_TIMEOUT.toNanos()))
-                .exceptionally(failure -> {
-                    throw isNoProof(failure)
-                            ? new TooStaleException(freshness.age(freshness.proof()), atMost)
-                            : failed(failure);
-                });
+        return barrier(ReadLimits.PROOF_TIMEOUT).exceptionally(failure -> {
+            throw isNoProof(failure)
+                    ? new TooStaleException(freshness.age(freshness.proof()), atMost)
+                    : failed(failure);
+        });
     }
 
     private static boolean isNoProof(Throwable failure) {
@@ -131,15 +101,10 @@ public final class LinearizableReads implements Reads, AutoCloseable {
 
     @Override
     public CompletableFuture<View> linearizable() {
-        return barrier(timeoutNanos);
+        return barrier(ReadLimits.REQUEST_TIMEOUT);
     }
 
-    /** An index that covers every write acknowledged before the call. No retries; fails if no leader can confirm it. */
-    public CompletableFuture<Long> index() {
-        return askLeader();
-    }
-
-    private CompletableFuture<View> barrier(long withinNanos) {
+    private CompletableFuture<View> barrier(Duration timeout) {
         if (cutOff.getAsBoolean()) {
             return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NOT_READY));
         }
@@ -149,13 +114,13 @@ public final class LinearizableReads implements Reads, AutoCloseable {
             return CompletableFuture.failedFuture(
                     new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS));
         }
-        long now = System.nanoTime();
-        waiting.add(new WaitingRead(view, now, now + withinNanos));
+        long now = clock.nanoTime();
+        rounds.waiting().add(new WaitingRead(view, now, now + timeout.toNanos()));
         if (closed) {
             stop();
         } else {
             schedulePoll();
-            runNext();
+            rounds.startNext();
         }
         return view;
     }
@@ -163,15 +128,11 @@ public final class LinearizableReads implements Reads, AutoCloseable {
     /** Schedules timeout checks only while reads are waiting. */
     private void schedulePoll() {
         if (!polling.get() && polling.compareAndSet(false, true)) {
-            try {
-                thread.schedule(this::look, ReadLimits.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException closing) {
-                stop();
-            }
+            timer.schedule(ReadLimits.POLL_INTERVAL, this::poll);
         }
     }
 
-    private void look() {
+    private void poll() {
         failExpired();
         polling.set(false);
         if (count.get() > 0) {
@@ -179,67 +140,35 @@ public final class LinearizableReads implements Reads, AutoCloseable {
         }
     }
 
-    private void runNext() {
-        while (!waiting.isEmpty() && running.compareAndSet(false, true)) {
-            List<WaitingRead> joined = new ArrayList<>();
-            WaitingRead next;
-            while ((next = waiting.poll()) != null) {
-                joined.add(next);
-            }
-            if (joined.isEmpty()) {
-                running.set(false);
-            } else {
-                ask(new ReadRound(joined));
-            }
-        }
-    }
-
-    private void ask(ReadRound round) {
+    private void run(List<WaitingRead> reads) {
+        ReadRound round = new ReadRound(reads, clock.nanoTime());
         inProgress.add(round);
-        long asked = freshness.now();
-        askLeader().whenComplete((index, failure) -> {
-            running.set(false);
+        long requested = freshness.now();
+        readIndex.fromLeader().whenComplete((index, failure) -> {
+            rounds.finished();
             if (failure == null) {
-                round.knowsIndex();
+                round.receivedIndex(clock.nanoTime());
                 applied.reach(index).thenRun(() -> {
-                    freshness.proved(asked);
-                    answer(round);
+                    freshness.proved(requested);
+                    respond(round);
                 });
             } else {
-                again(round);
+                timer.schedule(ReadLimits.RETRY_AFTER, () -> retry(round));
             }
-            runNext();
+            rounds.startNext();
         });
     }
 
-    private CompletableFuture<Long> askLeader() {
-        // Sending the term lets the leader respond at once.
-        long term = log.term();
-        long leader = log.leader();
-        if (leader == 0) {
-            return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
-        }
-        if (leader == self) {
-            return leaderBarrier.index();
-        }
-        return calls.quickCall(
-                        leader,
-                        PeerRequest.newBuilder()
-                                .setBarrier(BarrierRequest.newBuilder().setTerm(term)),
-                        ReadLimits.BARRIER_TIMEOUT)
-                .thenApply(answer -> answer.getBarrier().getIndex());
-    }
-
-    private void answer(ReadRound round) {
+    private void respond(ReadRound round) {
         inProgress.remove(round);
         List<WaitingRead> reads = round.takeAll();
         if (reads.isEmpty()) {
             return;
         }
-        long now = System.nanoTime();
+        long now = clock.nanoTime();
         long since = now;
         for (WaitingRead read : reads) {
-            since = Math.min(since, read.sinceNanos());
+            since = read.sinceNanos() - since < 0 ? read.sinceNanos() : since;
             count.decrementAndGet();
             View view = store.view();
             if (!read.view().complete(view)) {
@@ -251,28 +180,23 @@ public final class LinearizableReads implements Reads, AutoCloseable {
     }
 
     /** Requeues the reads for the next round, because the leader changed or did not respond. */
-    private void again(ReadRound round) {
-        thread.schedule(
-                () -> {
-                    inProgress.remove(round);
-                    waiting.addAll(round.takeAll());
-                    runNext();
-                },
-                ReadLimits.RETRY_AFTER.toMillis(),
-                TimeUnit.MILLISECONDS);
+    private void retry(ReadRound round) {
+        inProgress.remove(round);
+        rounds.waiting().addAll(round.takeAll());
+        rounds.startNext();
     }
 
     /** Each read has its own deadline, whether it is queued or in a round. */
     private void failExpired() {
-        long now = System.nanoTime();
+        long now = clock.nanoTime();
         for (ReadRound round : inProgress) {
             round.takeExpired(now).forEach(read -> fail(read, round.whyLate()));
             if (round.isEmpty()) {
                 inProgress.remove(round);
             }
         }
-        for (WaitingRead read : waiting) {
-            if (read.isExpired(now) && waiting.remove(read)) {
+        for (WaitingRead read : rounds.waiting()) {
+            if (read.isExpired(now) && rounds.waiting().remove(read)) {
                 fail(read, UnavailableException.Reason.TIMED_OUT);
             }
         }
@@ -281,20 +205,20 @@ public final class LinearizableReads implements Reads, AutoCloseable {
     private void fail(WaitingRead read, UnavailableException.Reason reason) {
         count.decrementAndGet();
         read.view().completeExceptionally(new UnavailableException(reason));
-        long waited = System.nanoTime() - read.sinceNanos();
+        long waited = clock.nanoTime() - read.sinceNanos();
         slow.took(waited, () -> "a linearizable read failed after " + SlowRequests.millis(waited) + ": " + reason);
     }
 
     @Override
     public void close() {
         closed = true;
-        thread.shutdownNow();
+        timer.close();
         stop();
     }
 
     private void stop() {
         WaitingRead next;
-        while ((next = waiting.poll()) != null) {
+        while ((next = rounds.waiting().poll()) != null) {
             fail(next, UnavailableException.Reason.STOPPED);
         }
         for (ReadRound round : inProgress) {

@@ -3,31 +3,28 @@ package io.cairn.log.read;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.apply.ApplyProgress;
 import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.proto.BarrierRequest;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.TermRequest;
 import io.cairn.log.raft.LogState;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes a read index on the leader that covers every acknowledged write. It reads the term, checks readiness, reads
  * the commit index, and only then asks all voters for their terms. If a majority reports the same term, no other leader
- * can have committed anything before the request. One round runs at a time. Reads that arrive during a round wait for
- * the next, because only a round started after a read is valid for it.
+ * can have committed anything before the request.
  */
 public final class ReadIndex {
     private final long self;
     private final LogState log;
     private final ApplyProgress progress;
     private final PeerCalls calls;
-    private final Queue<CompletableFuture<Long>> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean running = new AtomicBoolean();
-    private final AtomicLong rounds = new AtomicLong();
+    private final Rounds<CompletableFuture<Long>> rounds = new Rounds<>(this::run);
+    private final AtomicLong roundIds = new AtomicLong();
 
     public ReadIndex(long self, LogState log, ApplyProgress progress, PeerCalls calls) {
         this.self = self;
@@ -36,11 +33,28 @@ public final class ReadIndex {
         this.calls = calls;
     }
 
+    /** An index that covers every write acknowledged before the call, on any peer. Fails if no leader confirms it. */
+    public CompletableFuture<Long> fromLeader() {
+        // Sending the term lets the leader respond at once.
+        long term = log.term();
+        long leader = log.leader();
+        if (leader == 0) {
+            return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
+        }
+        if (leader == self) {
+            return index();
+        }
+        PeerRequest.Builder request =
+                PeerRequest.newBuilder().setBarrier(BarrierRequest.newBuilder().setTerm(term));
+        return calls.quickCall(leader, request, ReadLimits.BARRIER_TIMEOUT)
+                .thenApply(response -> response.getBarrier().getIndex());
+    }
+
     /** The last change at or below the confirmed commit index; fails with {@link UnavailableException}. Any thread. */
     public CompletableFuture<Long> index() {
         CompletableFuture<Long> index = new CompletableFuture<>();
-        waiting.add(index);
-        runNext();
+        rounds.waiting().add(index);
+        rounds.startNext();
         return index;
     }
 
@@ -68,21 +82,6 @@ public final class ReadIndex {
         progress.appliedIndex().reach(commit).thenRun(then);
     }
 
-    private void runNext() {
-        while (!waiting.isEmpty() && running.compareAndSet(false, true)) {
-            List<CompletableFuture<Long>> joined = new ArrayList<>();
-            CompletableFuture<Long> next;
-            while ((next = waiting.poll()) != null) {
-                joined.add(next);
-            }
-            if (joined.isEmpty()) {
-                running.set(false);
-            } else {
-                run(joined);
-            }
-        }
-    }
-
     private void run(List<CompletableFuture<Long>> joined) {
         long term = log.term();
         if (!log.leadsReady()) {
@@ -97,7 +96,7 @@ public final class ReadIndex {
             return;
         }
         AtomicBoolean over = new AtomicBoolean();
-        long round = rounds.incrementAndGet();
+        long round = roundIds.incrementAndGet();
         for (long peer : others) {
             ask(peer, round, term).thenAccept(same -> {
                 Boolean won = count(tally, peer, same);
@@ -109,7 +108,7 @@ public final class ReadIndex {
     }
 
     /** Null while it is undecided. */
-    private Boolean count(TermTally tally, long peer, boolean sameTerm) {
+    private @Nullable Boolean count(TermTally tally, long peer, boolean sameTerm) {
         synchronized (tally) {
             tally.answer(peer, sameTerm);
             if (tally.won()) {
@@ -129,14 +128,17 @@ public final class ReadIndex {
     }
 
     private void finish(
-            List<CompletableFuture<Long>> joined, long term, long commit, UnavailableException.Reason failure) {
-        running.set(false);
+            List<CompletableFuture<Long>> joined,
+            long term,
+            long commit,
+            UnavailableException.@Nullable Reason failure) {
+        rounds.finished();
         if (failure != null || log.term() != term) {
             UnavailableException.Reason reason = failure == null ? UnavailableException.Reason.LEADER_CHANGED : failure;
             joined.forEach(j -> j.completeExceptionally(new UnavailableException(reason)));
         } else {
             whenApplied(commit, () -> joined.forEach(j -> j.complete(progress.lastChange())));
         }
-        runNext();
+        rounds.startNext();
     }
 }

@@ -10,17 +10,18 @@ import java.util.concurrent.CompletableFuture;
 /** Reads that share one read index request. Each read is taken by exactly one caller, which must complete it. */
 final class ReadRound {
     private List<WaitingRead> left;
-    private final long askedNanos = System.nanoTime();
+    private final long requestedNanos;
     private volatile long indexNanos;
     private volatile boolean indexKnown;
 
-    ReadRound(List<WaitingRead> joined) {
+    ReadRound(List<WaitingRead> joined, long requestedNanos) {
+        this.requestedNanos = requestedNanos;
         this.left = joined;
     }
 
     /** The leader has responded; the reads now wait for the local apply. */
-    void knowsIndex() {
-        indexNanos = System.nanoTime();
+    void receivedIndex(long nowNanos) {
+        indexNanos = nowNanos;
         indexKnown = true;
     }
 
@@ -36,8 +37,8 @@ final class ReadRound {
     String explain(long sinceNanos, int reads, long nowNanos) {
         return SlowRequests.count(reads, "linearizable read") + " took up to "
                 + SlowRequests.millis(nowNanos - sinceNanos) + ": "
-                + SlowRequests.millis(askedNanos - sinceNanos) + " until the leader was asked, then "
-                + SlowRequests.millis(indexNanos - askedNanos) + " for its answer and "
+                + SlowRequests.millis(requestedNanos - sinceNanos) + " until the leader was asked, then "
+                + SlowRequests.millis(indexNanos - requestedNanos) + " for its answer and "
                 + SlowRequests.millis(nowNanos - indexNanos) + " to apply what it has";
     }
 

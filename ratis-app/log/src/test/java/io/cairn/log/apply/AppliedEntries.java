@@ -1,6 +1,7 @@
 package io.cairn.log.apply;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.ReplicatedLog;
 import io.cairn.log.apply.Applier.Installs;
 import io.cairn.log.apply.Applier.Installs.Fetched;
@@ -41,6 +42,7 @@ public final class AppliedEntries implements OwnBatches, Installs, ReplicatedLog
     /** Last index that the log says is committed. */
     public volatile long committed;
 
+    final SimulatedTime time = new SimulatedTime();
     private final Store store;
     private final ApplyProgress progress;
     private final Applier applier;
@@ -53,7 +55,7 @@ public final class AppliedEntries implements OwnBatches, Installs, ReplicatedLog
 
     public AppliedEntries(Store store, Position from) {
         this.store = store;
-        this.progress = new ApplyProgress(store, from, new ApplyMeter(UNTOLD));
+        this.progress = new ApplyProgress(store, from, new ApplyMeter(UNTOLD, time));
         Applier.Listeners listeners = new Applier.Listeners(this, this, this, () -> committed);
         this.applier = new Applier(store, ME, progress, listeners, (what, cause) -> stops.add(what));
         this.last = from.index();

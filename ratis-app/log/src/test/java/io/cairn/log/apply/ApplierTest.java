@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.apply.Applier.Installs.Fetched;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
@@ -17,8 +18,8 @@ import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -188,11 +189,11 @@ class ApplierTest {
 
     /** Any delay in applying a committed entry counts. */
     @Test
-    void shouldMeasureGapsFromTheApplyBefore() throws InterruptedException {
+    void shouldMeasureGapsFromTheApplyBefore() {
         entries.progress().meter().countGaps();
         entries.committed = entries.last() + 2;
         entries.put();
-        TimeUnit.MILLISECONDS.sleep(1100);
+        entries.time.advance(Duration.ofMillis(1100));
         entries.put();
         long busy = entries.progress().meter().countedGaps().longestMicros();
         assertTrue(busy >= 1_000_000, "an entry waited, yet the longest gap is " + busy);
@@ -210,7 +211,7 @@ class ApplierTest {
     @Test
     void shouldNeverLetItsStoreFallBehindItsClaimAtAStart() throws IOException {
         try (Store fresh = Store.open(directory.resolve("fresh"), new StoreOptions(1 << 20, 1 << 20))) {
-            ApplyProgress late = new ApplyProgress(fresh, at(5), new ApplyMeter(AppliedEntries.UNTOLD));
+            ApplyProgress late = new ApplyProgress(fresh, at(5), new ApplyMeter(AppliedEntries.UNTOLD, Clock.SYSTEM));
             assertEquals(Position.START, late.lastIncluded());
             assertFalse(late.appliedIndex().reach(1).isDone());
         }

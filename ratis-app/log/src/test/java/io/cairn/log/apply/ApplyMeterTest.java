@@ -3,35 +3,44 @@ package io.cairn.log.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.ApplyGaps;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ApplyMeterTest {
-    private final List<String> told = new ArrayList<>();
-    private final ApplyMeter meter = new ApplyMeter(new ApplyTimes() {
+    private final List<String> recorded = new ArrayList<>();
+    private final SimulatedTime time = new SimulatedTime();
+    private final ApplyTimes times = new ApplyTimes() {
         @Override
         public void applied(long nanos) {
-            told.add("apply " + TimeUnit.NANOSECONDS.toMillis(nanos));
+            recorded.add("apply " + TimeUnit.NANOSECONDS.toMillis(nanos));
         }
 
         @Override
         public void gap(long nanos, boolean snapshot) {
-            told.add((snapshot ? "gap in snapshot " : "gap ") + TimeUnit.NANOSECONDS.toMillis(nanos));
+            recorded.add((snapshot ? "gap in snapshot " : "gap ") + TimeUnit.NANOSECONDS.toMillis(nanos));
         }
-    });
+    };
+    private final ApplyMeter meter = new ApplyMeter(times, time);
 
-    /** Later than the meter's creation. */
-    private final long zero = System.nanoTime();
+    private final long zero = time.nanoTime();
+
+    private void at(long millis) {
+        time.advance(Duration.ofMillis(millis).minusNanos(time.nanoTime() - zero));
+    }
 
     private void begins(long atMillis) {
-        meter.begins(zero + TimeUnit.MILLISECONDS.toNanos(atMillis));
+        at(atMillis);
+        meter.begins();
     }
 
     private void applied(long atMillis, boolean more) {
-        meter.applied(10, zero + TimeUnit.MILLISECONDS.toNanos(atMillis), more);
+        at(atMillis);
+        meter.applied(10, more);
     }
 
     @Test
@@ -40,7 +49,7 @@ class ApplyMeterTest {
         applied(1, true);
         begins(31);
         applied(33, false);
-        assertEquals(List.of("apply 1", "gap 1", "apply 2", "gap 32"), told);
+        assertEquals(List.of("apply 1", "gap 1", "apply 2", "gap 32"), recorded);
         assertEquals(20, meter.bytes());
     }
 
@@ -50,7 +59,7 @@ class ApplyMeterTest {
         applied(1, false);
         begins(5000);
         applied(5002, false);
-        assertEquals(List.of("apply 1", "gap 1", "apply 2", "gap 2"), told);
+        assertEquals(List.of("apply 1", "gap 1", "apply 2", "gap 2"), recorded);
     }
 
     /** The committed entry was a no-op, and no work was pending after it. */
@@ -58,10 +67,11 @@ class ApplyMeterTest {
     void shouldNotCountTimeAfterAnEntryThatHoldsNothing() {
         begins(0);
         applied(1, true);
-        meter.went(zero + TimeUnit.MILLISECONDS.toNanos(2), false);
+        at(2);
+        meter.skipped(false);
         begins(5000);
         applied(5002, false);
-        assertEquals("gap 2", told.get(3));
+        assertEquals("gap 2", recorded.get(3));
     }
 
     @Test
@@ -71,7 +81,7 @@ class ApplyMeterTest {
         meter.forget();
         begins(5000);
         applied(5002, false);
-        assertEquals("gap 2", told.get(3));
+        assertEquals("gap 2", recorded.get(3));
     }
 
     @Test
@@ -84,7 +94,7 @@ class ApplyMeterTest {
         ApplyGaps gaps = meter.countedGaps();
         assertEquals(11_000, gaps.longestMicros());
         assertEquals(List.of(0L, 0L, 0L, 1L, 0L, 0L, 0L, 1L, 0L, 0L, 0L, 0L), gaps.counts(), "up to 1 ms, up to 25 ms");
-        assertEquals("gap in snapshot 11", told.get(3));
+        assertEquals("gap in snapshot 11", recorded.get(3));
         assertEquals(
                 0, count(() -> {}).counts().stream().mapToLong(Long::longValue).sum());
     }
@@ -92,12 +102,14 @@ class ApplyMeterTest {
     /** A snapshot that blocks apply until it finishes must still show up as a stall. */
     @Test
     void shouldCountAGapThatIsStillOpenWhenTheSnapshotIsOver() {
-        long begun = System.nanoTime() - TimeUnit.SECONDS.toNanos(3);
-        ApplyGaps gaps = count(() -> meter.begins(begun));
+        ApplyGaps gaps = count(() -> {
+            begins(0);
+            at(3000);
+        });
         assertTrue(gaps.longestMicros() >= 3_000_000, "longest " + gaps.longestMicros());
         assertEquals(1, gaps.counts().get(gaps.counts().size() - 1));
-        meter.applied(10, System.nanoTime(), false);
-        assertTrue(told.get(1).startsWith("gap in snapshot 3"), told.get(1));
+        meter.applied(10, false);
+        assertTrue(recorded.get(1).startsWith("gap in snapshot 3"), recorded.get(1));
     }
 
     private ApplyGaps count(Runnable meanwhile) {

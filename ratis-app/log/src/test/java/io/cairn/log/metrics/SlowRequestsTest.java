@@ -1,8 +1,8 @@
 package io.cairn.log.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,8 @@ class SlowRequestsTest {
     private static final long SLOW = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final List<String> lines = new ArrayList<>();
-    private final SlowRequests slow = new SlowRequests(Duration.ofMillis(300), lines::add);
+    private final SimulatedTime time = new SimulatedTime();
+    private final SlowRequests slow = new SlowRequests(Duration.ofMillis(300), time, lines::add);
 
     @Test
     void shouldSayNothingOfWhatIsQuick() {
@@ -25,13 +26,11 @@ class SlowRequestsTest {
 
     @Test
     void shouldSaySoAtMostOnceASecondAndCountTheRest() {
-        long began = System.nanoTime();
-        int asked = 0;
-        while (lines.size() < 2) {
+        for (int i = 0; i <= 10; i++) {
             slow.took(SLOW, () -> "a write");
-            asked++;
+            time.advance(Duration.ofMillis(100));
         }
-        assertTrue(System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(1));
-        assertEquals("slow: a write; " + (asked - 2) + " such lines were left out before it", lines.get(1));
+
+        assertEquals(List.of("slow: a write", "slow: a write; 9 such lines were left out before it"), lines);
     }
 }

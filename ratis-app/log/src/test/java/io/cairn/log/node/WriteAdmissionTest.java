@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.UnavailableException.Reason;
 import io.cairn.log.propose.ProposalLimits;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.Operation.Put;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** When a lagging peer rejects writes and when it reports that it is not ready. */
@@ -21,13 +22,13 @@ class WriteAdmissionTest {
     private boolean installing;
     private long committed = 10;
     private long applied = 10;
-    private final Lag lag = new Lag(() -> committed, () -> applied, () -> installing);
-    private volatile long nanos = -5;
-    private final WriteAdmission gate = new WriteAdmission(() -> hasJoined, () -> logFull, lag::entries, () -> nanos);
+    private final SimulatedTime time = new SimulatedTime();
+    private final Lag lag = new Lag(() -> committed, () -> applied, () -> installing, time);
+    private final WriteAdmission gate = new WriteAdmission(() -> hasJoined, () -> logFull, lag::entries, time);
 
-    private void assertLag(long expected) throws InterruptedException {
+    private void assertLag(long expected) {
         // Long enough for the last sample to go stale.
-        TimeUnit.MILLISECONDS.sleep(80);
+        time.advance(Duration.ofMillis(80));
         assertEquals(expected, lag.entries());
     }
 
@@ -46,9 +47,9 @@ class WriteAdmissionTest {
         logFull = true;
         assertNull(gate.refusal(PUT), "a snapshot may be under way");
         assertEquals(Reason.NO_SPACE, gate.hold());
-        nanos += WriteAdmission.WAIT_NANOS - 1;
+        time.advance(Duration.ofNanos(WriteAdmission.WAIT_NANOS - 1));
         assertNull(gate.refusal(PUT));
-        nanos++;
+        time.advance(Duration.ofNanos(1));
         assertEquals(Reason.NO_SPACE, gate.refusal(PUT));
         assertEquals(Reason.NO_SPACE, gate.hold(), "what was taken waits on");
         logFull = false;
@@ -68,7 +69,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void shouldRefuseWritesWhileItsAnswersWouldComeTooLate() throws InterruptedException {
+    void shouldRefuseWritesWhileItsAnswersWouldComeTooLate() {
         committed = applied + ProposalLimits.LAG_MAX;
         assertLag(ProposalLimits.LAG_MAX);
         assertNull(gate.refusal(PUT));
@@ -91,7 +92,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void shouldSayThatItIsNotReadyWhileItIsBehind() throws InterruptedException {
+    void shouldSayThatItIsNotReadyWhileItIsBehind() {
         committed = applied + 1000;
         assertLag(1000);
         assertEquals("", LocalReplica.lagReason(lag.entries()));

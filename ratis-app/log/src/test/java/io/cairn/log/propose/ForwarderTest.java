@@ -1,12 +1,11 @@
 package io.cairn.log.propose;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
-import io.cairn.log.MemoryPlan;
-import io.cairn.log.apply.OwnIdentity;
-import io.cairn.log.metrics.SlowRequests;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.peer.ScriptedTransport;
 import io.cairn.log.peer.ScriptedTransport.Sent;
 import io.cairn.log.proto.PeerResponse;
@@ -18,7 +17,6 @@ import io.cairn.statemachine.command.Operation.Put;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,9 +29,13 @@ class ForwarderTest {
     private static final long TERM = 5;
     private static final Put PUT = Put.of(Bytes.utf8("k"), Bytes.utf8("v"));
 
-    private final ScriptedLog log = new ScriptedLog();
-    private final ScriptedTransport transport = new ScriptedTransport();
-    private final Forwarder forwarder = new Forwarder(SELF, log, transport.calls());
+    private final SimulatedProposer peer = new SimulatedProposer();
+    private final SimulatedTime time = peer.time;
+    private final ScriptedLog log = peer.log;
+    private final ScriptedTransport transport = peer.transport;
+    private final CompletableFuture<Long> woken = new CompletableFuture<>();
+    private final Forwarder forwarder =
+            new Forwarder(SELF, log, transport.calls(), time.newScheduler(), () -> woken.complete(time.nanoTime()));
 
     @BeforeEach
     void haveAnotherLead() {
@@ -45,61 +47,49 @@ class ForwarderTest {
         copy.answer(PeerResponse.newBuilder().setRefusal(Refusal.newBuilder().setReason(reason)));
     }
 
-    /** Delivers the response and returns the nanoseconds until the proposer is woken to retry. */
-    private long pauseAfter(Consumer<Sent> answer) throws Exception {
+    /** Delivers the response and returns the time until the proposer is woken to retry. */
+    private Duration pauseAfter(Consumer<Sent> answer) throws Exception {
         Batch batch = new Batch(SELF, 7, 99, 1, List.of(PUT));
-        InFlight current = new InFlight(batch, BatchCodec.encode(batch), List.of());
-        CompletableFuture<Long> woken = new CompletableFuture<>();
-        forwarder.send(current, () -> woken.complete(System.nanoTime()));
+        InFlight current = new InFlight(batch, BatchCodec.encode(batch), List.of(), 0);
+        forwarder.send(current);
         assertFalse(current.needsCopyFor(TERM), "one is on its way");
-        long answered = System.nanoTime();
+        long answered = time.nanoTime();
         answer.accept(transport.next());
         assertTrue(current.needsCopyFor(TERM), "whoever looks next may send again");
-        return woken.get(60, TimeUnit.SECONDS) - answered;
-    }
-
-    private static void assertAtLeast(Duration expected, long nanos) {
-        assertTrue(nanos >= expected.toNanos(), () -> "woken after " + Duration.ofNanos(nanos));
+        time.advance(Duration.ofSeconds(1));
+        return Duration.ofNanos(woken.getNow(answered) - answered);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"NOT_LEADER", "WRONG_TERM", "NOT_READY", "TOO_BUSY"})
     void shouldPauseAfterARefusal(Refusal.Reason reason) throws Exception {
-        assertAtLeast(ProposalLimits.RETRY_AFTER, pauseAfter(copy -> refuse(copy, reason)));
+        assertEquals(ProposalLimits.RETRY_AFTER, pauseAfter(copy -> refuse(copy, reason)));
     }
 
     @Test
     void shouldPauseAfterALostConnection() throws Exception {
-        assertAtLeast(ProposalLimits.RETRY_AFTER, pauseAfter(Sent::fail));
+        assertEquals(ProposalLimits.RETRY_AFTER, pauseAfter(Sent::fail));
     }
 
     /** A leader on an older build cannot parse the retry either; only a different leader can. */
     @Test
     void shouldPauseLongerWhenTheLeaderCannotReadIt() throws Exception {
-        assertAtLeast(ProposalLimits.POLL_INTERVAL, pauseAfter(copy -> refuse(copy, Refusal.Reason.INVALID)));
+        assertEquals(ProposalLimits.POLL_INTERVAL, pauseAfter(copy -> refuse(copy, Refusal.Reason.INVALID)));
     }
 
     @Test
     void shouldNotSendInABusyLoopToALeaderThatRefuses() throws Exception {
-        int copies = 100;
-        OwnIdentity me = new OwnIdentity(SELF, 7, 99);
-        Duration timeout = Duration.ofMinutes(5);
-        try (Proposer proposer = new Proposer(
-                me,
-                forwarder,
-                Admissions.unless(() -> null),
-                new SlowRequests(timeout),
-                MemoryPlan.DEFAULT,
-                timeout,
-                new Linger())) {
-            proposer.start();
-            proposer.propose(PUT);
-            long start = System.nanoTime();
-            for (int i = 0; i < copies; i++) {
-                refuse(transport.next(), Refusal.Reason.NOT_READY);
+        Proposer proposer = peer.create(Admissions.unless(() -> null));
+        proposer.start();
+        proposer.propose(PUT);
+        int copies = 0;
+        for (int millis = 0; millis < 1000; millis++) {
+            time.advance(Duration.ofMillis(1));
+            for (Sent copy = transport.sent.poll(); copy != null; copy = transport.sent.poll()) {
+                refuse(copy, Refusal.Reason.NOT_READY);
+                copies++;
             }
-            // Expect only half, because a periodic clock check sometimes coincides with the end of a pause.
-            assertAtLeast(ProposalLimits.RETRY_AFTER.multipliedBy(copies / 2), System.nanoTime() - start);
         }
+        assertEquals(1000 / ProposalLimits.RETRY_AFTER.toMillis(), copies);
     }
 }

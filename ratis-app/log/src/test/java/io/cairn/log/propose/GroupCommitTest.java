@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.MemoryPlan;
 import io.cairn.log.raft.EntryLog;
 import io.cairn.log.raft.RefusedException;
@@ -22,11 +23,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,11 +89,14 @@ class GroupCommitTest {
         }
     }
 
-    private volatile long holdNanos;
+    private static final Duration ROUND_TRIP = Duration.ofMillis(3);
+
+    private long holdNanos;
     private final Log log = new Log();
-    private final GroupCommit commit =
-            new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> holdNanos, new Linger(Duration.ZERO, 0));
+    private final SimulatedTime time = new SimulatedTime();
     private final AtomicInteger wakes = new AtomicInteger();
+    private final GroupCommit commit = new GroupCommit(
+            log, MemoryPlan.DEFAULT, bytes -> holdNanos, time, time.newScheduler(), wakes::incrementAndGet);
 
     private static Batch batch(long origin, int valueBytes) {
         return new Batch(origin, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes]))));
@@ -115,7 +117,6 @@ class GroupCommitTest {
 
     @Test
     void shouldPutAllThatWaitedIntoTheNextEntry() throws Exception {
-        commit.pumpedBy(wakes::incrementAndGet);
         append(5, batch(1, 1));
         CompletableFuture<Void> second = append(5, batch(2, 1));
         CompletableFuture<Void> third = append(5, batch(3, 1));
@@ -133,22 +134,21 @@ class GroupCommitTest {
     }
 
     /** Appends a batch of ten commands from each of the origins. */
-    private static void appendTens(GroupCommit to, long... origins) {
+    private void appendTens(long... origins) {
         for (long origin : origins) {
             Batch ten = new Batch(origin, 1, 1, 1, Collections.nCopies(10, Put.of(Bytes.utf8("k"), Bytes.EMPTY)));
-            to.append(5, ten, BatchCodec.encode(ten));
+            commit.append(5, ten, BatchCodec.encode(ten));
         }
     }
 
     @Test
     void shouldWaitForThePeerWhoseClientsWereJustAnswered() {
-        GroupCommit patient =
-                new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> 0, new Linger(Duration.ofMinutes(5), 1_000_000_000));
-        appendTens(patient, 1, 2, 3);
+        appendTens(1, 2, 3);
+        time.advance(ROUND_TRIP);
         log.land(0);
-        patient.pump();
+        commit.pump();
         assertEquals(1, log.entries.size());
-        appendTens(patient, 1);
+        appendTens(1);
         assertEquals(
                 List.of(2L, 3L, 1L),
                 log.entries.get(1).batches().stream().map(Batch::origin).toList());
@@ -156,48 +156,47 @@ class GroupCommitTest {
 
     @Test
     void shouldNotWaitWhenNoFurtherBatchCanCome() {
-        GroupCommit patient =
-                new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> 0, new Linger(Duration.ofMinutes(5), 1_000_000_000));
-        appendTens(patient, 1);
+        appendTens(1);
+        time.advance(ROUND_TRIP);
         log.land(0);
-        patient.append(5, batch(1, 1), BatchCodec.encode(batch(1, 1)));
+        commit.append(5, batch(1, 1), BatchCodec.encode(batch(1, 1)));
         assertEquals(2, log.entries.size());
     }
 
     @Test
-    void shouldAskToBePumpedWhenThatPeerDoesNotComeBack() throws InterruptedException {
-        Semaphore woken = new Semaphore(0);
-        GroupCommit brief =
-                new GroupCommit(log, MemoryPlan.DEFAULT, bytes -> 0, new Linger(Duration.ofMillis(200), 1_000_000_000));
-        brief.pumpedBy(woken::release);
-        appendTens(brief, 1, 2);
+    void shouldAskToBePumpedWhenThatPeerDoesNotComeBack() {
+        appendTens(1, 2);
+        time.advance(ROUND_TRIP);
         log.land(0);
-        while (log.entries.size() == 1) {
-            assertTrue(woken.tryAcquire(1, TimeUnit.MINUTES));
-            brief.pump();
-        }
+        commit.pump();
+        assertEquals(1, log.entries.size());
+        wakes.set(0);
+
+        time.advance(ProposalLimits.LINGER);
+
+        assertEquals(1, wakes.get());
+        commit.pump();
+        assertEquals(2, log.entries.size());
     }
 
     @Test
-    void shouldHoldTheNextEntryBackForAsLongAsItIsTold() throws InterruptedException {
-        CountDownLatch woken = new CountDownLatch(1);
-        commit.pumpedBy(woken::countDown);
+    void shouldHoldTheNextEntryBackForAsLongAsItIsTold() {
         holdNanos = TimeUnit.MILLISECONDS.toNanos(300);
         append(5, batch(1, 1));
         append(5, batch(2, 1));
-        long start = System.nanoTime();
         log.land(0);
         commit.pump();
         assertEquals(1, log.entries.size(), "still in flight");
-        assertTrue(woken.await(1, TimeUnit.MINUTES), "whoever waits is told when it is over");
-        assertTrue(System.nanoTime() - start >= holdNanos);
+        time.advance(Duration.ofNanos(holdNanos - 1));
+        assertEquals(0, wakes.get());
+        time.advance(Duration.ofNanos(1));
+        assertEquals(1, wakes.get());
         commit.pump();
         assertEquals(2, log.entries.size());
     }
 
     @Test
     void shouldWakeNobodyWhenNothingWaits() {
-        commit.pumpedBy(wakes::incrementAndGet);
         append(5, batch(1, 1));
         log.land(0);
         assertEquals(0, wakes.get());
@@ -286,7 +285,8 @@ class GroupCommitTest {
     void shouldForgetNoBatchWhenTwoTermsTakeAtOnce() throws Exception {
         int threads = 3;
         RestlessLog restless = new RestlessLog();
-        GroupCommit racing = new GroupCommit(restless, MemoryPlan.DEFAULT, bytes -> 0);
+        GroupCommit racing =
+                new GroupCommit(restless, MemoryPlan.DEFAULT, bytes -> 0, time, time.newScheduler(), () -> {});
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             List<Future<List<CompletableFuture<Void>>>> appenders = IntStream.range(0, threads)

@@ -8,11 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
-import io.cairn.log.MemoryPlan;
 import io.cairn.log.UnavailableException;
-import io.cairn.log.apply.OwnIdentity;
-import io.cairn.log.metrics.SlowRequests;
-import io.cairn.log.peer.ScriptedTransport;
 import io.cairn.log.propose.Proposer.Admission;
 import io.cairn.log.raft.ScriptedLog;
 import io.cairn.log.raft.ScriptedLog.Appended;
@@ -25,8 +21,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,13 +30,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** While the log is full or no cluster exists yet, commands wait in a bounded queue until their clients time out. */
 class HeldProposalsTest {
     private static final long SELF = 1;
-    private static final int POLLS = 3;
+    private static final Duration TIMEOUT = ProposalLimits.REQUEST_TIMEOUT.plus(ProposalLimits.POLL_INTERVAL);
 
-    private final ScriptedLog log = new ScriptedLog();
-    private final ScriptedTransport transport = new ScriptedTransport();
-    private final AtomicInteger polls = new AtomicInteger();
-    private volatile UnavailableException.Reason hold = UnavailableException.Reason.NO_SPACE;
-    private Proposer proposer;
+    private final SimulatedProposer peer = new SimulatedProposer();
+    private final ScriptedLog log = peer.log;
+    private UnavailableException.Reason hold = UnavailableException.Reason.NO_SPACE;
 
     private final Admission admission = new Admission() {
         @Override
@@ -50,27 +44,16 @@ class HeldProposalsTest {
 
         @Override
         public UnavailableException.Reason hold() {
-            polls.incrementAndGet();
             return hold;
         }
     };
 
-    private void start(Duration timeout) {
-        make(timeout);
-        proposer.start();
-    }
+    private final Proposer proposer = peer.create(admission);
 
-    private void make(Duration timeout) {
+    @BeforeEach
+    void lead() {
         log.term = 5;
         log.leader = SELF;
-        proposer = new Proposer(
-                new OwnIdentity(SELF, 7, 99),
-                new Forwarder(SELF, log, transport.calls()),
-                admission,
-                new SlowRequests(timeout),
-                MemoryPlan.DEFAULT,
-                timeout,
-                new Linger());
     }
 
     @AfterEach
@@ -90,17 +73,15 @@ class HeldProposalsTest {
 
     @Test
     void shouldSendWhatWaitedAsSoonAsThereIsRoom() throws Exception {
-        start(Duration.ofMinutes(5));
+        proposer.start();
         CompletableFuture<Outcome> first = put("a");
         CompletableFuture<Outcome> second = put("b");
-        int before = polls.get();
-        while (polls.get() < before + POLLS) {
-            TimeUnit.MILLISECONDS.sleep(1);
-        }
+        peer.time.advance(Duration.ofSeconds(1));
         assertTrue(log.appended.isEmpty(), "nothing is sent");
         assertFalse(first.isDone() || second.isDone(), "nor refused");
         hold = null;
-        Appended sent = log.appended.poll(60, TimeUnit.SECONDS);
+        peer.time.advance(ProposalLimits.POLL_INTERVAL);
+        Appended sent = log.appended.poll();
         assertNotNull(sent, "sent when there is room");
         assertEquals(2, sent.batch().commands().size(), "all that waited, in one batch");
     }
@@ -109,8 +90,11 @@ class HeldProposalsTest {
     @EnumSource(names = {"NO_SPACE", "NO_LEADER"})
     void shouldSayWhyItWasHeldWhenItWaitedTooLong(UnavailableException.Reason reason) {
         hold = reason;
-        start(Duration.ofMillis(200));
-        assertEquals(reason, failure(put("a")));
+        proposer.start();
+        CompletableFuture<Outcome> outcome = put("a");
+        peer.time.advance(TIMEOUT);
+
+        assertEquals(reason, failure(outcome));
         assertEquals(0, proposer.waiting());
         assertTrue(log.appended.isEmpty(), "what was refused was not sent");
     }
@@ -119,16 +103,17 @@ class HeldProposalsTest {
     @Test
     void shouldNotSendWhatWaitedTooLongWhenThereIsRoomAgain() {
         hold = null;
-        make(Duration.ZERO);
         CompletableFuture<Outcome> early = put("a");
+        peer.time.advance(TIMEOUT);
         proposer.start();
+        peer.time.advance(Duration.ZERO);
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(early));
         assertTrue(log.appended.isEmpty(), "it was not sent");
     }
 
     @Test
     void shouldLetOnlySoManyWait() {
-        start(Duration.ofMinutes(5));
+        proposer.start();
         List<CompletableFuture<Outcome>> waiting = new ArrayList<>();
         for (int i = 0; i < ProposalLimits.WAITING_MAX; i++) {
             waiting.add(put("k" + i));

@@ -20,7 +20,7 @@ class InFlightTest {
     private final PendingCommand client =
             new PendingCommand(COMMAND, Requester.LOCAL, 1, 100, new CompletableFuture<>(), null);
     private final Batch batch = new Batch(1, 1, 1, 1, List.of(COMMAND));
-    private final InFlight inFlight = new InFlight(batch, BatchCodec.encode(batch), List.of(client));
+    private final InFlight inFlight = new InFlight(batch, BatchCodec.encode(batch), List.of(client), 0);
 
     @Test
     void shouldNeedOneCopyPerTerm() {

@@ -9,10 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
-import io.cairn.log.MemoryPlan;
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.common.concurrent.StepLoop;
 import io.cairn.log.UnavailableException;
-import io.cairn.log.apply.OwnIdentity;
-import io.cairn.log.metrics.SlowRequests;
 import io.cairn.log.peer.ScriptedTransport;
 import io.cairn.log.peer.ScriptedTransport.Sent;
 import io.cairn.log.proto.PeerResponse;
@@ -28,15 +27,13 @@ import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.Applied;
 import io.cairn.statemachine.store.Applied.SkipReason;
 import io.cairn.statemachine.store.DedupEntry;
-import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,34 +44,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class ProposerTest {
     private static final long SELF = 1;
-    private static final OwnIdentity ME = new OwnIdentity(SELF, 7, 99);
     private static final Duration QUIET = Duration.ofMillis(200);
+    private static final Duration ROUND_TRIP = Duration.ofMillis(3);
+    private static final Duration TIMEOUT =
+            ProposalLimits.REQUEST_TIMEOUT.plus(ProposalLimits.POLL_INTERVAL.multipliedBy(2));
 
-    private final ScriptedLog log = new ScriptedLog();
-    private final ScriptedTransport transport = new ScriptedTransport();
-    private volatile UnavailableException.Reason refusal;
-    private final BlockingQueue<String> explained = new LinkedBlockingQueue<>();
-    private SlowRequests slow = new SlowRequests(Duration.ofMinutes(10), explained::add);
-    private Proposer proposer = proposer(Duration.ofSeconds(30));
-
-    private Proposer proposer(Duration timeout) {
-        return proposer(timeout, new Linger());
-    }
-
-    private Proposer proposer(Duration timeout, Linger linger) {
-        return new Proposer(
-                ME,
-                new Forwarder(SELF, log, transport.calls()),
-                Admissions.unless(() -> refusal),
-                slow,
-                MemoryPlan.DEFAULT,
-                timeout,
-                linger);
-    }
-
-    private static Linger patient() {
-        return new Linger(Duration.ofMinutes(5), 1_000_000_000);
-    }
+    private final SimulatedProposer peer = new SimulatedProposer();
+    private final SimulatedTime time = peer.time;
+    private final ScriptedLog log = peer.log;
+    private final ScriptedTransport transport = peer.transport;
+    private UnavailableException.Reason refusal;
+    private final Proposer proposer = peer.create(Admissions.unless(() -> refusal));
 
     @AfterEach
     void stop() {
@@ -88,13 +68,28 @@ class ProposerTest {
     private void lead(long term, long leader) {
         log.term = term;
         log.leader = leader;
-        proposer.wake();
+        peer.loop.wake();
     }
 
-    private Appended appended() throws InterruptedException {
-        Appended next = log.appended.poll(60, TimeUnit.SECONDS);
+    /** The batch that is appended without any time passing. */
+    private Appended appended() {
+        time.advance(Duration.ZERO);
+        Appended next = log.appended.poll();
         assertNotNull(next, "nothing was appended");
         return next;
+    }
+
+    /** The call that is made without any time passing. */
+    private Sent forwarded() {
+        time.advance(Duration.ZERO);
+        Sent next = transport.sent.poll();
+        assertNotNull(next, "nothing was forwarded");
+        return next;
+    }
+
+    private <T> T after(Duration wait, Queue<T> queue) {
+        time.advance(wait);
+        return queue.poll();
     }
 
     private Batch sent(Sent call) throws Exception {
@@ -125,71 +120,70 @@ class ProposerTest {
 
     @Test
     void shouldSayWhatSlowWritesWaitedFor() throws Exception {
-        slow = new SlowRequests(Duration.ZERO, explained::add);
-        proposer = proposer(Duration.ofSeconds(30));
         lead(5, SELF);
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
-        proposer.applied(appended().batch(), executed(3));
-        outcome.get(60, TimeUnit.SECONDS);
-        String line = explained.poll(60, TimeUnit.SECONDS);
-        assertTrue(
-                line.matches(
-                        "slow: 1 write took up to \\d+ ms: \\d+ ms until sent, then \\d+ ms to commit and apply; copies sent: 1"),
-                line);
+        Batch batch = appended().batch();
+        time.advance(ROUND_TRIP);
+        proposer.applied(batch, executed(3));
+
+        assertTrue(outcome.isDone());
+        assertEquals(
+                List.of(
+                        "slow: 1 write took up to 3 ms: 0 ms until sent, then 3 ms to commit and apply; copies sent: 1"),
+                peer.slowLines);
     }
 
     @Test
     void shouldSayWhyWritesWereNeverSent() throws Exception {
-        slow = new SlowRequests(Duration.ZERO, explained::add);
-        proposer = proposer(Duration.ofSeconds(2));
         proposer.start();
-        assertEquals(UnavailableException.Reason.NOT_SENT, failure(put("a")));
-        assertEquals(
-                "slow: 1 write had no answer within 2000 ms: there was no leader",
-                explained.poll(60, TimeUnit.SECONDS));
+        CompletableFuture<Outcome> outcome = put("a");
+        time.advance(TIMEOUT);
+
+        assertEquals(UnavailableException.Reason.NOT_SENT, failure(outcome));
+        assertEquals("slow: 1 write had no answer within 7000 ms: there was no leader", peer.slowLines.get(0));
     }
 
     /** Nine of ten clients got their responses together; the tenth arrived meanwhile and waits for them to return. */
     @Test
     void shouldGatherTheClientsOfTheLastBatchIntoTheNext() throws Exception {
-        proposer = proposer(Duration.ofSeconds(30), patient());
         answerNine();
         for (int i = 0; i < 7; i++) {
             put("again " + i);
         }
-        assertNull(log.appended.poll(QUIET.toMillis(), TimeUnit.MILLISECONDS), "eight of ten are too few to go");
+        assertNull(after(ROUND_TRIP, log.appended), "eight of ten are too few to go");
         put("again 7");
         assertEquals(9, appended().batch().commands().size());
     }
 
     @Test
     void shouldAppendOtherPeersBatchesWhileItLingers() throws Exception {
-        proposer = proposer(Duration.ofSeconds(30), patient());
         lead(5, SELF);
         IntStream.range(0, 9).forEach(i -> put("first " + i));
         proposer.start();
         Appended nine = appended();
+        time.advance(ROUND_TRIP);
         // The proposer has only this one wake-up, which ends the batch and must also serve the group commit.
         int before = Collections.frequency(log.asked, "pump");
         proposer.applied(nine.batch(), new Applied.Executed(Collections.nCopies(9, new Outcome.Put(3, null))));
-        Await.until("it pumps", () -> Collections.frequency(log.asked, "pump") > before);
+        time.advance(Duration.ZERO);
+        assertTrue(Collections.frequency(log.asked, "pump") > before);
     }
 
     @Test
     void shouldNotWaitForClientsThatDoNotComeAgain() throws Exception {
-        proposer = proposer(Duration.ofSeconds(30));
         answerNine();
+        time.advance(ProposalLimits.LINGER);
         assertEquals(1, appended().batch().commands().size());
     }
 
     @Test
     void shouldNotWaitForAHandfulOfClients() throws Exception {
-        proposer = proposer(Duration.ofSeconds(30), patient());
         lead(5, SELF);
         put("a");
         proposer.start();
         Appended alone = appended();
+        time.advance(ROUND_TRIP);
         put("b");
         proposer.applied(alone.batch(), executed(3));
         assertEquals(1, appended().batch().commands().size());
@@ -200,6 +194,7 @@ class ProposerTest {
         IntStream.range(0, 9).forEach(i -> put("first " + i));
         proposer.start();
         Appended nine = appended();
+        time.advance(ROUND_TRIP);
         assertEquals(9, nine.batch().commands().size());
         put("tenth");
         proposer.applied(nine.batch(), new Applied.Executed(Collections.nCopies(9, new Outcome.Put(3, null))));
@@ -210,12 +205,12 @@ class ProposerTest {
         lead(5, 2);
         proposer.start();
         put("a");
-        Sent first = transport.next();
+        Sent first = forwarded();
         assertEquals("2", first.address());
         assertEquals(5, first.request().getPropose().getTerm());
         put("later, and in another batch");
         lead(6, 3);
-        Sent second = transport.next();
+        Sent second = forwarded();
         assertEquals("3", second.address());
         assertEquals(6, second.request().getPropose().getTerm());
         assertEquals(
@@ -228,11 +223,13 @@ class ProposerTest {
         lead(5, 2);
         proposer.start();
         put("a");
-        Sent first = transport.next();
+        Sent first = forwarded();
         first.fail();
-        Sent second = transport.next();
+        time.advance(ProposalLimits.RETRY_AFTER);
+        Sent second = forwarded();
         second.answer(PeerResponse.newBuilder().setRefusal(Refusal.newBuilder().setReason(Refusal.Reason.NOT_READY)));
-        Sent third = transport.next();
+        time.advance(ProposalLimits.RETRY_AFTER);
+        Sent third = forwarded();
         assertEquals(
                 first.request().getPropose().getBatch(),
                 third.request().getPropose().getBatch());
@@ -243,9 +240,9 @@ class ProposerTest {
         lead(5, 2);
         proposer.start();
         put("a");
-        accept(transport.next());
-        proposer.wake();
-        assertNull(transport.sent.poll(QUIET.toMillis(), TimeUnit.MILLISECONDS));
+        accept(forwarded());
+        peer.loop.wake();
+        assertNull(after(QUIET, transport.sent));
     }
 
     /** The leader lost and regained leadership, and its log dropped the batch; only an applied entry reveals that. */
@@ -254,12 +251,12 @@ class ProposerTest {
         lead(5, 2);
         proposer.start();
         put("a");
-        accept(transport.next());
+        accept(forwarded());
         proposer.reachedTerm(5);
-        assertNull(transport.sent.poll(QUIET.toMillis(), TimeUnit.MILLISECONDS), "that one may still hold it");
+        assertNull(after(QUIET, transport.sent), "that one may still hold it");
         proposer.reachedTerm(6);
-        proposer.wake();
-        transport.next();
+        peer.loop.wake();
+        forwarded();
     }
 
     @Test
@@ -268,8 +265,9 @@ class ProposerTest {
         lead(5, SELF);
         proposer.start();
         put("a");
-        TimeUnit.MILLISECONDS.sleep(50);
+        time.advance(QUIET);
         log.refusal = null;
+        time.advance(ProposalLimits.RETRY_AFTER);
         assertEquals(1, appended().batch().sequence());
     }
 
@@ -281,7 +279,7 @@ class ProposerTest {
         Appended first = appended();
         put("b");
         put("c");
-        assertNull(log.appended.poll(QUIET.toMillis(), TimeUnit.MILLISECONDS));
+        assertNull(after(QUIET, log.appended));
         proposer.applied(first.batch(), executed(2));
         Appended second = appended();
         assertEquals(2, second.batch().sequence());
@@ -291,36 +289,36 @@ class ProposerTest {
     /** Clients retry requests that are reported as not sent. */
     @Test
     void shouldTellWhatWasSentFromWhatWasNotWhenTheLeaderIsGone() throws Exception {
-        proposer = proposer(Duration.ofMillis(1500));
         lead(5, 2);
         proposer.start();
         CompletableFuture<Outcome> sent = put("a");
-        transport.next();
+        forwarded();
         lead(5, 0);
-        assertEquals(UnavailableException.Reason.NOT_SENT, failure(put("b")));
+        CompletableFuture<Outcome> queued = put("b");
+        time.advance(TIMEOUT);
+        assertEquals(UnavailableException.Reason.NOT_SENT, failure(queued));
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(sent));
     }
 
     /** Once a batch is sent, a client timeout must not be reported as "not applied" or free its sequence number. */
     @Test
     void shouldKeepABatchInFlightThatNobodyWaitsForAnyMore() throws Exception {
-        // Long enough for the request to be sent before it times out.
-        proposer = proposer(Duration.ofMillis(1500));
         lead(5, 2);
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
-        Sent copy = transport.next();
+        Sent copy = forwarded();
+        time.advance(TIMEOUT);
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(outcome));
         CompletableFuture<Outcome> next = put("b");
-        assertNull(transport.sent.poll(20, TimeUnit.MILLISECONDS), "its number is not free");
+        assertNull(after(TIMEOUT, transport.sent), "its number is not free");
         lead(6, 3);
-        Sent again = transport.next();
+        Sent again = forwarded();
         assertEquals(sent(copy), sent(again));
         proposer.applied(sent(copy), executed(2));
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(outcome));
         failure(next);
         put("c");
-        assertEquals(2, sent(transport.next()).sequence());
+        assertEquals(2, sent(forwarded()).sequence());
     }
 
     @ParameterizedTest
@@ -425,6 +423,7 @@ class ProposerTest {
         appended();
         CompletableFuture<Outcome> waiting = put("b");
         proposer.close();
+        time.advance(Duration.ZERO);
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(inFlight), "it may still be executed");
         assertEquals(UnavailableException.Reason.STOPPED, failure(waiting));
         assertEquals(UnavailableException.Reason.STOPPED, failure(put("c")));
@@ -434,7 +433,7 @@ class ProposerTest {
     @Test
     void shouldLeaveNobodyWithoutAnAnswerAtAStop() throws Exception {
         for (int round = 0; round < 200; round++) {
-            Proposer stopping = proposer(Duration.ofSeconds(30));
+            Proposer stopping = peer.create(Admissions.unless(() -> null), StepLoop.onThread("proposer"));
             stopping.start();
             List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
             Thread client = new Thread(() -> {

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.Reads.TooStaleException;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.apply.AppliedEntries;
@@ -24,11 +24,10 @@ import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follower reads; {@link ReadIndexTest} covers the leader's side. */
 class LinearizableReadsTest {
+    private static final Duration TIMEOUT = ReadLimits.REQUEST_TIMEOUT.plus(ReadLimits.POLL_INTERVAL);
+
     @TempDir
     Path directory;
 
@@ -46,27 +47,22 @@ class LinearizableReadsTest {
     private LinearizableReads reads;
 
     private boolean cutOff;
-    private final BlockingQueue<String> explained = new LinkedBlockingQueue<>();
+    private final List<String> explained = new ArrayList<>();
+    private final SimulatedTime time = new SimulatedTime();
 
     @BeforeEach
     void follow() throws IOException {
         applied = new AppliedEntries(directory);
         applied.configuration(List.of(new Participant(1, "1", true), new Participant(2, "2", true)));
         log.leader = 2;
-        reads = reads(Duration.ofSeconds(30));
-    }
-
-    private LinearizableReads reads(Duration timeout) {
-        return new LinearizableReads(
-                1,
-                log,
+        reads = new LinearizableReads(
                 applied.store(),
                 applied.progress().appliedIndex(),
                 new ReadIndex(1, log, applied.progress(), transport.calls()),
-                transport.calls(),
                 () -> cutOff,
-                new SlowRequests(Duration.ZERO, explained::add),
-                timeout);
+                new SlowRequests(Duration.ZERO, time, explained::add),
+                time,
+                time.newScheduler());
     }
 
     @Test
@@ -95,18 +91,18 @@ class LinearizableReadsTest {
     @Test
     void shouldWaitUntilItsOwnViewReachedTheLeadersIndex() throws Exception {
         CompletableFuture<View> view = reads.linearizable();
+        time.advance(Duration.ofMillis(2));
         answer(transport.next(), applied.last() + 1);
         assertFalse(view.isDone());
+        time.advance(Duration.ofMillis(3));
         applied.put("x");
         try (View found = view.get(60, TimeUnit.SECONDS)) {
             assertEquals(2, found.revision(), "the view holds the entry");
         }
-        String line = explained.poll(60, TimeUnit.SECONDS);
-        assertTrue(
-                line.matches(
-                        "slow: 1 linearizable read took up to \\d+ ms: \\d+ ms until the leader was asked, then \\d+ ms"
-                                + " for its answer and \\d+ ms to apply what it has"),
-                line);
+        assertEquals(
+                List.of("slow: 1 linearizable read took up to 5 ms: 0 ms until the leader was asked, then 2 ms"
+                        + " for its answer and 3 ms to apply what it has"),
+                explained);
     }
 
     /** The leader may count the term as this peer's confirmation, so it must be as recent as the request. */
@@ -131,13 +127,15 @@ class LinearizableReadsTest {
     void shouldAskAgainWhenTheLeaderFailedOrRefused() throws Exception {
         CompletableFuture<View> view = reads.linearizable();
         transport.next().fail();
+        time.advance(ReadLimits.RETRY_AFTER);
         transport
                 .next()
                 .answer(PeerResponse.newBuilder()
                         .setRefusal(Refusal.newBuilder().setReason(Refusal.Reason.NOT_LEADER)));
         log.leader = 0;
-        TimeUnit.MILLISECONDS.sleep(60);
+        time.advance(Duration.ofMillis(60));
         log.leader = 3;
+        time.advance(ReadLimits.RETRY_AFTER);
         Sent third = transport.next();
         assertEquals(3, third.request().getTarget());
         answer(third, applied.last());
@@ -146,54 +144,48 @@ class LinearizableReadsTest {
 
     @Test
     void shouldGiveUpAtItsDeadlineWhileNobodyLeads() {
-        reads.close();
-        reads = reads(Duration.ofMillis(80));
         log.leader = 0;
-        long start = System.nanoTime();
-        assertEquals(UnavailableException.Reason.TIMED_OUT, failure(reads.linearizable()));
-        assertTrue(System.nanoTime() - start >= 80_000_000);
+        CompletableFuture<View> view = reads.linearizable();
+
+        time.advance(ReadLimits.REQUEST_TIMEOUT.minusNanos(1));
+        assertFalse(view.isDone());
+        time.advance(ReadLimits.POLL_INTERVAL);
+
+        assertEquals(UnavailableException.Reason.TIMED_OUT, failure(view));
     }
 
     @Test
     void shouldGiveUpWhenItsApplyDoesNotGetThere() throws Exception {
-        reads.close();
-        // Long enough to be answered in time.
-        reads = reads(Duration.ofSeconds(3));
         CompletableFuture<View> view = reads.linearizable();
         answer(transport.next(), applied.last() + 1);
+        time.advance(TIMEOUT);
         assertEquals(UnavailableException.Reason.NOT_READY, failure(view));
     }
 
     /** Two reads share a round; the older one must not wait until the newer one's deadline. */
     @Test
     void shouldGiveEachReadItsOwnDeadline() throws Exception {
-        reads.close();
-        reads = reads(Duration.ofMillis(5000));
         reads.linearizable().cancel(false);
         Sent question = transport.next();
         CompletableFuture<View> older = reads.linearizable();
-        TimeUnit.MILLISECONDS.sleep(3000);
-        long asked = System.nanoTime();
+        time.advance(Duration.ofSeconds(2));
         CompletableFuture<View> younger = reads.linearizable();
         answer(question, applied.last());
         answer(transport.next(), applied.last() + 1);
-        UnavailableException.Reason reason = failure(older);
-        boolean done = younger.isDone();
+        time.advance(TIMEOUT.minusSeconds(2));
+
+        assertEquals(UnavailableException.Reason.NOT_READY, failure(older));
+        assertFalse(younger.isDone(), "it has more time");
         applied.put("x");
-        boolean inTime = System.nanoTime() - asked < 5_000_000_000L;
-        assumeTrue(inTime, "NOT RUN: the machine stood still until the time of the younger one was over");
-        assertEquals(UnavailableException.Reason.NOT_READY, reason);
-        assertFalse(done, "it has more time");
         younger.get(60, TimeUnit.SECONDS).close();
     }
 
     @Test
     void shouldGiveUpAtItsDeadlineWhileTheLeaderIsSilent() throws Exception {
-        reads.close();
-        reads = reads(Duration.ofMillis(80));
         CompletableFuture<View> asked = reads.linearizable();
         Sent question = transport.next();
         CompletableFuture<View> queued = reads.linearizable();
+        time.advance(TIMEOUT);
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(asked));
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(queued));
         answer(question, applied.last());
@@ -241,7 +233,8 @@ class LinearizableReadsTest {
         assertEquals(UnavailableException.Reason.STOPPED, failure(reads.linearizable()));
     }
 
-    private static String staleness(CompletableFuture<?> view) {
+    private String staleness(CompletableFuture<?> view) {
+        time.advance(ReadLimits.PROOF_TIMEOUT.plus(ReadLimits.POLL_INTERVAL));
         ExecutionException e = assertThrows(ExecutionException.class, () -> view.get(60, TimeUnit.SECONDS));
         return assertInstanceOf(TooStaleException.class, e.getCause()).getMessage();
     }
@@ -253,6 +246,7 @@ class LinearizableReadsTest {
         first.get(60, TimeUnit.SECONDS).close();
         reads.fresh(Duration.ofHours(1)).get(60, TimeUnit.SECONDS).close();
         assertTrue(transport.sent.isEmpty(), "the proof will do");
+        time.advance(Duration.ofNanos(1));
         CompletableFuture<View> strict = reads.fresh(Duration.ZERO);
         answer(transport.next(), applied.last() + 1);
         assertFalse(strict.isDone());
@@ -267,7 +261,7 @@ class LinearizableReadsTest {
     void shouldCountTheAgeOfAProofFromTheQuestion() throws Exception {
         CompletableFuture<View> first = reads.linearizable();
         Sent question = transport.next();
-        TimeUnit.MILLISECONDS.sleep(60);
+        time.advance(Duration.ofMillis(60));
         answer(question, applied.last());
         first.get(60, TimeUnit.SECONDS).close();
         CompletableFuture<View> bounded = reads.fresh(Duration.ofMillis(50));
@@ -277,8 +271,6 @@ class LinearizableReadsTest {
 
     @Test
     void shouldRefuseWhatItCannotProve() {
-        reads.close();
-        reads = reads(Duration.ofMillis(80));
         assertEquals(
                 "cairn: this peer has not been up to date since it started, the read allows 5000 ms; ask another peer, or"
                         + " allow more",
@@ -288,8 +280,6 @@ class LinearizableReadsTest {
     /** The proof requires applying: the leader's response alone says nothing about this peer's state. */
     @Test
     void shouldTakeNoAnswerForAProofThatItHasNotApplied() throws Exception {
-        reads.close();
-        reads = reads(Duration.ofMillis(80));
         CompletableFuture<View> behind = reads.fresh(Duration.ofHours(1));
         answer(transport.next(), applied.last() + 1);
         assertTrue(staleness(behind).startsWith("cairn: this peer has not been up to date since it started"));

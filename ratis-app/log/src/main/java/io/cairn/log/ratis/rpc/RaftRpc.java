@@ -86,7 +86,9 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
     @Override
     public LogAppender newLogAppender(Division division, LeaderState leader, FollowerInfo follower) {
-        Replicator replicator = new Replicator(division, leader, follower, client("replicator"), pause);
+        FollowerLink link =
+                new TransportLink(client("replicator"), follower.getId(), traffic.roundTrips(follower.getId()));
+        Replicator replicator = new Replicator(division, leader, follower, link, pause);
         replicators.put(RaftIds.id(follower.getId()), replicator);
         return replicator;
     }

@@ -3,7 +3,6 @@ package io.cairn.log.ratis.rpc;
 import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.EntryPause;
 import io.cairn.log.ratis.repair.StagedListener;
-import io.cairn.log.transport.RpcMethod;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -11,23 +10,17 @@ import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.metrics.Timekeeper;
+import java.util.function.BiFunction;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
-import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Everything runs on the thread of this follower's connections, which may block without delaying other followers.
  * Other threads only read the volatile fields, to avoid waking it for nothing.
  */
-final class Replicator extends LogAppenderBase {
+public final class Replicator extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
 
     /** Allows for a slow link and a slow disk. Heartbeats detect a dead connection much sooner. */
@@ -52,12 +45,10 @@ final class Replicator extends LogAppenderBase {
     /** If no client of the follower is waiting, the next entry gets this long to carry the commit index for free. */
     private static final Duration COMMIT_DELAY = Duration.ofMillis(3);
 
-    private final RaftClient client;
-    private final ScheduledExecutorService thread;
+    private final FollowerLink link;
     private final FollowerProgress progress;
     private final EntryPause pause;
     private final long id;
-    private final Timekeeper roundTrips;
 
     /** The highest index that a client of the follower is waiting for. */
     private final AtomicLong awaited = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
@@ -76,33 +67,37 @@ final class Replicator extends LogAppenderBase {
     /** Whether a failure was logged since entries last got through. */
     private boolean reported;
 
-    Replicator(Division division, LeaderState leader, FollowerInfo follower, RaftClient client, EntryPause pause) {
+    public Replicator(
+            Division division, LeaderState leader, FollowerInfo follower, FollowerLink link, EntryPause pause) {
         super(division, leader, follower);
-        this.client = client;
-        this.thread = client.transport().thread();
+        this.link = link;
         this.progress = new FollowerProgress(this);
         this.pause = pause;
         this.id = RaftIds.id(follower.getId());
-        this.roundTrips = client.traffic().roundTrips(follower.getId());
     }
 
     /** Ratis gives each appender a thread, and interrupts it to stop. */
     @Override
     public void run() throws InterruptedException {
-        onThread(this::tick);
-        onThread(this::resume);
+        startSending();
         new CountDownLatch(1).await();
+    }
+
+    /** Starts the heartbeats and the replication on the link's thread. */
+    public void startSending() {
+        link.execute(this::tick);
+        link.execute(this::resume);
     }
 
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
         CompletableFuture<LifeCycle.State> stopped = super.stopAsync();
-        client.transport().close();
+        link.close();
         return stopped;
     }
 
     /** Sends the commit index without delay once it reaches this index. Thread-safe. */
-    void expedite(long index) {
+    public void expedite(long index) {
         awaited.accumulateAndGet(index, Math::max);
         notifyLogAppender();
     }
@@ -111,20 +106,8 @@ final class Replicator extends LogAppenderBase {
     @Override
     public void notifyLogAppender() {
         if (reachable && (!busy && hasAppendEntries() || isCommitDue())) {
-            onThread(this::advance);
+            link.execute(this::advance);
         }
-    }
-
-    private void onThread(Runnable task) {
-        try {
-            thread.execute(task);
-        } catch (RejectedExecutionException stopped) {
-            LOG.debug("{} has stopped", this);
-        }
-    }
-
-    private Future<?> after(Duration delay, Runnable task) {
-        return thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private boolean isCommitDue() {
@@ -134,7 +117,7 @@ final class Replicator extends LogAppenderBase {
     /** Sends two heartbeats per election timeout, and more to a follower that is down, to find it soon after its return. */
     private void tick() {
         long period = getServer().properties().minRpcTimeoutMs() / 2;
-        after(Duration.ofMillis(reachable ? period : Math.min(period, RETRY_AFTER.toMillis())), this::tick);
+        link.schedule(Duration.ofMillis(reachable ? period : Math.min(period, RETRY_AFTER.toMillis())), this::tick);
         getLeaderState().checkHealth(getFollower());
         sendHeartbeat();
     }
@@ -172,7 +155,7 @@ final class Replicator extends LogAppenderBase {
 
     private void sendInstall(InstallSnapshotRequestProto request) {
         busy = true;
-        send(RpcMethod.INSTALL_SNAPSHOT, request, InstallSnapshotReplyProto.parser(), RaftClient.REPLY_TIMEOUT)
+        send(link::install, request, RaftClient.REPLY_TIMEOUT)
                 .thenApply(progress::replied)
                 .whenComplete(this::proceed);
     }
@@ -182,7 +165,7 @@ final class Replicator extends LogAppenderBase {
         delayedCommit.cancel(false);
         sentCommit = Math.max(sentCommit, request.getLeaderCommit());
         long next = getFollower().getNextIndex();
-        send(RpcMethod.APPEND_ENTRIES, request, AppendEntriesReplyProto.parser(), APPEND_TIMEOUT)
+        send(link::append, request, APPEND_TIMEOUT)
                 .thenApply(reply -> {
                     reported = false;
                     record(reply, next);
@@ -195,41 +178,39 @@ final class Replicator extends LogAppenderBase {
         if (failure != null) {
             retry(failure.getCause());
         } else if (Boolean.TRUE.equals(progressed)) {
-            delayedCommit = after(COMMIT_DELAY, () -> expedite(getFollower().getMatchIndex()));
+            delayedCommit =
+                    link.schedule(COMMIT_DELAY, () -> expedite(getFollower().getMatchIndex()));
             resume();
         } else {
-            after(RETRY_AFTER, this::resume);
+            link.schedule(RETRY_AFTER, this::resume);
         }
     }
 
     private void retry(Throwable failure) {
         busy = true;
         report(failure);
-        after(RETRY_AFTER, this::resume);
+        link.schedule(RETRY_AFTER, this::resume);
     }
 
     private void sendHeartbeat() {
         sentCommit = Math.max(sentCommit, progress.commit());
         long next = getFollower().getNextIndex();
-        Timekeeper.Context roundTrip = roundTrips.time();
-        send(RpcMethod.HEARTBEAT, progress.heartbeat(), AppendEntriesReplyProto.parser(), RaftClient.REPLY_TIMEOUT)
-                .whenComplete((reply, failure) -> {
-                    reachable = failure == null;
-                    if (failure == null) {
-                        roundTrip.stop();
-                        record(reply, next);
-                        advance();
-                    } else {
-                        heartbeatFailed(failure.getCause());
-                    }
-                });
+        send(link::append, progress.heartbeat(), RaftClient.REPLY_TIMEOUT).whenComplete((reply, failure) -> {
+            reachable = failure == null;
+            if (failure == null) {
+                record(reply, next);
+                advance();
+            } else {
+                heartbeatFailed(failure.getCause());
+            }
+        });
     }
 
     private void heartbeatFailed(Throwable failure) {
         report(failure);
         if (failure instanceof SocketTimeoutException) {
             // After a partition, a new connection works at once; an old one waits for TCP's next retransmission.
-            client.transport().disconnect(failure);
+            link.disconnect(failure);
         }
     }
 
@@ -250,9 +231,10 @@ final class Replicator extends LogAppenderBase {
     }
 
     /** Checks leadership after the request was built: a deposed leader's log may already hold its successor's entries. */
-    private <R> CompletableFuture<R> send(RpcMethod method, MessageLite request, Parser<R> parser, Duration timeout) {
+    private <Q, R> CompletableFuture<R> send(
+            BiFunction<Q, Duration, CompletableFuture<R>> method, Q request, Duration timeout) {
         CompletableFuture<R> sent = isRunning()
-                ? client.send(getFollowerId(), method, request, parser, timeout)
+                ? method.apply(request, timeout)
                 : CompletableFuture.failedFuture(new IOException("no longer the leader"));
         return sent.thenApply(reply -> {
             getFollower().updateLastRpcResponseTime();
@@ -263,7 +245,7 @@ final class Replicator extends LogAppenderBase {
     /** Logs a failure once rather than for every attempt. */
     private void report(Throwable failure) {
         if (isRunning()) {
-            client.traffic().failed();
+            link.failed();
             if (!reported) {
                 reported = true;
                 LOG.info("cannot replicate to {}: {}", getFollowerId(), failure.getMessage());

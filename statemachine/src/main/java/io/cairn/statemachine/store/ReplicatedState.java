@@ -1,0 +1,33 @@
+package io.cairn.statemachine.store;
+
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.TokenKey;
+import io.cairn.statemachine.command.Batch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What applying and reading need of the {@link Store}, which documents the methods. The simulation has one in memory. */
+public interface ReplicatedState {
+    Position position();
+
+    Position published();
+
+    List<Applied> apply(Position position, List<Batch> batches);
+
+    void applyConfiguration(Position position, Configuration configuration);
+
+    void advance(Position position);
+
+    boolean install(Path files) throws IOException;
+
+    @Nullable
+    DedupEntry dedupEntry(long id);
+
+    View view();
+
+    @Nullable
+    TokenKey tokenKey();
+}
