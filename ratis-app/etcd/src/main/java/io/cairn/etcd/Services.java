@@ -1,11 +1,10 @@
 package io.cairn.etcd;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.api.admin.Role;
-import io.cairn.common.HostPort;
+import io.cairn.common.CloseStack;
 import io.cairn.common.Version;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.etcd.admin.AdminService;
-import io.cairn.etcd.admin.StatusPage;
 import io.cairn.etcd.auth.AuthService;
 import io.cairn.etcd.auth.Passwords;
 import io.cairn.etcd.auth.Tokens;
@@ -13,11 +12,6 @@ import io.cairn.etcd.budget.PortBudgets;
 import io.cairn.etcd.budget.SpoolDisk;
 import io.cairn.etcd.concurrency.ElectionService;
 import io.cairn.etcd.concurrency.LockService;
-import io.cairn.etcd.gateway.CommonNameFilter;
-import io.cairn.etcd.gateway.Gateway;
-import io.cairn.etcd.http.BrowserGuard;
-import io.cairn.etcd.http.HttpEndpoints;
-import io.cairn.etcd.http.HttpHandler;
 import io.cairn.etcd.kv.KvService;
 import io.cairn.etcd.kv.SessionService;
 import io.cairn.etcd.kv.SessionSupport;
@@ -31,23 +25,21 @@ import io.cairn.etcd.maintenance.TrafficService;
 import io.cairn.etcd.metrics.BudgetGauges;
 import io.cairn.etcd.metrics.KvCounts;
 import io.cairn.etcd.metrics.MeteredProposals;
-import io.cairn.etcd.metrics.MetricsPage;
 import io.cairn.etcd.metrics.PeerGauges;
 import io.cairn.etcd.metrics.ProcessGauges;
 import io.cairn.etcd.metrics.WatchGauges;
-import io.cairn.etcd.overview.OverviewCollector;
-import io.cairn.etcd.overview.OwnOverview;
+import io.cairn.etcd.overview.ConnectivityWarnings;
 import io.cairn.etcd.overview.Reachability;
-import io.cairn.etcd.port.ClientConnections;
-import io.cairn.etcd.port.ClientServer;
+import io.cairn.etcd.port.GrpcServices;
 import io.cairn.etcd.rpc.EtcdVersion;
 import io.cairn.etcd.rpc.Failures;
 import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.etcd.rpc.Replies;
-import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.rpc.Workers;
-import io.cairn.etcd.space.PhysicalCompaction;
-import io.cairn.etcd.space.StoreSize;
+import io.cairn.etcd.snapshotfile.BackupSource;
+import io.cairn.etcd.snapshotfile.SnapshotBackups;
+import io.cairn.etcd.space.Housekeeping;
 import io.cairn.etcd.trace.Traces;
 import io.cairn.etcd.traffic.TrafficMonitor;
 import io.cairn.etcd.watch.WatchPump;
@@ -55,279 +47,148 @@ import io.cairn.etcd.watch.WatchService;
 import io.cairn.log.LogOptions;
 import io.cairn.log.MemberControl;
 import io.cairn.log.Proposals;
-import io.cairn.log.Reads;
-import io.cairn.log.SnapshotControl;
+import io.cairn.log.Replica;
+import io.cairn.log.ReplicatedLog;
+import io.cairn.log.WriteTrace;
 import io.cairn.log.metrics.SlowRequests;
 import io.cairn.log.peer.PeerNetwork;
-import io.cairn.log.ratis.metrics.RatisRegistries;
-import io.cairn.log.transport.EventLoops;
-import io.cairn.tls.endpoint.LiveCredentials;
-import io.cairn.tls.endpoint.TlsEndpoint;
+import io.cairn.statemachine.store.Applied;
+import io.grpc.BindableService;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.net.UnixDomainSocketAddress;
-import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** What a peer serves on its client port and its HTTP port. */
-final class Services implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Services.class);
+/** Assembles the gRPC services on top of a {@link Backend}. */
+final class Services {
+    private final Backend backend;
+    private final EtcdOptions options;
+    private final PortBudgets budgets;
+    private final ServiceContext context;
+    private final MemberControl members;
+    private final BackupSource backups;
+    private final AdminService admin;
+    private final GrpcServices grpc;
 
-    /** Grace period for HTTP streaming clients to receive the reason why their stream ends. */
-    private static final Duration LAST_ANSWERS = Duration.ofMillis(200);
-
-    /** The peer components that the services depend on. */
-    record Parts(
-            EventLoops loops,
-            PeerInfo info,
-            Proposals proposals,
-            Reads reads,
-            LeaseTimes leases,
-            SnapshotControl snapshots,
-            PhysicalCompaction compaction,
-            StoreSize size,
-            KvCounts counts,
-            WatchPump watches,
-            MemberControl members,
-            SessionSupport sessions,
-            MaintenanceService.Parts maintenance,
-            SlowRequests slow,
-            PeerNetwork neighbours,
-            Reachability reachability,
-            @Nullable Traces traces) {}
-
-    private final Workers workers;
-    private final Passwords passwords;
-    private final ClientServer client;
-    private final Gateway gateway;
-    private final HttpEndpoints http;
-    private final AtomicBoolean closed = new AtomicBoolean();
-
-    private Services(Workers workers, Passwords passwords, ClientServer client, Gateway gateway, HttpEndpoints http) {
-        this.workers = workers;
-        this.passwords = passwords;
-        this.client = client;
-        this.gateway = gateway;
-        this.http = http;
-    }
-
-    static Services start(EtcdOptions config, EtcdServer.Host host, Parts parts) throws IOException {
-        MetricRegistry registry = host.metrics();
-        LiveCredentials tls = host.tls();
-        PeerGauges.registerVersions(registry, EtcdVersion.SERVER, EtcdVersion.CLUSTER, Version.current());
-        PeerGauges.register(registry, parts.info(), parts.reads(), parts.size(), config.quotaBytes());
-        ProcessGauges.register(registry);
-        WatchPump watches = parts.watches();
-        WatchGauges.register(registry, watches::streams, watches::watches, watches::slowWatches, watches::events);
-        PortBudgets budgets = PortBudgets.ofClientPort(host.log().memory(), spoolDisk(host.log()));
-        PortBudgets metricsBudgets = PortBudgets.ofMetricsPort(spoolDisk(host.log()));
-        BudgetGauges.register(registry, budgets);
-        BudgetGauges.register(registry, metricsBudgets);
-        Workers workers = new Workers();
-        Passwords passwords = new Passwords(config.authentication().bcryptCost());
-        Failures failures = new Failures(fault -> host.failStop().stop("answering a request", fault));
-        Replies replies = new Replies(workers, failures, parts.slow(), budgets.spools());
-        AdminService admin = admin(parts, replies);
-        try {
-            HttpEndpoints http = http(config, metricsBudgets, parts, admin, registry);
-            try {
-                for (HostPort other :
-                        config.http().listen().subList(1, config.http().listen().size())) {
-                    http.listen(address(other));
-                }
-                ClientServer client =
-                        clientServer(config, budgets, parts, admin, registry, passwords, replies, failures, http, host);
-                Gateway gateway = new Gateway(client::channel);
-                HttpHandler api =
-                        tls != null && tls.namesUsers() ? new CommonNameFilter(gateway, parts.reads()) : gateway;
-                http.serveClientPort(
-                        config.http().gateway() ? api : null, new BrowserGuard(config.http(), config.clients()));
-                return new Services(workers, passwords, client, gateway, http);
-            } catch (IOException | RuntimeException | Error e) {
-                http.close(Duration.ZERO);
-                throw e;
-            }
-        } catch (IOException | RuntimeException | Error e) {
-            passwords.close();
-            workers.close();
-            throw e;
-        }
-    }
-
-    /** Spooled responses never take the disk to where the peer would refuse writes. */
-    private static SpoolDisk spoolDisk(LogOptions config) {
-        return SpoolDisk.keepingFree(config.dataDir(), config.disk().refuseBytes() / 2 * 3);
-    }
-
-    /** Peers started on one machine with etcd-style flags compete for the default HTTP port. */
-    private static HttpEndpoints http(
-            EtcdOptions config, PortBudgets budgets, Parts parts, AdminService admin, MetricRegistry registry)
+    /** @param resources receives everything that has to be closed */
+    Services(Backend backend, PeerInfo peer, EtcdOptions options, EtcdServer.Host host, CloseStack resources)
             throws IOException {
-        InetSocketAddress wanted = address(config.http().listen().get(0));
-        try {
-            return http(wanted, budgets, parts, admin, registry);
-        } catch (IOException taken) {
-            if (config.http().explicit()) {
-                throw taken;
-            }
-            HttpEndpoints free = http(new InetSocketAddress(wanted.getAddress(), 0), budgets, parts, admin, registry);
-            LOG.warn(
-                    "{}; metrics and health are on port {} instead, and on the client port",
-                    taken.getMessage(),
-                    free.address().getPort());
-            return free;
-        }
-    }
-
-    private static HttpEndpoints http(
-            InetSocketAddress address, PortBudgets budgets, Parts parts, AdminService admin, MetricRegistry registry)
-            throws IOException {
-        return HttpEndpoints.start(
-                address,
-                budgets,
-                parts.info(),
-                parts.reads(),
-                new MetricsPage(registry, List.of(RatisRegistries::open)),
-                new HttpEndpoints.Versions(
-                        EtcdVersion.SERVER, EtcdVersion.CLUSTER, EtcdVersion.STORAGE, Version.current()),
-                new StatusPage(admin),
-                new OverviewCollector(parts.neighbours(), new OwnOverview(admin::status, registry), parts.reads()));
-    }
-
-    ClientConnections connections() {
-        return client.connections();
-    }
-
-    /** Opens the client port; until then only status, health and metrics are served. */
-    void open() throws IOException {
-        client.open();
-    }
-
-    private static ClientServer clientServer(
-            EtcdOptions config,
-            PortBudgets budgets,
-            Parts parts,
-            AdminService admin,
-            MetricRegistry registry,
-            Passwords passwords,
-            Replies replies,
-            Failures failures,
-            HttpEndpoints http,
-            EtcdServer.Host host)
-            throws IOException {
-        LiveCredentials tls = host.tls();
-        BooleanSupplier learner = () -> parts.info().role() == Role.LISTENER;
-        MaintenanceService maintenance = new MaintenanceService(parts.maintenance(), replies);
-        Proposals proposals = new MeteredProposals(parts.proposals(), registry);
-        RequestLimits limits = config.limits();
-        TrafficMonitor traffic = new TrafficMonitor();
-        Tokens tokens = Tokens.of(config.authentication());
-        Function<Proposals, KvService> keys = through -> new KvService(
-                parts.info(), through, parts.reads(), parts.compaction(), learner, limits, parts.counts(), replies);
-        return ClientServer.create(
-                parts.loops(),
-                Stream.<SocketAddress>concat(
-                                config.clients().listen().stream().map(Services::address),
-                                config.clients().sockets().stream().map(UnixDomainSocketAddress::of))
-                        .toList(),
-                limits,
-                budgets,
-                List.of(
-                        keys.apply(proposals),
-                        new SessionService(proposals, parts.sessions(), keys, replies),
-                        new LeaseService(
-                                parts.info(), proposals, parts.reads(), parts.leases(), budgets.renewals(), replies),
-                        new LockService(
-                                parts.info(),
-                                proposals,
-                                parts.reads(),
-                                parts.leases(),
-                                parts.watches(),
-                                limits,
-                                replies),
-                        new ElectionService(
-                                parts.info(),
-                                proposals,
-                                parts.reads(),
-                                parts.leases(),
-                                parts.watches(),
-                                limits,
-                                replies),
-                        new WatchService(parts.info(), parts.watches(), limits, budgets.spools(), failures),
-                        maintenance,
-                        new ClusterService(parts.info(), parts.reads(), members(parts, replies), limits, replies),
-                        new AuthService(parts.info(), proposals, parts.reads(), passwords, tokens, limits, replies),
-                        new HealthService(),
-                        new TrafficService(traffic, parts.reads(), replies),
-                        admin),
-                parts.info(),
-                parts.reads(),
-                tokens,
-                learner,
+        this.backend = backend;
+        this.options = options;
+        ReplicatedLog log = backend.log();
+        Traces traces = options.tracing() == null ? null : resources.push(new Traces(options.tracing()));
+        KvCounts counts = new KvCounts(host.metrics());
+        log.register(new Observer(counts, traces));
+        budgets = PortBudgets.ofClientPort(host.log().memory(), SpoolDisk.of(host.log()));
+        Failures failures = new Failures(fault -> host.failStop().stop("serving a request", fault));
+        Replies replies = new Replies(
+                resources.push(new Workers()),
                 failures,
+                new SlowRequests(host.log().slowRequest(), Clock.SYSTEM),
+                budgets.spools());
+        Proposals proposals = new MeteredProposals(backend.housekeeping().proposals(), host.metrics());
+        context = new ServiceContext(peer, proposals, log, options.limits(), replies);
+        members = new AuthorizedMembers(context, log.members());
+        backups = new SnapshotBackups(log.replica().snapshotFiles(), log.snapshots(), log::local);
+        admin = new AdminService(
+                context,
+                log.snapshots(),
+                backups,
+                backend.housekeeping().size(),
+                members,
+                reachability(host.log(), resources));
+        registerGauges(host.metrics());
+
+        Passwords passwords =
+                resources.push(new Passwords(options.authentication().bcryptCost()));
+        Tokens tokens = Tokens.of(options.authentication());
+        TrafficMonitor traffic = new TrafficMonitor(Clock.SYSTEM);
+        grpc = resources.push(new GrpcServices(
+                context,
+                all(counts, passwords, tokens, traffic),
+                tokens,
+                budgets,
+                new GrpcServices.Telemetry(host.metrics(), traffic, traces),
+                host.log().electionTimeout()));
+    }
+
+    private List<BindableService> all(KvCounts counts, Passwords passwords, Tokens tokens, TrafficMonitor traffic) {
+        ReplicatedLog log = backend.log();
+        Housekeeping space = backend.housekeeping();
+        LeaseTimes leases = backend.leases().times();
+        PeerNetwork network = log.replica().network();
+        SessionSupport sessions =
+                new SessionSupport(network.ownId(), network.configuration(), network.calls(), log.store()::hasSessions);
+        return List.of(
+                new KvService(context, space.compaction(), counts),
+                new SessionService(context, sessions, space.compaction(), counts),
+                new LeaseService(context, leases, budgets.renewals()),
+                new LockService(context, leases, backend.watches()),
+                new ElectionService(context, leases, backend.watches()),
+                new WatchService(context, backend.watches()),
+                new MaintenanceService(
+                        context,
+                        space.size(),
+                        options.quotaBytes(),
+                        log.leadership(),
+                        space.defragmentation(),
+                        backups),
+                new ClusterService(context, members),
+                new AuthService(context, passwords, tokens),
+                new HealthService(),
+                new TrafficService(context, traffic),
+                admin);
+    }
+
+    private Reachability reachability(LogOptions log, CloseStack resources) {
+        Replica replica = backend.log().replica();
+        Reachability reachability =
+                new Reachability(replica.network(), log.address().expected().url());
+        resources.push(new ConnectivityWarnings(
+                log.name(), reachability, () -> replica.raft().leader() != 0));
+        return reachability;
+    }
+
+    private void registerGauges(MetricRegistry registry) {
+        PeerGauges.registerVersions(registry, EtcdVersion.SERVER, EtcdVersion.CLUSTER, Version.current());
+        PeerGauges.register(
                 registry,
-                traffic,
-                parts.traces(),
-                host.log().electionTimeout(),
-                connection -> http.serve(connection, limits.jsonBytes()),
-                tls == null ? null : new TlsEndpoint(tls, host.tlsProtocols()),
-                tls == null ? Set.of() : plain(config.clients().listen()));
+                context.peer(),
+                context.reads(),
+                backend.housekeeping().size(),
+                options.quotaBytes());
+        ProcessGauges.register(registry);
+        WatchPump watches = backend.watches();
+        WatchGauges.register(registry, watches::streams, watches::watches, watches::slowWatches, watches::events);
+        BudgetGauges.register(registry, budgets);
     }
 
-    private static Set<InetSocketAddress> plain(List<HostPort> endpoints) {
-        return endpoints.stream()
-                .filter(endpoint -> !endpoint.secure())
-                .map(Services::address)
-                .collect(Collectors.toSet());
+    ServiceContext context() {
+        return context;
     }
 
-    private static AdminService admin(Parts parts, Replies replies) {
-        return new AdminService(
-                parts.info(),
-                parts.proposals(),
-                parts.reads(),
-                parts.snapshots(),
-                parts.maintenance().backups(),
-                parts.size(),
-                members(parts, replies),
-                parts.reachability(),
-                Version.current(),
-                replies);
+    /** Of the client port. */
+    PortBudgets budgets() {
+        return budgets;
     }
 
-    private static MemberControl members(Parts parts, Replies replies) {
-        return new AuthorizedMembers(parts.members(), parts.reads(), replies);
+    AdminService admin() {
+        return admin;
     }
 
-    private static InetSocketAddress address(HostPort endpoint) {
-        return new InetSocketAddress(endpoint.host(), endpoint.port());
+    GrpcServices grpc() {
+        return grpc;
     }
 
-    /** Waits until the deadline for in-flight calls to finish. */
-    void close(Duration deadline) {
-        if (closed.getAndSet(true)) {
-            return;
+    private record Observer(KvCounts counts, @Nullable Traces traces) implements ReplicatedLog.Listener {
+        @Override
+        public void applied(long index, List<Applied> batches) {
+            batches.forEach(counts::add);
         }
-        gateway.endStreams();
-        client.close(deadline);
-        gateway.close();
-        passwords.close();
-        workers.close();
-        http.close(LAST_ANSWERS);
-    }
 
-    @Override
-    public void close() {
-        close(Duration.ZERO);
+        @Override
+        public @Nullable WriteTrace trace(LongSupplier applyBegan) {
+            return traces == null ? null : traces.begin(applyBegan);
+        }
     }
 }

@@ -19,17 +19,17 @@ import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.admin.ReplaceMemberResponse;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.admin.SaveBackupResponse;
+import io.cairn.common.Version;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdVersion;
 import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.rpc.Streaming;
 import io.cairn.etcd.snapshotfile.BackupSource;
 import io.cairn.etcd.space.StoreSize;
 import io.cairn.log.MemberControl;
 import io.cairn.log.MemberControl.MemberChange;
-import io.cairn.log.Proposals;
-import io.cairn.log.Reads;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.BackupStatus;
@@ -47,44 +47,37 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
      */
     private static final long SNAPSHOT_DEADLINE_SECONDS = 120;
 
+    private final ServiceContext context;
     private final PeerInfo peer;
-    private final Proposals proposals;
-    private final Reads reads;
     private final SnapshotControl snapshots;
     private final StoreSize size;
     private final MemberControl members;
     private final Supplier<CompletableFuture<ProbePeersResponse>> probes;
-    private final String cairnVersion;
+
     private final Replies replies;
     private final BackupSender backups;
 
     public AdminService(
-            PeerInfo peer,
-            Proposals proposals,
-            Reads reads,
+            ServiceContext context,
             SnapshotControl snapshots,
             BackupSource backups,
             StoreSize size,
             MemberControl members,
-            Supplier<CompletableFuture<ProbePeersResponse>> probes,
-            String cairnVersion,
-            Replies replies) {
-        this.peer = peer;
-        this.proposals = proposals;
-        this.reads = reads;
+            Supplier<CompletableFuture<ProbePeersResponse>> probes) {
+        this.context = context;
+        this.peer = context.peer();
         this.snapshots = snapshots;
         this.size = size;
         this.members = members;
         this.probes = probes;
-        this.cairnVersion = cairnVersion;
-        this.replies = replies;
+        this.replies = context.replies();
         this.backups = new BackupSender(backups, () -> peer.status().getName(), replies);
     }
 
     /** Also answers while the peer has no state to read from yet: then the revisions are 0. */
     @Override
     public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> call) {
-        replies.soon(call, this::status);
+        replies.respond(call, this::status);
     }
 
     @Override
@@ -97,12 +90,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
 
     @Override
     public void listSnapshots(ListSnapshotsRequest request, StreamObserver<ListSnapshotsResponse> call) {
-        replies.soon(call, () -> AdminMessages.list(snapshots.list()));
+        replies.respond(call, () -> AdminMessages.list(snapshots.list()));
     }
 
     @Override
     public void explainLog(ExplainLogRequest request, StreamObserver<ExplainLogResponse> call) {
-        replies.soon(
+        replies.respond(
                 call,
                 () -> AdminMessages.log(snapshots.explainLog(), peer.status().getLogMaxBytes()));
     }
@@ -118,7 +111,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
 
     @Override
     public void listStandings(ListStandingsRequest request, StreamObserver<ListStandingsResponse> call) {
-        replies.soon(
+        replies.respond(
                 call,
                 () -> AdminMessages.standings(members.progress(), peer.status().getCommit()));
     }
@@ -137,7 +130,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
         BackupStatus note = new BackupStatus(Math.max(0, request.getGoodMs()), Math.max(0, request.getIntervalMs()));
         replies.write(
-                proposals.propose(new RecordBackup(note), Caller.ofCall().requester()),
+                context.proposals()
+                        .propose(new RecordBackup(note), Caller.ofCall().requester()),
                 call,
                 outcome -> NoteBackupResponse.getDefaultInstance());
     }
@@ -150,10 +144,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     /** This peer's status. Thread-safe; accesses the disk. */
     public PeerStatusResponse status() {
         PeerStatusResponse.Builder response = peer.status().toBuilder()
-                .setCairnVersion(cairnVersion)
+                .setCairnVersion(Version.current())
                 .setEtcdVersion(EtcdVersion.SERVER)
                 .setDbBytes(size.bytesOnDisk());
-        try (View view = reads.local()) {
+        try (View view = context.reads().local()) {
             response.setRevision(view.revision())
                     .setCompactRevision(view.compactedRevision())
                     .setBackupAgeMs(view.backups().ageMillis(System.currentTimeMillis()))

@@ -44,11 +44,8 @@ import io.cairn.etcd.rpc.Audit;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.Headers;
-import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.etcd.rpc.Replies;
-import io.cairn.etcd.rpc.RequestLimits;
-import io.cairn.log.Proposals;
-import io.cairn.log.Reads;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.command.AuthCommand;
@@ -76,30 +73,19 @@ import org.jspecify.annotations.Nullable;
 public final class AuthService extends AuthGrpc.AuthImplBase {
     private static final int TOKEN_KEY_BYTES = 32;
 
-    private final Proposals proposals;
-    private final Reads reads;
+    private final ServiceContext context;
     private final Passwords passwords;
     private final PasswordLogin logins;
     private final SecureRandom random = new SecureRandom();
     private final Headers headers;
-    private final RequestLimits limits;
     private final Replies replies;
 
-    public AuthService(
-            PeerInfo peer,
-            Proposals proposals,
-            Reads reads,
-            Passwords passwords,
-            Tokens tokens,
-            RequestLimits limits,
-            Replies replies) {
-        this.proposals = proposals;
-        this.reads = reads;
+    public AuthService(ServiceContext context, Passwords passwords, Tokens tokens) {
+        this.context = context;
         this.passwords = passwords;
-        this.logins = new PasswordLogin(peer, reads, replies, passwords, tokens);
-        this.headers = new Headers(peer);
-        this.limits = limits;
-        this.replies = replies;
+        this.logins = new PasswordLogin(context, passwords, tokens);
+        this.headers = new Headers(context.peer());
+        this.replies = context.replies();
     }
 
     @Override
@@ -122,8 +108,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> call) {
-        replies.linearizable(
-                reads,
+        context.linearizable(
                 call,
                 view -> AuthStatusResponse.newBuilder()
                         .setHeader(headers.at(view.revision()))
@@ -221,7 +206,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> call) {
         Caller caller = Caller.ofCall();
-        replies.linearizable(reads, call, view -> {
+        context.linearizable(call, view -> {
             boolean own = caller.isUser(request.getName());
             caller.check(view, own ? RequiredPermission.USER : RequiredPermission.ADMIN);
             List<String> roles = view.auth().rolesOf(request.getName());
@@ -237,8 +222,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> call) {
-        replies.linearizable(
-                reads,
+        context.linearizable(
                 call,
                 view -> AuthUserListResponse.newBuilder()
                         .setHeader(headers.at(view.revision()))
@@ -298,7 +282,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> call) {
         Caller caller = Caller.ofCall();
-        replies.linearizable(reads, call, view -> {
+        context.linearizable(call, view -> {
             boolean own = caller.hasRole(view, request.getRole());
             caller.check(view, own ? RequiredPermission.USER : RequiredPermission.ADMIN);
             AuthRoleGetResponse.Builder response =
@@ -310,8 +294,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> call) {
-        replies.linearizable(
-                reads,
+        context.linearizable(
                 call,
                 view -> AuthRoleListResponse.newBuilder()
                         .setHeader(headers.at(view.revision()))
@@ -320,9 +303,9 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     private boolean refused(StreamObserver<?> call, @Nullable EtcdError error, MessageLite request) {
-        EtcdError refusal = error != null ? error : limits.checkSize(request);
+        EtcdError refusal = error != null ? error : context.limits().checkSize(request);
         if (refusal != null) {
-            replies.refuse(call, refusal);
+            call.onError(refusal.exception());
         }
         return refusal != null;
     }
@@ -343,7 +326,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             CompletableFuture<AuthCommand> made, StreamObserver<R> call, Function<ResponseHeader, R> response) {
         Caller caller = Caller.ofCall();
         Audit audit = Audit.ofCall();
-        CompletableFuture<Outcome> outcome = made.thenCompose(command -> caller.propose(proposals, command));
+        CompletableFuture<Outcome> outcome = made.thenCompose(command -> caller.propose(context.proposals(), command));
         replies.write(outcome, call, done -> {
             audit.changed(made.join());
             return response.apply(headers.at(done.revision()));

@@ -1,5 +1,6 @@
 package io.cairn.etcd.auth;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.TokenKey;
@@ -13,7 +14,6 @@ import java.security.Key;
 import java.security.KeyPair;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.LongSupplier;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jwa.AlgorithmFactoryFactory;
 import org.jose4j.jws.JsonWebSignature;
@@ -50,13 +50,12 @@ final class JwtTokens implements Tokens {
     private final ConcurrentMap<String, Claims> verified = new ConcurrentHashMap<>();
     private final JwtOptions options;
     private final JwtKeys keys;
-    private final LongSupplier millis;
+    private final Clock clock;
 
-    /** @param millis the wall clock */
-    JwtTokens(JwtOptions options, LongSupplier millis) throws IOException {
+    JwtTokens(JwtOptions options, Clock clock) throws IOException {
         this.options = options;
         this.keys = JwtKeys.read(options);
-        this.millis = millis;
+        this.clock = clock;
     }
 
     @Override
@@ -68,7 +67,7 @@ final class JwtTokens implements Tokens {
         claims.setClaim(USER, user);
         claims.setClaim(AUTH_REVISION, authRevision);
         claims.setExpirationTime(NumericDate.fromMilliseconds(
-                millis.getAsLong() + options.lifetime().toMillis()));
+                clock.currentTimeMillis() + options.lifetime().toMillis()));
         JsonWebSignature token = new JsonWebSignature();
         token.setAlgorithmHeaderValue(options.method());
         token.setHeader("typ", "JWT");
@@ -87,7 +86,9 @@ final class JwtTokens implements Tokens {
             verified.clear();
         }
         Claims claims = token.length() > TOKEN_MAX_CHARS ? null : verified.computeIfAbsent(token, this::verify);
-        if (claims == null || claims.endMillis() <= millis.getAsLong() || claims.authRevision() < auth.revision()) {
+        if (claims == null
+                || claims.endMillis() <= clock.currentTimeMillis()
+                || claims.authRevision() < auth.revision()) {
             return null;
         }
         // This way a password change also ends open watches and rejects in-flight writes.
@@ -100,7 +101,7 @@ final class JwtTokens implements Tokens {
             return claims(new JwtConsumerBuilder()
                     .setJwsAlgorithmConstraints(ConstraintType.PERMIT, options.method())
                     .setVerificationKey(keys.verifying())
-                    .setEvaluationTime(NumericDate.fromMilliseconds(millis.getAsLong()))
+                    .setEvaluationTime(NumericDate.fromMilliseconds(clock.currentTimeMillis()))
                     .setSkipDefaultAudienceValidation()
                     .build()
                     .processToClaims(token));

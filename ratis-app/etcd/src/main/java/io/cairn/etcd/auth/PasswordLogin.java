@@ -3,6 +3,7 @@ package io.cairn.etcd.auth;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.log.Reads;
 import io.cairn.log.Requester;
 import io.cairn.statemachine.PasswordHash;
@@ -32,10 +33,10 @@ final class PasswordLogin {
     private final Passwords passwords;
     private final Tokens tokens;
 
-    PasswordLogin(PeerInfo peer, Reads reads, Replies replies, Passwords passwords, Tokens tokens) {
-        this.peer = peer;
-        this.reads = reads;
-        this.replies = replies;
+    PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens) {
+        this.peer = context.peer();
+        this.reads = context.reads();
+        this.replies = context.replies();
         this.passwords = passwords;
         this.tokens = tokens;
     }
@@ -54,10 +55,10 @@ final class PasswordLogin {
     CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
         Function<View, Known> question = view -> poll(view, user);
         if (peer.leaderId() != 0) {
-            return check(replies.found(reads, question), requester, user, password);
+            return check(replies.query(reads.linearizable(), question), requester, user, password);
         }
         // Waits briefly for the barrier, in case this is only an election.
-        return check(replies.found(reads.fresh(Duration.ZERO), question), requester, user, password)
+        return check(replies.query(reads.fresh(Duration.ZERO), question), requester, user, password)
                 .exceptionallyCompose(failure -> cause(failure) instanceof Reads.TooStaleException
                         ? checkLocally(question, requester, user, password)
                         : CompletableFuture.failedFuture(failure));
@@ -65,7 +66,11 @@ final class PasswordLogin {
 
     private CompletableFuture<Granted> checkLocally(
             Function<View, Known> question, Requester requester, String user, String password) {
-        return check(replies.foundHere(reads, question), requester, user, password)
+        return check(
+                        replies.query(CompletableFuture.completedFuture(reads.local()), question),
+                        requester,
+                        user,
+                        password)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         isRefusal(failure) ? UNCONFIRMED_REFUSAL.asRuntimeException() : failure));
     }

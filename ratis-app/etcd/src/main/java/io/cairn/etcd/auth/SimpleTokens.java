@@ -1,5 +1,6 @@
 package io.cairn.etcd.auth;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.TokenKey;
@@ -13,7 +14,6 @@ import java.util.Base64;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -45,31 +45,24 @@ public final class SimpleTokens implements Tokens {
 
     private final ConcurrentMap<String, Session> sessions = new ConcurrentHashMap<>();
     private final Duration lifetime;
-    private final LongSupplier millis;
-    private final LongSupplier nanos;
+    private final Clock clock;
     private final AtomicLong sweptNanos;
 
-    /** @param lifetime measured from the last use */
-    public SimpleTokens(Duration lifetime) {
-        this(lifetime, System::currentTimeMillis, System::nanoTime);
-    }
-
     /**
-     * @param millis the wall clock, roughly in sync across peers
-     * @param nanos a monotonic clock
+     * @param lifetime measured from the last use
+     * @param clock its wall time must be roughly in sync across peers
      */
-    SimpleTokens(Duration lifetime, LongSupplier millis, LongSupplier nanos) {
+    public SimpleTokens(Duration lifetime, Clock clock) {
         this.lifetime = lifetime;
-        this.millis = millis;
-        this.nanos = nanos;
-        this.sweptNanos = new AtomicLong(nanos.getAsLong());
+        this.clock = clock;
+        this.sweptNanos = new AtomicLong(clock.nanoTime());
     }
 
     @Override
     public String issue(TokenKey key, String user, PasswordHash password, long authRevision) {
         byte[] name = user.getBytes(StandardCharsets.UTF_8);
         byte[] claims = ByteBuffer.allocate(Long.BYTES + name.length)
-                .putLong(millis.getAsLong())
+                .putLong(clock.currentTimeMillis())
                 .put(name)
                 .array();
         Base64.Encoder text = Base64.getUrlEncoder().withoutPadding();
@@ -78,7 +71,7 @@ public final class SimpleTokens implements Tokens {
 
     @Override
     public @Nullable Principal identify(String token, TokenKey key, AuthView auth) {
-        long now = nanos.getAsLong();
+        long now = clock.nanoTime();
         Session session = sessions.get(token);
         if (session != null && session.key.equals(key)) {
             if (now - session.usedNanos > lifetime.toNanos()) {
@@ -106,7 +99,7 @@ public final class SimpleTokens implements Tokens {
         boolean good = password != null
                 && !password.equals(PasswordHash.NONE)
                 && MessageDigest.isEqual(signature, signature(key, claims, password));
-        long age = millis.getAsLong() - ByteBuffer.wrap(claims).getLong();
+        long age = clock.currentTimeMillis() - ByteBuffer.wrap(claims).getLong();
         // The issuing peer's clock may be ahead.
         return good && Math.abs(age) <= lifetime.toMillis() ? new Principal(user, password.id()) : null;
     }

@@ -1,5 +1,6 @@
 package io.cairn.etcd.auth;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.TokenKey;
@@ -16,8 +17,8 @@ public sealed interface Tokens permits SimpleTokens, JwtTokens {
      */
     static Tokens of(Authentication settings) throws IOException {
         return settings.jwt() == null
-                ? new SimpleTokens(settings.tokenLifetime())
-                : new JwtTokens(settings.jwt(), System::currentTimeMillis);
+                ? new SimpleTokens(settings.tokenLifetime(), Clock.SYSTEM)
+                : new JwtTokens(settings.jwt(), Clock.SYSTEM);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.cairn.etcd.budget;
 
+import io.cairn.log.LogOptions;
 import java.nio.file.Path;
 import java.util.function.LongUnaryOperator;
 
@@ -9,8 +10,10 @@ import java.util.function.LongUnaryOperator;
  * @param limit gives the bytes that spools may have from those that they have now
  */
 public record SpoolDisk(Path directory, LongUnaryOperator limit) {
-    /** All free space of the directory's disk, except for the given bytes. */
-    public static SpoolDisk keepingFree(Path directory, long bytes) {
+    /** The free space of the data directory's disk, short of the level at which the peer would reject writes. */
+    public static SpoolDisk of(LogOptions log) {
+        Path directory = log.dataDir();
+        long bytes = log.disk().refuseBytes() / 2 * 3;
         return new SpoolDisk(directory, used -> Math.max(0, directory.toFile().getUsableSpace() + used - bytes));
     }
 }

@@ -5,9 +5,8 @@ import io.cairn.etcd.lease.LeaseIds;
 import io.cairn.etcd.lease.LeaseTimes;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.watch.WatchPump;
-import io.cairn.log.Proposals;
-import io.cairn.log.Reads;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.command.Command;
@@ -22,6 +21,7 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Logic shared by locks and elections: a key attached to a lease, and waiting until all older keys are deleted. */
@@ -29,38 +29,18 @@ final class Candidacy {
     /** etcd's TTL for the lease granted to callers that supply none. That lease is not kept alive. */
     private static final long OWN_LEASE_SECONDS = 60;
 
-    private final Proposals proposals;
-    private final Reads reads;
+    private static final LeaseIds IDS = new LeaseIds();
+
+    private final ServiceContext context;
     private final LeaseTimes leases;
     private final WatchPump pump;
-    private final Replies replies;
-    private final LeaseIds ids;
-    private final Caller caller;
+    private final Caller caller = Caller.ofCall();
 
-    Candidacy(Proposals proposals, Reads reads, LeaseTimes leases, WatchPump pump, Replies replies) {
-        this(proposals, reads, leases, pump, replies, new LeaseIds(), Caller.NOBODY);
-    }
-
-    private Candidacy(
-            Proposals proposals,
-            Reads reads,
-            LeaseTimes leases,
-            WatchPump pump,
-            Replies replies,
-            LeaseIds ids,
-            Caller caller) {
-        this.proposals = proposals;
-        this.reads = reads;
+    /** Acts on behalf of the current call's caller. */
+    Candidacy(ServiceContext context, LeaseTimes leases, WatchPump pump) {
+        this.context = context;
         this.leases = leases;
         this.pump = pump;
-        this.replies = replies;
-        this.ids = ids;
-        this.caller = caller;
-    }
-
-    /** Returns a copy that acts on behalf of the current caller. */
-    Candidacy ofCaller() {
-        return new Candidacy(proposals, reads, leases, pump, replies, ids, Caller.ofCall());
     }
 
     Caller caller() {
@@ -73,22 +53,22 @@ final class Candidacy {
             return CompletableFuture.completedFuture(asked);
         }
         long ttl = Math.max(OWN_LEASE_SECONDS, leases.minTtlSeconds());
-        return execute(new LeaseGrant(ids.next(), ttl))
+        return execute(new LeaseGrant(IDS.next(), ttl))
                 .thenApply(outcome -> ((Outcome.Granted) outcome).lease().id());
     }
 
     /** Proposes the command; fails with the matching error if it is rejected. */
     CompletableFuture<Outcome> execute(Command command) {
-        return caller.propose(proposals, command).thenApply(Replies::accepted);
+        return caller.propose(context.proposals(), command).thenApply(Replies::accepted);
     }
 
     /** Like {@link #execute}, but goes on if the caller leaves: others wait for the key that the command deletes. */
     CompletableFuture<Outcome> release(Command command) {
-        return caller.detached().propose(proposals, command).thenApply(Replies::accepted);
+        return caller.detached().propose(context.proposals(), command).thenApply(Replies::accepted);
     }
 
     CompletableFuture<Candidates.Found> find(Range range) {
-        return replies.found(reads, view -> {
+        return query(view -> {
             caller.check(view, new RequiredPermission.Execute(range));
             return Candidates.in(view, range);
         });
@@ -130,22 +110,25 @@ final class Candidacy {
      */
     CompletableFuture<Long> turn(
             Candidates candidates, Bytes key, long created, String lapsed, CompletableFuture<Void> gone) {
-        return replies.found(reads, view -> standing(view, candidates, key, created))
-                .thenCompose(now -> {
-                    KeyValue before = now.before();
-                    if (gone.isDone()) {
-                        return CompletableFuture.failedFuture(new CancellationException("the client has gone"));
-                    }
-                    if (!now.there()) {
-                        return CompletableFuture.failedFuture(
-                                Status.UNKNOWN.withDescription(lapsed).asRuntimeException());
-                    }
-                    if (before == null) {
-                        return CompletableFuture.completedFuture(now.revision());
-                    }
-                    return deleted(before.key(), now.revision() + 1, gone)
-                            .thenCompose(again -> turn(candidates, key, created, lapsed, gone));
-                });
+        return query(view -> standing(view, candidates, key, created)).thenCompose(now -> {
+            KeyValue before = now.before();
+            if (gone.isDone()) {
+                return CompletableFuture.failedFuture(new CancellationException("the client has gone"));
+            }
+            if (!now.there()) {
+                return CompletableFuture.failedFuture(
+                        Status.UNKNOWN.withDescription(lapsed).asRuntimeException());
+            }
+            if (before == null) {
+                return CompletableFuture.completedFuture(now.revision());
+            }
+            return deleted(before.key(), now.revision() + 1, gone)
+                    .thenCompose(again -> turn(candidates, key, created, lapsed, gone));
+        });
+    }
+
+    private <T> CompletableFuture<T> query(Function<View, T> query) {
+        return context.replies().query(context.reads().linearizable(), query);
     }
 
     private Standing standing(View view, Candidates candidates, Bytes key, long created) {

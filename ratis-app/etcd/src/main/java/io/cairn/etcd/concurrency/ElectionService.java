@@ -19,12 +19,9 @@ import io.cairn.etcd.kv.KvResponses;
 import io.cairn.etcd.lease.LeaseTimes;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.Headers;
-import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.etcd.rpc.Replies;
-import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.watch.WatchPump;
-import io.cairn.log.Proposals;
-import io.cairn.log.Reads;
 import io.cairn.statemachine.KeyValue;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -34,41 +31,34 @@ import java.util.concurrent.CompletableFuture;
 
 /** etcd's Election service. Handlers run on event loops and never block, however long a client waits to be elected. */
 public final class ElectionService extends ElectionGrpc.ElectionImplBase {
-    private final Elections elections;
+    private final ServiceContext context;
+    private final LeaseTimes leases;
     private final WatchPump pump;
     private final Headers headers;
-    private final RequestLimits limits;
     private final Replies replies;
 
-    public ElectionService(
-            PeerInfo peer,
-            Proposals proposals,
-            Reads reads,
-            LeaseTimes leases,
-            WatchPump pump,
-            RequestLimits limits,
-            Replies replies) {
-        this.elections = new Elections(new Candidacy(proposals, reads, leases, pump, replies));
+    public ElectionService(ServiceContext context, LeaseTimes leases, WatchPump pump) {
+        this.context = context;
+        this.leases = leases;
         this.pump = pump;
-        this.headers = new Headers(peer);
-        this.limits = limits;
-        this.replies = replies;
+        this.headers = new Headers(context.peer());
+        this.replies = context.replies();
     }
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> call) {
-        EtcdError error = limits.checkSize(request);
+        EtcdError error = context.limits().checkSize(request);
         if (error != null) {
-            replies.failUntyped(call, error.exception());
+            replies.fail(new UntypedCall<>(call), error.exception());
             return;
         }
         CompletableFuture<Void> gone = new CompletableFuture<>();
         ((ServerCallStreamObserver<CampaignResponse>) call).setOnCancelHandler(() -> gone.complete(null));
         Bytes name = fromWire(request.getName());
         Bytes value = fromWire(request.getValue());
-        replies.laterUntyped(
-                elections.ofCaller().campaign(name, request.getLease(), value, gone),
-                call,
+        replies.later(
+                elections().campaign(name, request.getLease(), value, gone),
+                new UntypedCall<>(call),
                 elected -> CampaignResponse.newBuilder()
                         .setHeader(headers.at(elected.revision()))
                         .setLeader(LeaderKey.newBuilder()
@@ -84,18 +74,17 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         if (isRefused(request.hasLeader(), request.getLeader(), call)) {
             return;
         }
-        EtcdError error = limits.checkSize(request);
+        EtcdError error = context.limits().checkSize(request);
         if (error != null) {
-            replies.failUntyped(call, error.exception());
+            replies.fail(new UntypedCall<>(call), error.exception());
             return;
         }
         LeaderKey leader = request.getLeader();
-        CompletableFuture<Long> proclaimed = elections
-                .ofCaller()
+        CompletableFuture<Long> proclaimed = elections()
                 .proclaim(fromWire(leader.getKey()), leader.getLease(), leader.getRev(), fromWire(request.getValue()));
-        replies.laterUntyped(
+        replies.later(
                 proclaimed,
-                call,
+                new UntypedCall<>(call),
                 revision -> ProclaimResponse.newBuilder()
                         .setHeader(headers.at(revision))
                         .build());
@@ -108,9 +97,9 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         }
         LeaderKey leader = request.getLeader();
         Candidate candidate = new Candidate(fromWire(leader.getKey()), leader.getLease(), leader.getRev());
-        replies.laterUntyped(
-                elections.ofCaller().resign(candidate),
-                call,
+        replies.later(
+                elections().resign(candidate),
+                new UntypedCall<>(call),
                 revision -> ResignResponse.newBuilder()
                         .setHeader(headers.at(revision))
                         .build());
@@ -118,11 +107,16 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     private boolean isRefused(boolean named, LeaderKey leader, StreamObserver<?> call) {
         if (!named) {
-            replies.failUntyped(call, unknown("\"leader\" field must be provided"));
+            replies.fail(new UntypedCall<>(call), unknown("\"leader\" field must be provided"));
         } else if (leader.getKey().isEmpty()) {
-            replies.failUntyped(call, EtcdError.EMPTY_KEY.exception());
+            replies.fail(new UntypedCall<>(call), EtcdError.EMPTY_KEY.exception());
         }
         return !named || leader.getKey().isEmpty();
+    }
+
+    /** The elections as the current call's caller sees them. */
+    private Elections elections() {
+        return new Elections(new Candidacy(context, leases, pump));
     }
 
     private static StatusRuntimeException unknown(String text) {
@@ -131,7 +125,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> call) {
-        replies.laterUntyped(elections.ofCaller().leader(fromWire(request.getName())), call, found -> {
+        replies.later(elections().leader(fromWire(request.getName())), new UntypedCall<>(call), found -> {
             KeyValue leader = found.kv();
             if (leader == null) {
                 throw unknown("election: no leader");
@@ -152,7 +146,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         Bytes name = fromWire(request.getName());
         new Observation(
                         (ServerCallStreamObserver<LeaderResponse>) call,
-                        elections.ofCaller(),
+                        elections(),
                         name,
                         pump,
                         this::response,

@@ -26,11 +26,6 @@ final class Elections {
         this.candidacy = candidacy;
     }
 
-    /** See {@link Candidacy#ofCaller}. */
-    Elections ofCaller() {
-        return new Elections(candidacy.ofCaller());
-    }
-
     Caller caller() {
         return candidacy.caller();
     }

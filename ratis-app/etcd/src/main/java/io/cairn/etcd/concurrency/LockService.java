@@ -12,12 +12,9 @@ import io.cairn.common.Bytes;
 import io.cairn.etcd.lease.LeaseTimes;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.Headers;
-import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.etcd.rpc.Replies;
-import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.watch.WatchPump;
-import io.cairn.log.Proposals;
-import io.cairn.log.Reads;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.command.Operation.DeleteRange;
@@ -35,23 +32,18 @@ import java.util.concurrent.CompletableFuture;
 public final class LockService extends LockGrpc.LockImplBase {
     private static final String EXPIRED = "mutex: session is expired";
 
-    private final Candidacy candidacy;
+    private final ServiceContext context;
+    private final LeaseTimes leases;
+    private final WatchPump pump;
     private final Headers headers;
-    private final RequestLimits limits;
     private final Replies replies;
 
-    public LockService(
-            PeerInfo peer,
-            Proposals proposals,
-            Reads reads,
-            LeaseTimes leases,
-            WatchPump pump,
-            RequestLimits limits,
-            Replies replies) {
-        this.candidacy = new Candidacy(proposals, reads, leases, pump, replies);
-        this.headers = new Headers(peer);
-        this.limits = limits;
-        this.replies = replies;
+    public LockService(ServiceContext context, LeaseTimes leases, WatchPump pump) {
+        this.context = context;
+        this.leases = leases;
+        this.pump = pump;
+        this.headers = new Headers(context.peer());
+        this.replies = context.replies();
     }
 
     /** @param revision at which the lock was acquired */
@@ -59,20 +51,20 @@ public final class LockService extends LockGrpc.LockImplBase {
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> call) {
-        EtcdError error = limits.checkSize(request);
+        EtcdError error = context.limits().checkSize(request);
         if (error != null) {
-            replies.failUntyped(call, error.exception());
+            replies.fail(new UntypedCall<>(call), error.exception());
             return;
         }
         CompletableFuture<Void> gone = new CompletableFuture<>();
         ((ServerCallStreamObserver<LockResponse>) call).setOnCancelHandler(() -> gone.complete(null));
         Candidates candidates = Candidates.of(fromWire(request.getName()));
-        Candidacy own = candidacy.ofCaller();
+        Candidacy own = new Candidacy(context, leases, pump);
         CompletableFuture<Locked> locked =
                 own.lease(request.getLease()).thenCompose(lease -> lock(own, candidates, lease, gone));
-        replies.laterUntyped(
+        replies.later(
                 locked,
-                call,
+                new UntypedCall<>(call),
                 held -> LockResponse.newBuilder()
                         .setHeader(headers.at(held.revision()))
                         .setKey(toWire(held.key()))
@@ -112,13 +104,13 @@ public final class LockService extends LockGrpc.LockImplBase {
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> call) {
         if (request.getKey().isEmpty()) {
-            replies.failUntyped(call, EtcdError.EMPTY_KEY.exception());
+            replies.fail(new UntypedCall<>(call), EtcdError.EMPTY_KEY.exception());
             return;
         }
         DeleteRange delete = new DeleteRange(KeyRange.single(fromWire(request.getKey())), false);
-        replies.laterUntyped(
-                candidacy.ofCaller().release(delete),
-                call,
+        replies.later(
+                new Candidacy(context, leases, pump).release(delete),
+                new UntypedCall<>(call),
                 outcome -> UnlockResponse.newBuilder()
                         .setHeader(headers.at(outcome.revision()))
                         .build());

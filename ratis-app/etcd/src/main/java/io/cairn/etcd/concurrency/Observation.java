@@ -8,6 +8,7 @@ import io.cairn.statemachine.Event;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class Observation {
     private final WatchPump pump;
     private final Encoder encoder;
     private final Replies replies;
+    private final Executor replier;
     private final AtomicReference<KeyWatch.@Nullable Open> watch = new AtomicReference<>();
     private volatile boolean ended;
 
@@ -45,6 +47,7 @@ final class Observation {
         this.pump = pump;
         this.encoder = encoder;
         this.replies = replies;
+        this.replier = replies.replier();
     }
 
     void begin() {
@@ -109,7 +112,7 @@ final class Observation {
 
     private void send(long revision, KeyValue leader) {
         LeaderResponse response = encoder.response(revision, leader);
-        replies.onReplyThread(() -> {
+        replier.execute(() -> {
             if (!ended) {
                 call.onNext(response);
             }
@@ -117,7 +120,7 @@ final class Observation {
     }
 
     private void fail(Throwable failure) {
-        replies.onReplyThread(() -> replies.failUntyped(call, failure));
+        replier.execute(() -> replies.fail(new UntypedCall<>(call), failure));
     }
 
     private void end() {

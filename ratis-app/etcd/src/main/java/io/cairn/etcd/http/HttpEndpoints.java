@@ -2,10 +2,12 @@ package io.cairn.etcd.http;
 
 import com.google.gson.JsonObject;
 import io.cairn.api.admin.Role;
+import io.cairn.common.Version;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.etcd.budget.PortBudgets;
 import io.cairn.etcd.metrics.MetricsPage;
 import io.cairn.etcd.metrics.PrometheusText;
+import io.cairn.etcd.rpc.EtcdVersion;
 import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.log.Reads;
 import io.netty.channel.ChannelPipeline;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,50 +41,34 @@ public final class HttpEndpoints {
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
 
-    private final Map<String, Page> pages;
+    private final Map<String, Page> pages = new HashMap<>();
 
     /** Non-blocking handlers, by path. */
     private final Map<String, HttpHandler> prompt = new HashMap<>(BrowserFile.all());
 
     private final ThreadPoolExecutor threads = threads();
     private final HttpServer server;
-    private volatile HttpHandler clientPort = HttpEndpoints::notFound;
-
-    private HttpEndpoints(InetSocketAddress address, PortBudgets budgets, Map<String, Page> pages, HttpHandler cluster)
-            throws IOException {
-        this.pages = pages;
-        prompt.put("/cluster", cluster);
-        server = new HttpServer(address, this::handle, budgets, 0);
-    }
-
-    /** @param etcd the etcd server version, followed by the cluster, storage and Cairn versions */
-    public record Versions(String etcd, String cluster, String storage, String cairn) {}
 
     /**
-     * Listens and serves.
+     * Serves nothing until it {@linkplain #listen listens}.
      *
      * @param budgets of the metrics port
      * @param status this peer's status, as JSON
-     * @param cluster the status of all peers, as JSON; called once a second while it is being requested, and never
-     *     blocks
-     * @throws IOException when the address cannot be bound
+     * @param cluster the status of all peers, as JSON; called once a second while it is being requested, and never blocks
      */
-    public static HttpEndpoints start(
-            InetSocketAddress address,
+    public HttpEndpoints(
             PortBudgets budgets,
             PeerInfo peer,
             Reads reads,
             MetricsPage metrics,
-            Versions versions,
             Supplier<String> status,
-            Supplier<CompletableFuture<String>> cluster)
-            throws IOException {
-        Map<String, Page> pages = new HashMap<>();
+            Supplier<CompletableFuture<String>> cluster) {
         probes(peer, new Health(peer, reads)).forEach((path, source) -> pages.put(path, new Page(source)));
-        pages.put("/version", new Page(request -> new Page.Answer(OK, Page.JSON, json(versions))));
+        pages.put("/version", new Page(request -> new Page.Answer(OK, Page.JSON, versions())));
         pages.put("/status", new Page(request -> new Page.Answer(OK, Page.JSON, status.get())));
         pages.put("/metrics", new Page(request -> new Page.Answer(OK, PrometheusText.CONTENT_TYPE, metrics.text())));
-        return new HttpEndpoints(address, budgets, pages, new SharedPage(cluster));
+        prompt.put("/cluster", new SharedPage(cluster));
+        server = new HttpServer(this::handle, budgets, 0);
     }
 
     private static Map<String, Page.Source> probes(PeerInfo peer, Health health) {
@@ -96,7 +83,7 @@ public final class HttpEndpoints {
     }
 
     /**
-     * Listens on an additional address.
+     * May be called for several addresses.
      *
      * @throws IOException when it cannot be bound
      */
@@ -105,18 +92,14 @@ public final class HttpEndpoints {
     }
 
     /**
-     * Sets how requests on the client port are served. Call it before that port opens.
+     * Returns what serves a connection of the client port. Call that on the connection's event loop, before the first request is read.
      *
      * @param api serves /v3/ and /v3beta/; null if the JSON API is disabled
      */
-    public void serveClientPort(@Nullable HttpHandler api, BrowserGuard guard) {
-        clientPort = exchange ->
+    public Consumer<ChannelPipeline> forClientPort(@Nullable HttpHandler api, BrowserGuard guard, int bodyBytesMax) {
+        HttpHandler handler = exchange ->
                 guard.handle(exchange, api != null && exchange.request().isApiCall() ? api : this::handle);
-    }
-
-    /** Serves a connection of the client port. Call it on its event loop, before the first request is read. */
-    public void serve(ChannelPipeline connection, int bodyBytesMax) {
-        server.serve(connection, exchange -> clientPort.handle(exchange), bodyBytesMax);
+        return connection -> server.serve(connection, handler, bodyBytesMax);
     }
 
     /** The bound address, with the actual port if 0 was requested. */
@@ -168,12 +151,12 @@ public final class HttpEndpoints {
         return checks;
     }
 
-    private static String json(Versions versions) {
+    private static String versions() {
         JsonObject body = new JsonObject();
-        body.addProperty("etcdserver", versions.etcd());
-        body.addProperty("etcdcluster", versions.cluster());
-        body.addProperty("storage", versions.storage());
-        body.addProperty("cairn", versions.cairn());
+        body.addProperty("etcdserver", EtcdVersion.SERVER);
+        body.addProperty("etcdcluster", EtcdVersion.CLUSTER);
+        body.addProperty("storage", EtcdVersion.STORAGE);
+        body.addProperty("cairn", Version.current());
         return body + "\n";
     }
 

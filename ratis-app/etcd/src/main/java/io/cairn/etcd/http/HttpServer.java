@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** An HTTP/1 server for its own port, bound on construction, and for connections handed over by another port. */
+/** An HTTP/1 server for its own port and for connections handed over by another port. */
 final class HttpServer {
     /** Tokens may be long; the client port has the same limit for gRPC. */
     private static final int HEADERS_MAX_BYTES = 64 << 10;
@@ -47,15 +47,11 @@ final class HttpServer {
     private final ServerBootstrap bootstrap;
 
     /**
-     * Starts listening.
-     *
      * @param handler handles requests on this port
      * @param budgets of this port
      * @param bodyBytesMax the longest request body on this port
-     * @throws IOException when the address cannot be bound
-     */
-    HttpServer(InetSocketAddress address, HttpHandler handler, PortBudgets budgets, int bodyBytesMax)
-            throws IOException {
+     * */
+    HttpServer(HttpHandler handler, PortBudgets budgets, int bodyBytesMax) {
         bootstrap = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
@@ -66,15 +62,9 @@ final class HttpServer {
                         serve(connection.pipeline(), handler, bodyBytesMax);
                     }
                 });
-        try {
-            listen(address);
-        } catch (IOException e) {
-            loop.shutdownGracefully();
-            throw e;
-        }
     }
 
-    /** Listens on an additional address. */
+    /** May be called for several addresses. */
     void listen(InetSocketAddress address) throws IOException {
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {

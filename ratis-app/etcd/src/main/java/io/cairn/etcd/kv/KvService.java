@@ -17,12 +17,9 @@ import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.MaxStaleness;
-import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.etcd.rpc.Replies;
-import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.space.PhysicalCompaction;
-import io.cairn.log.Proposals;
-import io.cairn.log.Reads;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.Compact;
@@ -38,7 +35,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** etcd's KV service. Handlers run on event loops and never block. */
@@ -46,46 +42,31 @@ public final class KvService extends KVGrpc.KVImplBase {
     /** Deleting the rows of a huge compaction takes minutes; a client that waits longer has its own deadline. */
     private static final long PHYSICAL_WAIT_MINUTES = 10;
 
-    private final Proposals proposals;
-    private final Reads reads;
+    private final ServiceContext context;
     private final PhysicalCompaction compaction;
-    private final BooleanSupplier learner;
-    private final RequestLimits limits;
+
     private final KvCounts counts;
     private final Headers headers;
     private final KvResponses responses;
     private final Replies replies;
 
-    /**
-     * @param learner true while this peer is a listener: it then serves only serializable reads
-     * @param counts counts reads; commands are counted where they are applied
-     */
-    public KvService(
-            PeerInfo peer,
-            Proposals proposals,
-            Reads reads,
-            PhysicalCompaction compaction,
-            BooleanSupplier learner,
-            RequestLimits limits,
-            KvCounts counts,
-            Replies replies) {
-        this.proposals = proposals;
-        this.reads = reads;
+    /** @param counts counts reads; commands are counted where they are applied */
+    public KvService(ServiceContext context, PhysicalCompaction compaction, KvCounts counts) {
+        this.context = context;
         this.compaction = compaction;
-        this.learner = learner;
-        this.limits = limits;
         this.counts = counts;
-        this.headers = new Headers(peer);
+        this.headers = new Headers(context.peer());
         this.responses = new KvResponses(headers);
-        this.replies = replies;
+        this.replies = context.replies();
     }
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> call) {
-        EtcdError error =
-                learner.getAsBoolean() && !request.getSerializable() ? EtcdError.LEARNER : KvValidation.check(request);
+        EtcdError error = context.peer().isLearner() && !request.getSerializable()
+                ? EtcdError.LEARNER
+                : KvValidation.check(request);
         if (error != null) {
-            replies.refuse(call, error);
+            call.onError(error.exception());
             return;
         }
         Range range = KvRequests.range(request);
@@ -98,9 +79,9 @@ public final class KvService extends KVGrpc.KVImplBase {
                 counts.add(new RangeEncoder(view, attempt, headers).range(range, out));
             });
         } else if (request.getSerializable()) {
-            replies.localLookup(reads, call, response);
+            replies.respond(context.reads().local(), call, response);
         } else {
-            replies.lookup(reads, call, response);
+            replies.respond(context.reads().linearizable(), replies.replier(), call, response);
         }
     }
 
@@ -120,8 +101,9 @@ public final class KvService extends KVGrpc.KVImplBase {
         Range range = KvRequests.range(request);
         Caller caller = Caller.ofCall();
         if (request.getCountOnly()) {
-            replies.view(
+            replies.respond(
                     view(request.getSerializable()),
+                    replies.reader(),
                     call,
                     view -> RangeStreamResponse.newBuilder()
                             .setRangeResponse(range(caller, range, view))
@@ -129,19 +111,19 @@ public final class KvService extends KVGrpc.KVImplBase {
             return;
         }
         ServerCallStreamObserver<RangeStreamResponse> observer = (ServerCallStreamObserver<RangeStreamResponse>) call;
-        RangeStream stream = new RangeStream(reads, caller, replies, headers, range, observer);
+        RangeStream stream = new RangeStream(context, caller, headers, range, observer);
         observer.setOnReadyHandler(stream::ready);
-        replies.withView(reads, request.getSerializable(), call, stream::begin);
+        stream.begin(view(request.getSerializable()));
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> call) {
         EtcdError error = KvValidation.check(request);
         if (error == null) {
-            error = limits.checkSize(request);
+            error = context.limits().checkSize(request);
         }
         if (error != null) {
-            replies.refuse(call, error);
+            call.onError(error.exception());
             return;
         }
         write(KvRequests.put(request), call, responses::put);
@@ -151,10 +133,10 @@ public final class KvService extends KVGrpc.KVImplBase {
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
         EtcdError error = KvValidation.check(request);
         if (error == null) {
-            error = limits.checkSize(request);
+            error = context.limits().checkSize(request);
         }
         if (error != null) {
-            replies.refuse(call, error);
+            call.onError(error.exception());
             return;
         }
         write(KvRequests.deleteRange(request), call, responses::deleteRange);
@@ -163,12 +145,12 @@ public final class KvService extends KVGrpc.KVImplBase {
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
         boolean readOnly = TxnValidation.isReadOnly(request);
-        EtcdError error = TxnValidation.check(request, limits.txnOps());
+        EtcdError error = TxnValidation.check(request, context.limits().txnOps());
         if (error == null && !readOnly) {
-            error = limits.checkSize(request);
+            error = context.limits().checkSize(request);
         }
         if (error != null) {
-            replies.refuse(call, error);
+            call.onError(error.exception());
             return;
         }
         Txn txn = KvRequests.txn(request);
@@ -187,7 +169,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> call) {
         Caller caller = Caller.ofCall();
-        CompletableFuture<Outcome> outcome = caller.propose(proposals, new Compact(request.getRevision()));
+        CompletableFuture<Outcome> outcome = caller.propose(context.proposals(), new Compact(request.getRevision()));
         if (request.getPhysical()) {
             outcome = outcome.thenCompose(applied -> afterDeletion(caller, request.getRevision(), applied));
         }
@@ -213,8 +195,8 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     private <R> void write(Command command, StreamObserver<R> call, Function<Outcome, R> response) {
         Caller caller = Caller.ofCall();
-        CompletableFuture<Outcome> outcome = caller.propose(proposals, command);
-        if (reads.tokenKey() != null) {
+        CompletableFuture<Outcome> outcome = caller.propose(context.proposals(), command);
+        if (context.reads().tokenKey() != null) {
             outcome = outcome.exceptionally(failure -> {
                 throw failed(caller, command, failure);
             });
@@ -226,7 +208,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     private RuntimeException failed(Caller caller, Command command, Throwable failure) {
         if (failure instanceof UnavailableException unavailable
                 && unavailable.reason() == UnavailableException.Reason.NO_SPACE) {
-            try (View view = reads.local()) {
+            try (View view = context.reads().local()) {
                 caller.check(view, RequiredPermission.of(command));
             }
         }
@@ -236,8 +218,10 @@ public final class KvService extends KVGrpc.KVImplBase {
     private CompletableFuture<View> view(boolean serializable) {
         Duration atMost = MaxStaleness.ofCall();
         if (!serializable) {
-            return reads.linearizable();
+            return context.reads().linearizable();
         }
-        return atMost != null ? reads.fresh(atMost) : CompletableFuture.completedFuture(reads.local());
+        return atMost != null
+                ? context.reads().fresh(atMost)
+                : CompletableFuture.completedFuture(context.reads().local());
     }
 }

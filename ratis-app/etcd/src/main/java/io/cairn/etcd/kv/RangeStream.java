@@ -6,6 +6,8 @@ import io.cairn.api.etcd.RangeStreamResponse;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
+import io.cairn.etcd.rpc.Workers.Lane;
 import io.cairn.log.Reads;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
@@ -16,6 +18,7 @@ import io.cairn.statemachine.store.View;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -48,15 +51,14 @@ final class RangeStream {
     private int keys = FIRST_KEYS;
 
     RangeStream(
-            Reads reads,
+            ServiceContext context,
             Caller caller,
-            Replies replies,
             Headers headers,
             Range range,
             ServerCallStreamObserver<RangeStreamResponse> call) {
-        this.reads = reads;
+        this.reads = context.reads();
         this.caller = caller;
-        this.replies = replies;
+        this.replies = context.replies();
         this.headers = headers;
         this.range = range;
         this.rest = range.range();
@@ -79,17 +81,25 @@ final class RangeStream {
     }
 
     /** Fixes the revision; the chunks are read from other views. */
-    void begin(View view) {
-        headerRevision = view.revision();
-        at = range.revision() <= 0 ? headerRevision : range.revision();
-        open = true;
-        ready();
+    void begin(CompletableFuture<View> source) {
+        source.whenComplete((view, error) -> {
+            if (error != null) {
+                replies.fail(call, error);
+                return;
+            }
+            try (view) {
+                headerRevision = view.revision();
+            }
+            at = range.revision() <= 0 ? headerRevision : range.revision();
+            open = true;
+            ready();
+        });
     }
 
     /** Signals that the client can accept more. Thread-safe; never blocks. */
     void ready() {
         if (open && running.compareAndSet(false, true)) {
-            replies.work(caller.client(), call, this::step);
+            replies.execute(replies.lane(Lane.LARGE, caller.client()), call, this::step);
         }
     }
 

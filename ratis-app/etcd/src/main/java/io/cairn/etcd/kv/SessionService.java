@@ -10,9 +10,10 @@ import io.cairn.api.etcd.TxnResponse;
 import io.cairn.api.session.OpenSessionRequest;
 import io.cairn.api.session.OpenSessionResponse;
 import io.cairn.api.session.SessionGrpc;
+import io.cairn.etcd.metrics.KvCounts;
 import io.cairn.etcd.rpc.Caller;
-import io.cairn.etcd.rpc.Replies;
-import io.cairn.log.Proposals;
+import io.cairn.etcd.rpc.ServiceContext;
+import io.cairn.etcd.space.PhysicalCompaction;
 import io.cairn.log.Requester;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.OpenSession;
@@ -34,7 +35,6 @@ import io.grpc.stub.StreamObserver;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -46,19 +46,17 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
     private static final Status APPLIED =
             Status.ALREADY_EXISTS.withDescription("cairn: the write was applied, but its answer was lost");
 
-    private final Proposals proposals;
+    private final ServiceContext context;
     private final SessionSupport support;
     private final KvService keys;
-    private final Replies replies;
+
     private final SecureRandom random = new SecureRandom();
 
-    /** @param keys creates a KV service on top of the given proposals */
     public SessionService(
-            Proposals proposals, SessionSupport support, Function<Proposals, KvService> keys, Replies replies) {
-        this.proposals = proposals;
+            ServiceContext context, SessionSupport support, PhysicalCompaction compaction, KvCounts counts) {
+        this.context = context;
         this.support = support;
-        this.replies = replies;
-        this.keys = keys.apply(this::proposeOnce);
+        this.keys = new KvService(context.withProposals(this::proposeOnce), compaction, counts);
     }
 
     /** Maps a full method name of this service to its etcd equivalent; returns other names unchanged. */
@@ -78,12 +76,13 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
         Caller caller = Caller.ofCall();
         long nonce = random.nextLong();
         CompletableFuture<Outcome> opened = caller.propose(this::proposeIfSupported, new OpenSession(nonce));
-        replies.write(
-                opened,
-                call,
-                outcome -> OpenSessionResponse.newBuilder()
-                        .setSession(RequestIds.session(((Outcome.SessionOpened) outcome).slot(), nonce))
-                        .build());
+        context.replies()
+                .write(
+                        opened,
+                        call,
+                        outcome -> OpenSessionResponse.newBuilder()
+                                .setSession(RequestIds.session(((Outcome.SessionOpened) outcome).slot(), nonce))
+                                .build());
     }
 
     @Override
@@ -113,7 +112,7 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
     private CompletableFuture<Outcome> proposeIfSupported(Command command, Requester requester) {
         return support.confirm()
                 .thenCompose(confirmed -> confirmed
-                        ? proposals.propose(command, requester)
+                        ? context.proposals().propose(command, requester)
                         : CompletableFuture.failedFuture(NOT_YET.asRuntimeException()));
     }
 

@@ -6,6 +6,7 @@ import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.log.Reads;
 import io.cairn.statemachine.command.RequiredPermission;
 import io.cairn.statemachine.store.View;
@@ -38,28 +39,24 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     private KeepAliveStream(
             ServerCallStreamObserver<LeaseKeepAliveResponse> call,
+            ServiceContext context,
             LeaseTimes leases,
-            Reads reads,
-            Headers headers,
-            Replies replies,
             RenewalWindow window) {
         this.call = call;
         this.leases = leases;
-        this.reads = reads;
-        this.headers = headers;
-        this.replies = replies;
+        this.reads = context.reads();
+        this.headers = new Headers(context.peer());
+        this.replies = context.replies();
         this.window = window;
         this.replier = replies.replier();
     }
 
     static KeepAliveStream begin(
             ServerCallStreamObserver<LeaseKeepAliveResponse> call,
+            ServiceContext context,
             LeaseTimes leases,
-            Reads reads,
-            Headers headers,
-            Replies replies,
             RenewalWindow window) {
-        KeepAliveStream stream = new KeepAliveStream(call, leases, reads, headers, replies, window);
+        KeepAliveStream stream = new KeepAliveStream(call, context, leases, window);
         call.disableAutoRequest();
         call.setOnReadyHandler(stream::answerSoon);
         call.setOnCancelHandler(stream::close);
@@ -94,7 +91,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             return leases.renew(lease, caller.client());
         }
         // Checks every key attached to the lease, so it must not run on the event loop.
-        return replies.foundHere(reads, view -> {
+        return replies.query(CompletableFuture.completedFuture(reads.local()), view -> {
                     caller.check(view, new RequiredPermission.WriteLease(lease));
                     return lease;
                 })

@@ -1,9 +1,11 @@
 package io.cairn.etcd.lease;
 
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.ClientId;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.propose.FairQueue;
 import io.cairn.log.proto.LeaseRequest;
 import io.cairn.log.proto.LeaseResponse;
@@ -15,10 +17,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,18 +46,31 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
     private final AtomicInteger count = new AtomicInteger();
 
     private final AtomicBoolean running = new AtomicBoolean();
-    private final ScheduledExecutorService thread;
+    private final Clock clock;
+    private final Scheduler scheduler;
+
+    /** Requests that wait for their retry. */
+    private final Queue<Collection<Question>> delayed = new ConcurrentLinkedQueue<>();
+
     private volatile boolean closed;
 
     /** @param minTtl the minimum TTL granted; rounded up to seconds */
-    public LeaseRouter(long self, LogState log, AppliedIndex applied, Lessor keeper, PeerCalls calls, Duration minTtl) {
-        this.self = self;
+    LeaseRouter(
+            PeerNetwork network,
+            LogState log,
+            AppliedIndex applied,
+            Lessor keeper,
+            Duration minTtl,
+            Clock clock,
+            Scheduler scheduler) {
+        this.self = network.ownId();
         this.log = log;
         this.applied = applied;
         this.keeper = keeper;
-        this.calls = calls;
+        this.calls = network.calls();
         this.minTtlSeconds = Math.max(1, minTtl.plusSeconds(1).minusNanos(1).toSeconds());
-        this.thread = DaemonThreads.scheduler("lease-calls");
+        this.clock = clock;
+        this.scheduler = scheduler;
     }
 
     @Override
@@ -76,8 +92,8 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
         return answer;
     }
 
-    private static long deadline() {
-        return System.nanoTime() + LeaseLimits.REQUEST_TIMEOUT.toNanos();
+    private long deadline() {
+        return clock.nanoTime() + LeaseLimits.REQUEST_TIMEOUT.toNanos();
     }
 
     private void ask(Question question) {
@@ -90,6 +106,10 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
         if (refused != null) {
             refused.fail(UnavailableException.Reason.TOO_MANY_REQUESTS);
         }
+        dispatch();
+    }
+
+    private void dispatch() {
         if (closed) {
             failAll();
         } else {
@@ -193,7 +213,7 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
     private void reach(Question.Left asked, long index, OptionalLong seconds) {
         CompletableFuture<Void> reached = applied.reach(index);
         if (!reached.isDone()) {
-            long timeout = Math.max(1, asked.deadlineNanos() - System.nanoTime());
+            long timeout = Math.max(1, asked.deadlineNanos() - clock.nanoTime());
             asked.answer().orTimeout(timeout, TimeUnit.NANOSECONDS);
         }
         reached.thenRun(() -> asked.answer().complete(seconds));
@@ -204,43 +224,44 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
         if (joined.isEmpty()) {
             return;
         }
-        long pause = LeaseLimits.ASK_AGAIN_AFTER.toMillis();
-        try {
-            thread.schedule(() -> requeue(joined), pause, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException stopped) {
-            joined.forEach(question -> question.fail(UnavailableException.Reason.STOPPED));
+        delayed.add(joined);
+        scheduler.schedule(LeaseLimits.ASK_AGAIN_AFTER, this::requeueOldest);
+        if (closed) {
+            failAll();
         }
     }
 
-    private void requeue(Collection<Question> joined) {
-        long now = System.nanoTime();
+    private void requeueOldest() {
+        Collection<Question> joined = Objects.requireNonNullElse(delayed.poll(), List.of());
+        long now = clock.nanoTime();
         for (Question question : joined) {
-            if (closed || question.expired(now)) {
+            if (question.expired(now)) {
                 question.fail(
-                        closed
-                                ? UnavailableException.Reason.STOPPED
-                                : log.leader() == 0
-                                        ? UnavailableException.Reason.NO_LEADER
-                                        : UnavailableException.Reason.TIMED_OUT);
+                        log.leader() == 0
+                                ? UnavailableException.Reason.NO_LEADER
+                                : UnavailableException.Reason.TIMED_OUT);
             } else {
                 enqueue(question);
             }
         }
-        runNext();
+        dispatch();
     }
 
     private void failAll() {
+        for (Collection<Question> joined = delayed.poll(); joined != null; joined = delayed.poll()) {
+            joined.forEach(this::enqueue);
+        }
         Question next;
         while ((next = poll()) != null) {
             next.fail(UnavailableException.Reason.STOPPED);
         }
     }
 
-    /** Fails queued requests. In-flight ones fail when their retry delay or call ends. */
+    /** Fails queued requests. Those in a call fail if the call does. */
     @Override
     public void close() {
         closed = true;
-        thread.shutdown();
+        scheduler.close();
         failAll();
     }
 

@@ -16,11 +16,9 @@ import io.cairn.etcd.budget.Budget;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.Headers;
-import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.rpc.WireBytes;
-import io.cairn.log.Proposals;
-import io.cairn.log.Reads;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
@@ -39,8 +37,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     private static final long NO_SUCH_LEASE = -1;
 
-    private final Proposals proposals;
-    private final Reads reads;
+    private final ServiceContext context;
     private final LeaseTimes leases;
     private final LeaseIds ids = new LeaseIds();
     private final Budget renewals;
@@ -48,25 +45,23 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final Replies replies;
 
     /** @param renewals for the renewals that streams have under way */
-    public LeaseService(
-            PeerInfo peer, Proposals proposals, Reads reads, LeaseTimes leases, Budget renewals, Replies replies) {
-        this.renewals = renewals;
-        this.proposals = proposals;
-        this.reads = reads;
+    public LeaseService(ServiceContext context, LeaseTimes leases, Budget renewals) {
+        this.context = context;
         this.leases = leases;
-        this.headers = new Headers(peer);
-        this.replies = replies;
+        this.renewals = renewals;
+        this.headers = new Headers(context.peer());
+        this.replies = context.replies();
     }
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> call) {
         if (request.getTTL() > TTL_MAX) {
-            replies.refuse(call, EtcdError.LEASE_TTL_TOO_LARGE);
+            call.onError(EtcdError.LEASE_TTL_TOO_LARGE.exception());
             return;
         }
         long id = request.getID() == 0 ? ids.next() : request.getID();
         long ttl = Math.max(leases.minTtlSeconds(), request.getTTL());
-        replies.write(Caller.ofCall().propose(proposals, new LeaseGrant(id, ttl)), call, outcome -> {
+        replies.write(Caller.ofCall().propose(context.proposals(), new LeaseGrant(id, ttl)), call, outcome -> {
             Outcome.Granted granted = (Outcome.Granted) outcome;
             return LeaseGrantResponse.newBuilder()
                     .setHeader(headers.at(granted.revision()))
@@ -88,7 +83,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     }
 
     private CompletableFuture<Outcome> revoke(Caller caller, long id) {
-        return caller.propose(proposals, new LeaseRevoke(id))
+        return caller.propose(context.proposals(), new LeaseRevoke(id))
                 .thenCompose(outcome -> outcome instanceof Outcome.Revoking
                         ? revoke(caller, id).thenApply(last -> isGone(last) ? outcome : last)
                         : CompletableFuture.completedFuture(outcome));
@@ -102,19 +97,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> call) {
         return KeepAliveStream.begin(
-                (ServerCallStreamObserver<LeaseKeepAliveResponse>) call,
-                leases,
-                reads,
-                headers,
-                replies,
-                new RenewalWindow(renewals));
+                (ServerCallStreamObserver<LeaseKeepAliveResponse>) call, context, leases, new RenewalWindow(renewals));
     }
 
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> call) {
         Caller caller = Caller.ofCall();
         CompletableFuture<OptionalLong> left = leases.secondsLeft(request.getID(), caller.client());
-        replies.encode(left.thenApply(known -> reads.local()), call, (view, attempt, out) -> {
+        replies.encode(left.thenApply(known -> context.reads().local()), call, (view, attempt, out) -> {
             if (request.getKeys()) {
                 caller.check(view, new RequiredPermission.ReadLease(request.getID()));
             }
@@ -145,7 +135,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> call) {
         Caller caller = Caller.ofCall();
-        replies.encode(CompletableFuture.completedFuture(reads.local()), call, (view, attempt, out) -> {
+        replies.encode(CompletableFuture.completedFuture(context.reads().local()), call, (view, attempt, out) -> {
             out.add(LeaseLeasesResponse.HEADER_FIELD_NUMBER, headers.at(view.revision()));
             view.leases(lease -> {
                 attempt.count(Long.BYTES);

@@ -1,5 +1,6 @@
 package io.cairn.etcd.lease;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.Wakeup;
 import io.cairn.log.FailStop;
@@ -20,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,14 +50,19 @@ public final class Lessor implements AutoCloseable {
         void ask(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> answers);
     }
 
+    /**
+     * What the lessor needs to know about this peer's leadership.
+     *
+     * @param termBefore maps a term in which this peer leads to the latest earlier term with a log entry, or 0 if not known yet. Any leader in between never led a majority, and renewed nothing
+     */
+    record Leadership(LogState log, Barrier barrier, LongUnaryOperator termBefore, Predecessor predecessor) {}
+
     /** @param index the log index of the state that was queried */
     record Answer(long index, List<LeaseSchedule.Left> left) {}
 
     private final LogState log;
     private final Supplier<View> views;
-    private final Barrier barrier;
-    private final LongUnaryOperator termBefore;
-    private final Predecessor predecessor;
+    private final Leadership leadership;
     private final Proposals proposals;
     private final FailStop failStop;
     private final long extensionMillis;
@@ -73,51 +78,24 @@ public final class Lessor implements AutoCloseable {
 
     /**
      * @param views supplies views of the published state
-     * @param termBefore maps a term in which this peer leads to the latest earlier term with a log entry, or 0 if not
-     *     known yet. Any leader in between never led a majority, and renewed nothing
      * @param extension extra time that leases get on a leader change: roughly the duration of the change
      */
-    public Lessor(
-            LogState log,
-            Supplier<View> views,
-            Barrier barrier,
-            LongUnaryOperator termBefore,
-            Predecessor predecessor,
-            Proposals proposals,
-            Duration extension,
-            FailStop failStop) {
-        this(
-                log,
-                views,
-                barrier,
-                termBefore,
-                predecessor,
-                proposals,
-                extension,
-                failStop,
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-    }
-
-    /** @param millis a monotonic clock */
     Lessor(
-            LogState log,
+            Leadership leadership,
             Supplier<View> views,
-            Barrier barrier,
-            LongUnaryOperator termBefore,
-            Predecessor predecessor,
             Proposals proposals,
             Duration extension,
-            FailStop failStop,
-            LongSupplier millis) {
-        this.log = log;
+            Clock clock,
+            FailStop failStop) {
+        this.leadership = leadership;
+        this.log = leadership.log();
         this.views = views;
-        this.barrier = barrier;
-        this.termBefore = termBefore;
-        this.predecessor = predecessor;
         this.proposals = proposals;
         this.extensionMillis = extension.toMillis();
         this.failStop = failStop;
-        this.schedule = new LeaseSchedule(log::term, () -> millis.getAsLong() + skippedMillis.get());
+        long origin = clock.nanoTime();
+        this.schedule = new LeaseSchedule(
+                log::term, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - origin) + skippedMillis.get());
         this.thread = DaemonThreads.of("lease-keeper", this::run);
     }
 
@@ -185,7 +163,7 @@ public final class Lessor implements AutoCloseable {
     }
 
     private void askPredecessor(long leading) {
-        long before = termBefore.applyAsLong(leading);
+        long before = leadership.termBefore().applyAsLong(leading);
         if (before == 0) {
             return;
         }
@@ -201,7 +179,7 @@ public final class Lessor implements AutoCloseable {
         if (own != null) {
             schedule.takeOver(leading, assumed, own, extensionMillis);
         } else {
-            predecessor.ask(before, assumed, (leases, left) -> {
+            leadership.predecessor().ask(before, assumed, (leases, left) -> {
                 schedule.takeOver(leading, leases, left, extensionMillis);
                 wake();
             });
@@ -249,7 +227,7 @@ public final class Lessor implements AutoCloseable {
     CompletableFuture<List<Long>> renew(List<Long> ids) {
         long before = keeping();
         List<Long> first = schedule.restart(ids, before);
-        return barrier.index().thenCompose(index -> {
+        return leadership.barrier().index().thenCompose(index -> {
             // Only after the barrier is every lease granted before the request known here.
             List<Long> second = new ArrayList<>(first);
             boolean found = false;
@@ -261,7 +239,7 @@ public final class Lessor implements AutoCloseable {
                 }
             }
             return found
-                    ? barrier.index().thenApply(later -> schedule.still(before, second))
+                    ? leadership.barrier().index().thenApply(later -> schedule.still(before, second))
                     : done(schedule.still(before, second));
         });
     }
@@ -283,7 +261,7 @@ public final class Lessor implements AutoCloseable {
     /** The remaining TTLs. Fails like {@link #renew}. Thread-safe. */
     CompletableFuture<Answer> left(List<Long> ids) {
         long before = keeping();
-        return barrier.index().thenApply(index -> new Answer(index, schedule.left(ids, before)));
+        return leadership.barrier().index().thenApply(index -> new Answer(index, schedule.left(ids, before)));
     }
 
     private long keeping() {

@@ -1,6 +1,8 @@
 package io.cairn.etcd.lease;
 
 import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.log.FailStop;
 import io.cairn.log.LogOptions;
 import io.cairn.log.Proposals;
@@ -23,17 +25,21 @@ public final class PeerLeases implements ReplicatedLog.Listener, AutoCloseable {
         Replica replica = log.replica();
         LogState raft = replica.raft();
         PeerCalls calls = replica.network().calls();
-        lessor = new Lessor(
+        Lessor.Leadership leadership = new Lessor.Leadership(
                 raft,
-                log::local,
                 replica::confirmLeadership,
                 replica::termBefore,
-                new FormerLeader(replica.memberId(), raft, calls),
-                log,
-                options.electionTimeout(),
-                failStop);
+                new FormerLeader(replica.memberId(), raft, calls));
+        lessor = new Lessor(leadership, log::local, log, options.electionTimeout(), Clock.SYSTEM, failStop);
         Duration minTtl = options.electionTimeout().multipliedBy(3).dividedBy(2);
-        router = new LeaseRouter(replica.memberId(), raft, replica.appliedIndex(), lessor, calls, minTtl);
+        router = new LeaseRouter(
+                replica.network(),
+                raft,
+                replica.appliedIndex(),
+                lessor,
+                minTtl,
+                Clock.SYSTEM,
+                new ThreadScheduler("lease-calls"));
         quota = new LeaseQuota(options.memory().leases(), log::local, log);
         replica.network().service().serve(CallCase.LEASE, new LeaseCallService(lessor, raft));
     }

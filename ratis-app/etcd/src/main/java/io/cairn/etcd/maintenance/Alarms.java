@@ -8,8 +8,7 @@ import io.cairn.etcd.rpc.Audit;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
-import io.cairn.log.Proposals;
-import io.cairn.log.Reads;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.Outcome;
@@ -20,16 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The alarms of etcd's Maintenance service. */
 final class Alarms {
-    private final Reads reads;
-    private final Proposals proposals;
+    private final ServiceContext context;
     private final Headers headers;
     private final Replies replies;
 
-    Alarms(Reads reads, Proposals proposals, Headers headers, Replies replies) {
-        this.reads = reads;
-        this.proposals = proposals;
-        this.headers = headers;
-        this.replies = replies;
+    Alarms(ServiceContext context) {
+        this.context = context;
+        this.headers = new Headers(context.peer());
+        this.replies = context.replies();
     }
 
     /** Raising or clearing NONE or an unknown alarm type is a no-op, as in etcd. */
@@ -42,7 +39,7 @@ final class Alarms {
             boolean active = request.getAction() == AlarmRequest.AlarmAction.ACTIVATE;
             SetAlarm command = new SetAlarm(new Alarm(request.getMemberID(), type, false), active);
             Audit audit = Audit.ofCall();
-            replies.write(caller.propose(proposals, command), call, outcome -> {
+            replies.write(caller.propose(context.proposals(), command), call, outcome -> {
                 audit.changed(command);
                 return response(outcome.revision(), ((Outcome.Alarms) outcome).alarms());
             });
@@ -51,7 +48,7 @@ final class Alarms {
             RequiredPermission right = request.getAction() == AlarmRequest.AlarmAction.GET
                     ? RequiredPermission.USER
                     : RequiredPermission.ADMIN;
-            replies.linearizable(reads, call, view -> {
+            context.linearizable(call, view -> {
                 caller.check(view, right);
                 return response(
                         view.revision(),

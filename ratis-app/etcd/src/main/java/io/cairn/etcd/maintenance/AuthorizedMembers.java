@@ -3,6 +3,7 @@ package io.cairn.etcd.maintenance;
 import io.cairn.etcd.rpc.Audit;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.log.MemberControl;
 import io.cairn.log.MemberControl.MemberChange;
 import io.cairn.log.MemberControl.MemberProgress;
@@ -21,10 +22,10 @@ public final class AuthorizedMembers implements MemberControl {
     private final Reads reads;
     private final Replies replies;
 
-    public AuthorizedMembers(MemberControl members, Reads reads, Replies replies) {
+    public AuthorizedMembers(ServiceContext context, MemberControl members) {
         this.members = members;
-        this.reads = reads;
-        this.replies = replies;
+        this.reads = context.reads();
+        this.replies = context.replies();
     }
 
     /** Call from a gRPC handler: uses the current caller. */
@@ -32,7 +33,7 @@ public final class AuthorizedMembers implements MemberControl {
     public CompletableFuture<View> change(MemberChange change) {
         Caller caller = Caller.ofCall();
         Audit audit = Audit.ofCall();
-        return replies.found(reads, view -> {
+        return replies.query(reads.linearizable(), view -> {
                     caller.check(view, RequiredPermission.ADMIN);
                     return change;
                 })

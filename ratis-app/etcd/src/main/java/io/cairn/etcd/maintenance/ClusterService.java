@@ -15,12 +15,10 @@ import io.cairn.api.etcd.MemberUpdateRequest;
 import io.cairn.api.etcd.MemberUpdateResponse;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.Headers;
-import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.etcd.rpc.Replies;
-import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.log.MemberControl;
 import io.cairn.log.MemberControl.MemberChange;
-import io.cairn.log.Reads;
 import io.cairn.statemachine.store.View;
 import io.grpc.stub.StreamObserver;
 import java.net.URI;
@@ -34,27 +32,25 @@ import java.util.stream.Stream;
 
 /** etcd's Cluster service. Its response headers have revision 0. */
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
-    private final Reads reads;
+    private final ServiceContext context;
     private final MemberControl members;
     private final Headers headers;
-    private final RequestLimits limits;
     private final Replies replies;
     private final RandomGenerator ids = new SecureRandom();
 
-    public ClusterService(PeerInfo peer, Reads reads, MemberControl members, RequestLimits limits, Replies replies) {
-        this.reads = reads;
+    public ClusterService(ServiceContext context, MemberControl members) {
+        this.context = context;
         this.members = members;
-        this.headers = new Headers(peer);
-        this.limits = limits;
-        this.replies = replies;
+        this.headers = new Headers(context.peer());
+        this.replies = context.replies();
     }
 
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> call) {
         if (request.getLinearizable()) {
-            replies.linearizable(reads, call, this::list);
+            context.linearizable(call, this::list);
         } else {
-            replies.local(reads, call, this::list);
+            context.local(call, this::list);
         }
     }
 
@@ -65,8 +61,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             return;
         }
         MemberChange.Add add = new MemberChange.Add(newId(), urls, request.getIsLearner());
-        replies.view(
+        replies.respond(
                 members.change(add),
+                replies.reader(),
                 call,
                 view -> MemberAddResponse.newBuilder()
                         .setHeader(headers.at(0))
@@ -79,9 +76,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     private boolean isRefused(MessageLite request, List<String> urls, StreamObserver<?> call) {
-        EtcdError error = MemberUrls.areValid(urls) ? limits.checkSize(request) : EtcdError.MEMBER_URLS_INVALID;
+        EtcdError error =
+                MemberUrls.areValid(urls) ? context.limits().checkSize(request) : EtcdError.MEMBER_URLS_INVALID;
         if (error != null) {
-            replies.refuse(call, error);
+            call.onError(error.exception());
         }
         return error != null;
     }
@@ -98,8 +96,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> call) {
         long id = request.getID();
         // If this peer is the one being removed, it will not see its own removal.
-        replies.view(
+        replies.respond(
                 members.change(new MemberChange.Remove(id)),
+                replies.reader(),
                 call,
                 view -> MemberRemoveResponse.newBuilder()
                         .setHeader(headers.at(0))
@@ -113,8 +112,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             return;
         }
         MemberChange update = new MemberChange.Update(request.getID(), request.getPeerURLsList());
-        replies.view(
+        replies.respond(
                 members.change(update),
+                replies.reader(),
                 call,
                 view -> MemberUpdateResponse.newBuilder()
                         .setHeader(headers.at(0))
@@ -125,8 +125,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> call) {
         MemberChange promote = new MemberChange.Promote(request.getID());
-        replies.view(
+        replies.respond(
                 members.change(promote),
+                replies.reader(),
                 call,
                 view -> MemberPromoteResponse.newBuilder()
                         .setHeader(headers.at(0))

@@ -21,54 +21,54 @@ import io.cairn.api.etcd.SnapshotResponse;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
 import io.cairn.etcd.rpc.Audit;
+import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.EtcdVersion;
 import io.cairn.etcd.rpc.Headers;
-import io.cairn.etcd.rpc.PeerInfo;
 import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.rpc.Streaming;
+import io.cairn.etcd.rpc.Workers.Lane;
 import io.cairn.etcd.snapshotfile.BackupSource;
 import io.cairn.etcd.space.Defragmentation;
 import io.cairn.etcd.space.StoreSize;
 import io.cairn.log.LeaderTransfer;
-import io.cairn.log.Proposals;
-import io.cairn.log.Reads;
 import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.HashResult;
 import io.grpc.stub.StreamObserver;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** etcd's Maintenance service. Everything except alarms concerns this peer only. */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase implements Streaming {
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+)?");
 
-    /**
-     * The service's dependencies.
-     *
-     * @param quotaBytes the store's quota, from --quota-backend-bytes
-     */
-    public record Parts(
-            PeerInfo peer,
-            Reads reads,
-            Proposals proposals,
-            StoreSize size,
-            long quotaBytes,
-            LeaderTransfer leadership,
-            Defragmentation defragmentation,
-            BackupSource backups) {}
-
-    private final Parts parts;
+    private final ServiceContext context;
+    private final StoreSize size;
+    private final long quotaBytes;
+    private final LeaderTransfer leadership;
+    private final Defragmentation defragmentation;
     private final Headers headers;
     private final Alarms alarms;
     private final SnapshotSender snapshots;
     private final Replies replies;
 
-    public MaintenanceService(Parts parts, Replies replies) {
-        this.parts = parts;
-        this.headers = new Headers(parts.peer());
-        this.alarms = new Alarms(parts.reads(), parts.proposals(), headers, replies);
-        this.snapshots = new SnapshotSender(parts.backups(), replies);
-        this.replies = replies;
+    public MaintenanceService(
+            ServiceContext context,
+            StoreSize size,
+            long quotaBytes,
+            LeaderTransfer leadership,
+            Defragmentation defragmentation,
+            BackupSource backups) {
+        this.context = context;
+        this.size = size;
+        this.quotaBytes = quotaBytes;
+        this.leadership = leadership;
+        this.defragmentation = defragmentation;
+        this.headers = new Headers(context.peer());
+        this.replies = context.replies();
+        this.alarms = new Alarms(context);
+        this.snapshots = new SnapshotSender(backups, replies);
     }
 
     @Override
@@ -78,19 +78,17 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
-        replies.local(parts.reads(), call, this::status);
+        context.local(call, this::status);
     }
 
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> call) {
-        replies.later(parts.defragmentation().defragment(), call, done -> DefragmentResponse.getDefaultInstance());
+        replies.later(defragmentation.defragment(), call, done -> DefragmentResponse.getDefaultInstance());
     }
 
-    /** A scan of the whole state: it has its own thread, so that reads do not wait behind it. */
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> call) {
-        replies.scan(
-                parts.reads(),
+        scan(
                 call,
                 view -> HashResponse.newBuilder()
                         .setHeader(headers.at(view.revision()))
@@ -98,10 +96,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         .build());
     }
 
-    /** Runs on the scan thread, like {@link #hash}. */
     @Override
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> call) {
-        replies.scan(parts.reads(), call, view -> hash(view, request.getRevision()));
+        scan(call, view -> hash(view, request.getRevision()));
     }
 
     @Override
@@ -112,7 +109,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> call) {
         Audit audit = Audit.ofCall();
-        replies.later(parts.leadership().transfer(request.getTargetID()), call, result -> switch (result) {
+        replies.later(leadership.transfer(request.getTargetID()), call, result -> switch (result) {
             case DONE -> {
                 audit.changed("member " + Long.toHexString(request.getTargetID()) + ": MoveLeader");
                 yield MoveLeaderResponse.getDefaultInstance();
@@ -127,8 +124,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> call) {
         if (request.getAction() == DowngradeRequest.DowngradeAction.CANCEL) {
-            replies.local(
-                    parts.reads(),
+            context.local(
                     call,
                     view -> DowngradeResponse.newBuilder()
                             .setHeader(headers.at(view.revision()))
@@ -137,24 +133,30 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             return;
         }
         if (request.getAction() == DowngradeRequest.DowngradeAction.UNRECOGNIZED) {
-            replies.refuse(call, EtcdError.UNKNOWN_METHOD);
+            call.onError(EtcdError.UNKNOWN_METHOD.exception());
             return;
         }
         boolean wellFormed = VERSION.matcher(request.getVersion()).matches();
-        replies.refuse(call, wellFormed ? EtcdError.DOWNGRADE_TARGET : EtcdError.DOWNGRADE_FORMAT);
+        call.onError((wellFormed ? EtcdError.DOWNGRADE_TARGET : EtcdError.DOWNGRADE_FORMAT).exception());
+    }
+
+    /** Reads the whole state on a thread of its own, so that other reads do not wait behind it. */
+    private <R> void scan(StreamObserver<R> call, Function<View, R> response) {
+        replies.respond(
+                context.reads()::local, replies.lane(Lane.SCAN, Caller.ofCall().client()), call, response);
     }
 
     private StatusResponse status(View view) {
-        PeerStatusResponse status = parts.peer().status();
+        PeerStatusResponse status = context.peer().status();
         // Clients interpret a size of 0 as unknown.
-        long bytes = Math.max(1, parts.size().bytes());
+        long bytes = Math.max(1, size.bytes());
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(headers.at(view.revision()))
                 .setVersion(EtcdVersion.SERVER)
                 .setStorageVersion(EtcdVersion.STORAGE)
                 .setDbSize(bytes)
-                .setDbSizeInUse(Math.max(1, Math.min(bytes, parts.size().bytesInUse())))
-                .setDbSizeQuota(parts.quotaBytes())
+                .setDbSizeInUse(Math.max(1, Math.min(bytes, size.bytesInUse())))
+                .setDbSizeQuota(quotaBytes)
                 .setLeader(status.getLeaderId())
                 .setRaftTerm(status.getTerm())
                 // An entry may be applied between the two reads; applied implies committed.

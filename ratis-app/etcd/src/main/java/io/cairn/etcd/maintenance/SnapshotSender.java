@@ -45,17 +45,13 @@ final class SnapshotSender implements Streaming {
 
     private final BackupSource backups;
     private final Replies replies;
-    private final Duration readsWithin;
+
     private final ThreadPoolExecutor threads;
 
     SnapshotSender(BackupSource backups, Replies replies) {
-        this(backups, replies, READS_TIMEOUT);
-    }
-
-    SnapshotSender(BackupSource backups, Replies replies, Duration readsWithin) {
         this.backups = backups;
         this.replies = replies;
-        this.readsWithin = readsWithin;
+
         this.threads = new ThreadPoolExecutor(
                 0, STREAMS_MAX, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named("cairn-snapshot"));
     }
@@ -116,8 +112,8 @@ final class SnapshotSender implements Streaming {
             throw new InterruptedException();
         }
         while (!call.isCancelled() && !call.isReady()) {
-            if (!ready.tryAcquire(readsWithin.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("a client of a backup read nothing for {}", readsWithin);
+            if (!ready.tryAcquire(READS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("a client of a backup read nothing for {}", READS_TIMEOUT);
                 replies.fail(call, EtcdError.TIMED_OUT.exception());
                 return false;
             }

@@ -11,10 +11,9 @@ import io.cairn.api.admin.TopResponse;
 import io.cairn.api.admin.TrafficGrpc;
 import io.cairn.common.Bytes;
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.traffic.TrafficLimits;
 import io.cairn.etcd.traffic.TrafficMonitor;
-import io.cairn.log.Reads;
 import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.KeyChange;
 import io.grpc.Status;
@@ -25,24 +24,22 @@ public final class TrafficService extends TrafficGrpc.TrafficImplBase {
     private static final Status OUT_OF_BOUNDS =
             Status.INVALID_ARGUMENT.withDescription("cairn: ask for 1 to " + TrafficLimits.HISTORY_MAX + " changes");
 
+    private final ServiceContext context;
     private final TrafficMonitor traffic;
-    private final Reads reads;
-    private final Replies replies;
 
-    public TrafficService(TrafficMonitor traffic, Reads reads, Replies replies) {
+    public TrafficService(ServiceContext context, TrafficMonitor traffic) {
+        this.context = context;
         this.traffic = traffic;
-        this.reads = reads;
-        this.replies = replies;
     }
 
     @Override
     public void top(TopRequest request, StreamObserver<TopResponse> call) {
-        replies.soon(call, () -> traffic.poll(request));
+        context.replies().respond(call, () -> traffic.poll(request));
     }
 
     @Override
     public void requestLog(RequestLogRequest request, StreamObserver<RequestLogResponse> call) {
-        replies.soon(call, () -> traffic.poll(request));
+        context.replies().respond(call, () -> traffic.poll(request));
     }
 
     @Override
@@ -51,7 +48,7 @@ public final class TrafficService extends TrafficGrpc.TrafficImplBase {
             call.onError(OUT_OF_BOUNDS.asRuntimeException());
             return;
         }
-        replies.linearizable(reads, call, view -> history(request, view));
+        context.linearizable(call, view -> history(request, view));
     }
 
     private static HistoryResponse history(HistoryRequest request, View view) {
@@ -77,7 +74,7 @@ public final class TrafficService extends TrafficGrpc.TrafficImplBase {
             call.onError(OUT_OF_BOUNDS.asRuntimeException());
             return;
         }
-        replies.soon(call, () -> {
+        context.replies().respond(call, () -> {
             AuthorsResponse.Builder known = AuthorsResponse.newBuilder();
             for (long revision : request.getRevisionsList()) {
                 traffic.authors().of(revision).ifPresent(known::addAuthors);

@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
  * Collects every member's overview, and serves this peer's to the others. A member that times out is reported as
  * silent. Thread-safe; never blocks the caller.
  */
-public final class OverviewCollector implements Supplier<CompletableFuture<String>> {
+public final class OverviewCollector implements Supplier<CompletableFuture<String>>, AutoCloseable {
     /** A live peer responds in milliseconds and a dead one fails at once; this timeout is for partitioned machines. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
@@ -166,5 +166,10 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
         } catch (InvalidProtocolBufferException e) {
             return PeerOverview.getDefaultInstance();
         }
+    }
+
+    @Override
+    public void close() {
+        worker.shutdownNow();
     }
 }

@@ -61,7 +61,7 @@ final class RequestLimiter {
         try {
             return new Guarded<>(next.startCall(call, headers), call);
         } catch (RuntimeException | Error e) {
-            close(call, failures.answerTo(e).getStatus());
+            close(call, failures.toStatus(e).getStatus());
             return new ServerCall.Listener<>() {};
         }
     }
@@ -98,7 +98,7 @@ final class RequestLimiter {
                         e.getCause() instanceof InvalidProtocolBufferException malformed
                                 ? Status.INTERNAL.withDescription(
                                         "grpc: error unmarshalling request: " + malformed.getMessage())
-                                : failures.answerTo(e).getStatus());
+                                : failures.toStatus(e).getStatus());
             }
         }
 
@@ -110,7 +110,7 @@ final class RequestLimiter {
             try {
                 super.onHalfClose();
             } catch (RuntimeException | Error e) {
-                refuse(failures.answerTo(e).getStatus());
+                refuse(failures.toStatus(e).getStatus());
             }
         }
 

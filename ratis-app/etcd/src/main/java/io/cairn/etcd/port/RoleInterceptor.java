@@ -18,7 +18,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Rejects calls that this peer cannot serve in its current role, before reading their message. */
@@ -43,14 +42,14 @@ final class RoleInterceptor implements ServerInterceptor {
             Set.of("etcdserverpb.Maintenance/Status", "cairn.v1.Admin/Status");
 
     private final PeerInfo peer;
-    private final BooleanSupplier learner;
+
     private final LeaderLoss leaderLoss;
     private final OpenStreams streams;
     private volatile boolean open;
 
-    RoleInterceptor(PeerInfo peer, BooleanSupplier learner, LeaderLoss leaderLoss, OpenStreams streams) {
+    RoleInterceptor(PeerInfo peer, LeaderLoss leaderLoss, OpenStreams streams) {
         this.peer = peer;
-        this.learner = learner;
+
         this.leaderLoss = leaderLoss;
         this.streams = streams;
     }
@@ -101,7 +100,7 @@ final class RoleInterceptor implements ServerInterceptor {
         if (!open && !FROM_THE_START.contains(method)) {
             return EtcdError.NOT_READY;
         }
-        if (learner.getAsBoolean() && !FOR_LEARNERS.contains(method) && !isAdministration(called)) {
+        if (peer.isLearner() && !FOR_LEARNERS.contains(method) && !isAdministration(called)) {
             return EtcdError.LEARNER;
         }
         byte[] version = first(headers, CLIENT_API_VERSION);

@@ -42,7 +42,7 @@ final class EncodedRead {
             encoder.encode(view, attempt, out);
             try (Spool.Reader message = out.finish().open()) {
                 closeView();
-                replies.tookToRead(since, () -> "a response of " + message.remaining() + " bytes");
+                replies.logIfSlow(since, () -> "a response of " + message.remaining() + " bytes");
                 SpooledStream.send(message.spool(), call);
                 call.onCompleted();
             }

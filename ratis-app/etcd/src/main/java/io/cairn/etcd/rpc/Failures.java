@@ -31,7 +31,7 @@ public final class Failures {
     }
 
     /** Returns the status to respond with; logs the failure or stops the peer if necessary. */
-    public StatusRuntimeException answerTo(Throwable thrown) {
+    public StatusRuntimeException toStatus(Throwable thrown) {
         Throwable cause = unwrapped(thrown);
         if (cause instanceof StatusRuntimeException decided) {
             return decided;

@@ -16,6 +16,10 @@ public interface PeerInfo {
 
     Role role();
 
+    default boolean isLearner() {
+        return role() == Role.LISTENER;
+    }
+
     /** The status without the store's fields. Accesses the disk, so do not call it for every request. */
     PeerStatusResponse status();
 }

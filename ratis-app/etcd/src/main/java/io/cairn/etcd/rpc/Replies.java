@@ -4,7 +4,6 @@ import com.google.protobuf.MessageLite;
 import io.cairn.etcd.budget.Spools;
 import io.cairn.etcd.rpc.Workers.Lane;
 import io.cairn.log.ClientId;
-import io.cairn.log.Reads;
 import io.cairn.log.Requester;
 import io.cairn.log.metrics.SlowRequests;
 import io.cairn.statemachine.KeyValue;
@@ -16,12 +15,14 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers unary calls exactly once, on the right thread, whatever happens. Thread-safe; never blocks. */
+/**
+ * Responds to unary calls exactly once, whatever happens. A read combines a source of a view with an executor: {@link #replier}
+ * for a lookup of one key, {@link #reader} or another {@link #lane} for anything longer. Thread-safe; never blocks.
+ */
 public final class Replies {
     /** What an outcome may hold while it waits for the replier, where only its call is charged. */
     private static final int QUEUED_OUTCOME_BYTES_MAX = 4 << 10;
@@ -38,14 +39,34 @@ public final class Replies {
         this.failures = failures;
     }
 
-    /** Rejects the call. */
-    public void refuse(StreamObserver<?> call, EtcdError error) {
-        call.onError(error.exception());
+    /**
+     * A single thread for the current call's replies. Its tasks must be quick and must not throw. A lookup of one key is cheaper
+     * there than a handoff to a read thread, but delays the thread's other calls if it hits the disk.
+     */
+    public Executor replier() {
+        return workers.replier();
+    }
+
+    /** The threads for small reads, in the turns of the current call's client. */
+    public Executor reader() {
+        return lane(Lane.SMALL, Caller.ofCall().client());
+    }
+
+    public Executor lane(Lane lane, ClientId client) {
+        return workers.lane(lane, client);
+    }
+
+    public Failures failures() {
+        return failures;
+    }
+
+    public Spools spools() {
+        return spools;
     }
 
     /**
      * Responds with a command's outcome once it is known; a rejection becomes the matching error. An outcome with many
-     * bytes is encoded by the apply thread, which so cannot produce them faster than they are charged.
+     * bytes is encoded by the apply thread, which therefore cannot produce them faster than they are charged.
      */
     public <R> void write(CompletableFuture<Outcome> outcome, StreamObserver<R> call, Function<Outcome, R> response) {
         Executor replier = replier();
@@ -53,9 +74,9 @@ public final class Replies {
             if (error != null) {
                 replier.execute(() -> fail(call, error));
             } else if (returnedBytes(done) > QUEUED_OUTCOME_BYTES_MAX) {
-                answer(call, () -> response.apply(done));
+                send(call, () -> response.apply(done));
             } else {
-                replier.execute(() -> answer(call, () -> response.apply(accepted(done))));
+                replier.execute(() -> send(call, () -> response.apply(accepted(done))));
             }
         });
     }
@@ -88,141 +109,63 @@ public final class Replies {
                     if (error != null) {
                         fail(call, error);
                     } else {
-                        answer(call, () -> response.apply(value));
+                        send(call, () -> response.apply(value));
                     }
                 },
                 replier());
     }
 
-    /** A single thread for the current call's replies. Its tasks must be quick and must not throw. */
-    public Executor replier() {
-        return workers.replier();
-    }
-
-    /**
-     * Like {@link #later}, for services that etcd builds on its own client: every failure is reported as UNKNOWN, with
-     * the text of the error.
-     */
-    public <T, R> void laterUntyped(CompletableFuture<T> future, StreamObserver<R> call, Function<T, R> response) {
-        future.whenComplete((value, error) -> workers.reply(() -> {
-            if (error != null) {
-                failUntyped(call, error);
-            } else {
-                answer(call, () -> response.apply(value));
-            }
-        }));
-    }
-
-    /** Ends the call with UNKNOWN and the text of the error. */
-    public void failUntyped(StreamObserver<?> call, Throwable error) {
-        String text = failures.answerTo(error).getStatus().getDescription();
-        tryFail(call, Status.UNKNOWN.withDescription(text).asRuntimeException());
-    }
-
-    /** Queries a view that includes every write acknowledged so far; completes on a read thread. */
-    public <T> CompletableFuture<T> found(Reads reads, Function<View, T> question) {
-        return found(reads.linearizable(), question);
-    }
-
-    /** Queries the view that the future yields; completes on a read thread. */
-    public <T> CompletableFuture<T> found(CompletableFuture<View> future, Function<View, T> question) {
-        CompletableFuture<T> found = new CompletableFuture<>();
+    /** Queries the view that the future yields, without responding. Completes on a {@link #reader}. */
+    public <T> CompletableFuture<T> query(CompletableFuture<View> future, Function<View, T> query) {
+        CompletableFuture<T> result = new CompletableFuture<>();
         Executor reader = reader();
         future.whenComplete((view, error) -> {
             if (error != null) {
-                found.completeExceptionally(error);
+                result.completeExceptionally(error);
                 return;
             }
             try {
-                reader.execute(() -> complete(found, view, question));
+                reader.execute(() -> complete(result, view, query));
             } catch (RuntimeException e) {
                 view.close();
-                found.completeExceptionally(e);
+                result.completeExceptionally(e);
             }
         });
-        return found;
+        return result;
     }
 
-    /** Queries this peer's local state; completes on a read thread. */
-    public <T> CompletableFuture<T> foundHere(Reads reads, Function<View, T> question) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try (View view = reads.local()) {
-                        return question.apply(view);
-                    }
-                },
-                reader());
-    }
-
-    private static <T> void complete(CompletableFuture<T> found, View view, Function<View, T> question) {
-        T answer;
+    private static <T> void complete(CompletableFuture<T> result, View view, Function<View, T> query) {
+        T value;
         try (view) {
-            answer = question.apply(view);
+            value = query.apply(view);
         } catch (RuntimeException | Error e) {
-            found.completeExceptionally(e);
+            result.completeExceptionally(e);
             return;
         }
-        found.complete(answer);
+        result.complete(value);
     }
 
-    /** Answers from a view that holds every write acknowledged so far. */
-    public <R> void linearizable(Reads reads, StreamObserver<R> call, Function<View, R> response) {
-        view(reads.linearizable(), call, response);
-    }
-
-    /** Responds from the view that the future yields. */
-    public <R> void view(CompletableFuture<View> future, StreamObserver<R> call, Function<View, R> response) {
-        view(future, reader(), call, response);
-    }
-
-    private <R> void view(
-            CompletableFuture<View> future, Executor reader, StreamObserver<R> call, Function<View, R> response) {
+    /** Responds on the executor, from the view that the future yields. */
+    public <R> void respond(
+            CompletableFuture<View> future, Executor executor, StreamObserver<R> call, Function<View, R> response) {
         future.whenComplete((view, error) -> {
             if (error != null) {
                 workers.reply(() -> fail(call, error));
-            } else {
-                fromView(view, reader, call, response);
+                return;
+            }
+            try {
+                executor.execute(() -> respond(view, call, response));
+            } catch (RuntimeException e) {
+                view.close();
+                fail(call, e);
             }
         });
     }
 
-    /**
-     * Like {@link #linearizable}, but on the {@link #replier}: a single-key lookup is cheaper than a handoff to a read
-     * thread. A lookup that hits the disk delays that thread's other calls.
-     */
-    public <R> void lookup(Reads reads, StreamObserver<R> call, Function<View, R> response) {
-        view(reads.linearizable(), replier(), call, response);
-    }
-
-    /** Like {@link #local}, but on the calling thread: for single-key lookups. */
-    public <R> void localLookup(Reads reads, StreamObserver<R> call, Function<View, R> response) {
-        respond(reads.local(), call, response);
-    }
-
-    /** Runs work that sends its own response. The view is linearizable unless {@code local} is set. */
-    public void withView(Reads reads, boolean local, StreamObserver<?> call, Consumer<View> work) {
-        if (local) {
-            execute(call, reader(), () -> use(reads.local(), work));
-            return;
-        }
-        reads.linearizable().whenComplete((view, error) -> {
-            if (error != null) {
-                workers.reply(() -> fail(call, error));
-            } else {
-                execute(call, Runnable::run, () -> use(view, work));
-            }
-        });
-    }
-
-    private static void use(View view, Consumer<View> work) {
-        try (view) {
-            work.accept(view);
-        }
-    }
-
-    /** Responds from this peer's local state. */
-    public <R> void local(Reads reads, StreamObserver<R> call, Function<View, R> response) {
-        execute(call, reader(), () -> respond(reads.local(), call, response));
+    /** Responds on the executor, from a view that is opened there, so that a queued call does not hold one. */
+    public <R> void respond(
+            Supplier<View> source, Executor executor, StreamObserver<R> call, Function<View, R> response) {
+        execute(executor, call, () -> respond(source.get(), call, response));
     }
 
     /** Writes a response of unknown size. */
@@ -243,36 +186,9 @@ public final class Replies {
         });
     }
 
-    /** Runs a task that writes to streams on the single reply thread. It must be quick and must not throw. */
-    public void onReplyThread(Runnable task) {
-        workers.reply(task);
-    }
-
-    /** Like {@link #local}, for long-running work. */
-    public <R> void scan(Reads reads, StreamObserver<R> call, Function<View, R> response) {
-        execute(call, workers.lane(Lane.SCAN, Caller.ofCall().client()), () -> respond(reads.local(), call, response));
-    }
-
-    /** Runs work that sends its own response, in a turn of the client; fails the call if it throws. */
-    public void work(ClientId client, StreamObserver<?> call, Runnable work) {
-        execute(call, workers.lane(Lane.LARGE, client), work);
-    }
-
-    Executor lane(Lane lane, ClientId client) {
-        return workers.lane(lane, client);
-    }
-
-    Spools spools() {
-        return spools;
-    }
-
-    private Executor reader() {
-        return workers.lane(Lane.SMALL, Caller.ofCall().client());
-    }
-
-    /** Sends a response that may need disk access but no view. */
-    public <R> void soon(StreamObserver<R> call, Supplier<R> response) {
-        execute(call, reader(), () -> answer(call, response));
+    /** Responds on a {@link #reader}, with a message that needs no view but may access the disk. */
+    public <R> void respond(StreamObserver<R> call, Supplier<R> response) {
+        execute(reader(), call, () -> send(call, response));
     }
 
     /** Returns the outcome, or throws the matching error if it is a rejection. */
@@ -283,20 +199,12 @@ public final class Replies {
         return outcome;
     }
 
-    private <R> void fromView(View view, Executor reader, StreamObserver<R> call, Function<View, R> response) {
-        try {
-            reader.execute(() -> respond(view, call, response));
-        } catch (RuntimeException e) {
-            view.close();
-            fail(call, e);
-        }
-    }
-
-    private <R> void respond(View view, StreamObserver<R> call, Function<View, R> response) {
+    /** Responds on the calling thread, and closes the view. */
+    public <R> void respond(View view, StreamObserver<R> call, Function<View, R> response) {
         R message;
         long since = System.nanoTime();
         try (view) {
-            if (isCancelled(call)) {
+            if (call instanceof ServerCallStreamObserver<?> observer && observer.isCancelled()) {
                 throw Status.CANCELLED.asRuntimeException();
             }
             message = response.apply(view);
@@ -304,22 +212,23 @@ public final class Replies {
             fail(call, e);
             return;
         }
-        tookToRead(since, () -> size(message));
-        answer(call, () -> message);
+        logIfSlow(since, () -> describe(message));
+        send(call, () -> message);
     }
 
-    void tookToRead(long since, Supplier<String> what) {
+    void logIfSlow(long since, Supplier<String> what) {
         long took = System.nanoTime() - since;
         slow.took(took, () -> "reading the store took " + SlowRequests.millis(took) + " for " + what.get());
     }
 
-    private static String size(@Nullable Object message) {
+    private static String describe(@Nullable Object message) {
         return message instanceof MessageLite response
                 ? "a " + response.getClass().getSimpleName() + " of " + response.getSerializedSize() + " bytes"
-                : "an answer";
+                : "a response";
     }
 
-    private void execute(StreamObserver<?> call, Executor executor, Runnable work) {
+    /** Runs work that sends its own response; fails the call if the work throws or the executor rejects it. */
+    public void execute(Executor executor, StreamObserver<?> call, Runnable work) {
         try {
             executor.execute(() -> {
                 try {
@@ -333,7 +242,7 @@ public final class Replies {
         }
     }
 
-    private <R> void answer(StreamObserver<R> call, Supplier<R> response) {
+    private <R> void send(StreamObserver<R> call, Supplier<R> response) {
         try {
             call.onNext(response.get());
             call.onCompleted();
@@ -344,19 +253,11 @@ public final class Replies {
 
     /** Fails the call with the client-facing status for the error. A cancelled call is closed too, to return its budget. */
     public void fail(StreamObserver<?> call, Throwable error) {
-        tryFail(call, failures.answerTo(error));
-    }
-
-    /** The call may already be closed, by the client or by a partly sent reply; the error is then dropped. */
-    private static void tryFail(StreamObserver<?> call, RuntimeException answer) {
+        RuntimeException status = failures.toStatus(error);
         try {
-            call.onError(answer);
-        } catch (IllegalStateException ended) {
-            return;
+            call.onError(status);
+        } catch (IllegalStateException ignored) {
+            // The call is already closed, by the client or by a partly sent response.
         }
-    }
-
-    private static boolean isCancelled(StreamObserver<?> call) {
-        return call instanceof ServerCallStreamObserver<?> observer && observer.isCancelled();
     }
 }

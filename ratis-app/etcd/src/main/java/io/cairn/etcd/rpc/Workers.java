@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Workers implements AutoCloseable {
     /** Reads by how much they read. Within a lane, clients take turns. */
-    enum Lane {
+    public enum Lane {
         /** A few milliseconds each. They sleep in disk reads some of the time, hence more threads than cores. */
         SMALL("cairn-read", 512 << 10, Math.min(2 * CORES, READERS_MAX)),
         /** At most half the cores, which leaves the others to small reads and to writes. */

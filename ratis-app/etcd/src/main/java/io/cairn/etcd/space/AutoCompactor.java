@@ -1,6 +1,7 @@
 package io.cairn.etcd.space;
 
-import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.etcd.space.CompactionRule.PeriodicRule;
 import io.cairn.etcd.space.CompactionRule.RevisionRule;
 import io.cairn.log.Proposals;
@@ -8,7 +9,6 @@ import io.cairn.log.Requester;
 import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Outcome;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -22,52 +22,44 @@ public final class AutoCompactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompactor.class);
 
     private final CompactionRule rule;
-    private final LongSupplier nanos;
+    private final Clock clock;
+    private final Scheduler scheduler;
     private final LongSupplier revision;
     private final BooleanSupplier leads;
     private final BooleanSupplier authenticates;
     private final Proposals proposals;
-    private volatile Future<?> schedule = CompletableFuture.completedFuture(null);
-
-    AutoCompactor(
-            CompactionRule rule,
-            LongSupplier nanos,
-            LongSupplier revision,
-            BooleanSupplier leads,
-            BooleanSupplier authenticates,
-            Proposals proposals) {
-        this.rule = rule;
-        this.nanos = nanos;
-        this.revision = revision;
-        this.leads = leads;
-        this.authenticates = authenticates;
-        this.proposals = proposals;
-    }
 
     /**
      * @param revision the store's current revision
      * @param leads whether this peer is the one to compact
      * @param authenticates whether authentication is on
      */
-    public static AutoCompactor of(
+    AutoCompactor(
             AutoCompaction settings,
+            Clock clock,
+            Scheduler scheduler,
             LongSupplier revision,
             BooleanSupplier leads,
             BooleanSupplier authenticates,
             Proposals proposals) {
-        CompactionRule rule = settings.mode() == AutoCompaction.Mode.REVISION
+        this.rule = settings.mode() == AutoCompaction.Mode.REVISION
                 ? new RevisionRule(settings.revisions())
-                : new PeriodicRule(settings.period(), System.nanoTime());
-        return new AutoCompactor(rule, System::nanoTime, revision, leads, authenticates, proposals);
+                : new PeriodicRule(settings.period(), clock.nanoTime());
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.revision = revision;
+        this.leads = leads;
+        this.authenticates = authenticates;
+        this.proposals = proposals;
     }
 
-    public void start() {
-        schedule = SharedScheduler.every(rule.every(), this::poll);
+    void start() {
+        scheduler.every(rule.every(), this::poll);
     }
 
     /** A failed compaction is retried at the next check. */
-    void poll() {
-        long to = rule.due(nanos.getAsLong(), revision.getAsLong(), leads.getAsBoolean());
+    private void poll() {
+        long to = rule.due(clock.nanoTime(), revision.getAsLong(), leads.getAsBoolean());
         if (to != CompactionRule.NOTHING) {
             compact(to);
         }
@@ -88,14 +80,14 @@ public final class AutoCompactor implements AutoCloseable {
                         LOG.warn("automatic compaction to {} refused: {}", to, outcome);
                     } else {
                         LOG.info("compacted automatically to {}", to);
-                        rule.done(nanos.getAsLong(), to);
+                        rule.done(clock.nanoTime(), to);
                     }
                 },
-                SharedScheduler::execute);
+                scheduler);
     }
 
     @Override
     public void close() {
-        schedule.cancel(false);
+        scheduler.close();
     }
 }

@@ -1,6 +1,8 @@
 package io.cairn.etcd.space;
 
 import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.log.FailStop;
 import io.cairn.log.Proposals;
 import io.cairn.log.Replica;
@@ -40,11 +42,13 @@ public final class Housekeeping implements AutoCloseable {
         defragmenter = new Defragmenter(store, proposals, failStop);
         Quota.Inputs inputs = new Quota.Inputs(
                 size, () -> read(View::compactedRevision), store::alarms, replica.disk(), this::isGone, defragmenter);
-        quota = new Quota(replica.memberId(), quotaBytes, inputs, proposals, failStop);
+        quota = new Quota(replica.memberId(), quotaBytes, inputs, proposals, Clock.SYSTEM, failStop);
         autoCompactor = compaction.mode() == AutoCompaction.Mode.OFF
                 ? null
-                : AutoCompactor.of(
+                : new AutoCompactor(
                         compaction,
+                        Clock.SYSTEM,
+                        new ThreadScheduler("auto-compactor"),
                         () -> read(View::revision),
                         replica.raft()::leadsReady,
                         () -> store.tokenKey() != null,

@@ -1,5 +1,6 @@
 package io.cairn.etcd.space;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.Wakeup;
 import io.cairn.log.DiskHeadroom;
@@ -50,6 +51,7 @@ public final class Quota implements Proposals, AutoCloseable {
     private final QuotaRule rule;
     private final Inputs inputs;
     private final Proposals proposals;
+    private final Clock clock;
     private final FailStop failStop;
     private final Wakeup wakeup = new Wakeup();
     private final Thread thread;
@@ -61,7 +63,7 @@ public final class Quota implements Proposals, AutoCloseable {
     private volatile boolean wanting;
     private volatile boolean closed;
     private boolean told;
-    private long nextReclaim = System.nanoTime();
+    private long nextReclaim;
     private long reclaimedRevision = -1;
 
     /**
@@ -80,11 +82,13 @@ public final class Quota implements Proposals, AutoCloseable {
             LongPredicate gone,
             Defragmentation defragmentation) {}
 
-    public Quota(long ownId, long quotaBytes, Inputs inputs, Proposals proposals, FailStop failStop) {
+    Quota(long ownId, long quotaBytes, Inputs inputs, Proposals proposals, Clock clock, FailStop failStop) {
         this.ownId = ownId;
         this.rule = new QuotaRule(quotaBytes);
         this.inputs = inputs;
         this.proposals = proposals;
+        this.clock = clock;
+        this.nextReclaim = clock.nanoTime();
         this.failStop = failStop;
         this.thread = DaemonThreads.of("quota", this::run);
     }
@@ -135,7 +139,8 @@ public final class Quota implements Proposals, AutoCloseable {
         }
     }
 
-    private void poll() throws InterruptedException {
+    /** Raises or clears alarms. Blocks; quota thread only. */
+    void poll() throws InterruptedException {
         admitted.set(0);
         used = inputs.size().bytes();
         Alarm own = inputs.alarms().get().stream()
@@ -175,12 +180,12 @@ public final class Quota implements Proposals, AutoCloseable {
     }
 
     private void giveSpaceBack() throws InterruptedException {
-        if (mayReclaim() && System.nanoTime() - nextReclaim >= 0) {
+        if (mayReclaim() && clock.nanoTime() - nextReclaim >= 0) {
             reclaimedRevision = inputs.compacted().getAsLong();
-            long start = System.nanoTime();
+            long start = clock.nanoTime();
             await(inputs.defragmentation().defragment(), RECLAIM_TIMEOUT);
-            long took = System.nanoTime() - start;
-            nextReclaim = System.nanoTime() + Math.max(RECLAIM_INTERVAL.toNanos(), RECLAIM_PAUSE * took);
+            long took = clock.nanoTime() - start;
+            nextReclaim = clock.nanoTime() + Math.max(RECLAIM_INTERVAL.toNanos(), RECLAIM_PAUSE * took);
             used = inputs.size().bytes();
         }
         if (rule.isClear(used) && !inputs.disk().rejectsWrites()) {

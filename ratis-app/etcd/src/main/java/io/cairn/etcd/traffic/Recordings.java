@@ -1,9 +1,9 @@
 package io.cairn.etcd.traffic;
 
+import io.cairn.common.concurrent.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 final class Recordings<R> {
     private record Running<R>(Recording<R> recording, long sinceNanos) {}
 
-    private final LongSupplier nanos;
+    private final Clock clock;
     private final Map<Long, Running<R>> running = new HashMap<>();
     private volatile boolean active;
 
-    Recordings(LongSupplier nanos) {
-        this.nanos = nanos;
+    Recordings(Clock clock) {
+        this.clock = clock;
     }
 
     boolean isActive() {
@@ -35,7 +35,7 @@ final class Recordings<R> {
      * @throws RejectedExecutionException if too many others are running
      */
     R poll(long id, boolean last, Supplier<Recording<R>> empty) {
-        long now = nanos.getAsLong();
+        long now = clock.nanoTime();
         Running<R> ended = replace(id, last ? null : new Running<>(empty.get(), now));
         // Build the result outside the lock, since requests contend for it.
         return ended == null ? empty.get().result(0) : ended.recording().result(now - ended.sinceNanos());
@@ -55,7 +55,7 @@ final class Recordings<R> {
     }
 
     private void dropAbandoned() {
-        long now = nanos.getAsLong();
+        long now = clock.nanoTime();
         if (running.values().removeIf(one -> now - one.sinceNanos() > TrafficLimits.ABANDONED_AFTER.toNanos())) {
             active = !running.isEmpty();
         }

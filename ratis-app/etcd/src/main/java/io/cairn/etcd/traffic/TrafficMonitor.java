@@ -4,7 +4,7 @@ import io.cairn.api.admin.RequestLogRequest;
 import io.cairn.api.admin.RequestLogResponse;
 import io.cairn.api.admin.TopRequest;
 import io.cairn.api.admin.TopResponse;
-import java.util.function.LongSupplier;
+import io.cairn.common.concurrent.Clock;
 
 /** Everything a peer records about its clients. Thread-safe. */
 public final class TrafficMonitor {
@@ -12,13 +12,9 @@ public final class TrafficMonitor {
     private final Recordings<TopResponse> tables;
     private final Recordings<RequestLogResponse> logs;
 
-    public TrafficMonitor() {
-        this(System::nanoTime);
-    }
-
-    TrafficMonitor(LongSupplier nanos) {
-        tables = new Recordings<>(nanos);
-        logs = new Recordings<>(nanos);
+    public TrafficMonitor(Clock clock) {
+        tables = new Recordings<>(clock);
+        logs = new Recordings<>(clock);
     }
 
     public Authors authors() {

@@ -1,5 +1,6 @@
 package io.cairn.etcd.watch;
 
+import io.cairn.common.concurrent.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.TreeSet;
@@ -9,17 +10,26 @@ import java.util.function.Consumer;
 /** Schedules each stream's progress notifications. Pump thread only. */
 final class ProgressClock {
     private final Duration every;
+    private final Clock clock;
+    private final long origin;
     private final TreeSet<WatchStream> due = new TreeSet<>(
             Comparator.<WatchStream>comparingLong(WatchStream::progressDue).thenComparingLong(WatchStream::number));
 
-    ProgressClock(Duration every) {
+    ProgressClock(Duration every, Clock clock) {
         this.every = every;
+        this.clock = clock;
+        this.origin = clock.nanoTime();
+    }
+
+    /** Counts from zero, so that times can be sorted. */
+    private long now() {
+        return clock.nanoTime() - origin;
     }
 
     /** Begins a stream's interval, if it has none. */
-    void add(WatchStream stream, long now) {
+    void add(WatchStream stream) {
         if (!due.contains(stream)) {
-            arm(stream, now);
+            arm(stream, now());
         }
     }
 
@@ -35,7 +45,8 @@ final class ProgressClock {
     }
 
     /** Reports every stream whose interval has elapsed, and starts its next interval. */
-    void tick(long now, Consumer<WatchStream> expired) {
+    void tick(Consumer<WatchStream> expired) {
+        long now = now();
         while (!due.isEmpty() && due.first().progressDue() - now <= 0) {
             WatchStream stream = due.pollFirst();
             if (!stream.isClosed()) {
@@ -45,7 +56,7 @@ final class ProgressClock {
         }
     }
 
-    long nanosToNext(long now) {
-        return due.isEmpty() ? Long.MAX_VALUE : Math.max(0, due.first().progressDue() - now);
+    long nanosToNext() {
+        return due.isEmpty() ? Long.MAX_VALUE : Math.max(0, due.first().progressDue() - now());
     }
 }

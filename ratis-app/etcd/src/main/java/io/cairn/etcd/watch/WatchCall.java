@@ -7,7 +7,7 @@ import io.cairn.api.etcd.WatchResponse;
 import io.cairn.common.Bytes;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.rpc.Failures;
+import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.SpooledStream;
 import io.cairn.etcd.rpc.WireBytes;
 import io.cairn.etcd.watch.Receiver.Refusal;
@@ -27,16 +27,16 @@ final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
 
     private final ServerCallStreamObserver<WatchResponse> call;
     private final WatchMessages messages;
-    private final Failures failures;
+    private final Replies replies;
     private final Caller caller = Caller.ofCall();
     private @Nullable WatchStream stream;
     /** Whether to read the next request as soon as the call is writable again. Pump thread only. */
     private boolean owesRequest;
 
-    WatchCall(ServerCallStreamObserver<WatchResponse> call, WatchMessages messages, Failures failures) {
+    WatchCall(ServerCallStreamObserver<WatchResponse> call, WatchMessages messages, Replies replies) {
         this.call = call;
         this.messages = messages;
-        this.failures = failures;
+        this.replies = replies;
     }
 
     void begin(WatchPump pump) {
@@ -155,19 +155,11 @@ final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
 
     @Override
     public void stopped() {
-        end(EtcdError.STOPPED.exception());
+        replies.fail(call, EtcdError.STOPPED.exception());
     }
 
     @Override
     public void failed(RuntimeException why) {
-        end(failures.answerTo(why));
-    }
-
-    private void end(RuntimeException status) {
-        try {
-            call.onError(status);
-        } catch (IllegalStateException ended) {
-            return;
-        }
+        replies.fail(call, why);
     }
 }

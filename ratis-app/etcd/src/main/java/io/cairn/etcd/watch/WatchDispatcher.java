@@ -20,14 +20,14 @@ final class WatchDispatcher {
     private final Delivery delivery;
     private final Feed feed;
     private final WatchCatchUp catchUp;
-    private final ProgressClock clock;
+    private final ProgressClock progress;
     private final Map<WatchStream, Long> asked = new LinkedHashMap<>();
     /** The auth state that permissions were last checked against; see {@link View#usersAndRoles}. */
     private @Nullable Object usersAndRoles;
 
-    WatchDispatcher(Supplier<View> views, ProgressClock clock, MemoryPlan memory) {
+    WatchDispatcher(Supplier<View> views, ProgressClock progress, MemoryPlan memory) {
         this.views = views;
-        this.clock = clock;
+        this.progress = progress;
         this.cursors = new Cursors(memory);
         this.delivery = new Delivery(cursors);
         this.feed = new Feed(cursors, delivery, memory.watchWindowBytes());
@@ -48,7 +48,7 @@ final class WatchDispatcher {
 
     /** Does a bounded amount of work; returns whether more can be done at once. */
     boolean turn() {
-        clock.tick(System.nanoTime(), this::tellProgress);
+        progress.tick(this::tellProgress);
         if (cursors.active() == 0) {
             asked.clear();
             return false;
@@ -64,7 +64,7 @@ final class WatchDispatcher {
 
     /** Nanoseconds until the next timed turn, or {@link Long#MAX_VALUE} if there is none. */
     long idleNanos() {
-        return clock.nanosToNext(System.nanoTime());
+        return progress.nanosToNext();
     }
 
     void open(WatchStream stream) {
@@ -148,7 +148,7 @@ final class WatchDispatcher {
             cursors.fallBehind(cursor);
         }
         if (spec.progress() && !stream.isClosed()) {
-            clock.add(stream, System.nanoTime());
+            progress.add(stream);
         }
     }
 
@@ -217,7 +217,7 @@ final class WatchDispatcher {
     void close(WatchStream stream) {
         delivery.close(stream);
         asked.remove(stream);
-        clock.remove(stream);
+        progress.remove(stream);
     }
 
     /** Notifies all clients of the shutdown. */

@@ -1,5 +1,6 @@
 package io.cairn.etcd.watch;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.Wakeup;
 import io.cairn.log.FailStop;
@@ -41,7 +42,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
      * @param progressEvery the interval of progress notifications for idle watches that request them
      */
     public WatchPump(Supplier<View> views, Duration progressEvery, MemoryPlan memory, FailStop failStop) {
-        this.dispatcher = new WatchDispatcher(views, new ProgressClock(progressEvery), memory);
+        this.dispatcher = new WatchDispatcher(views, new ProgressClock(progressEvery, Clock.SYSTEM), memory);
         this.failStop = failStop;
         this.thread = DaemonThreads.of("watch-pump", this::run);
     }

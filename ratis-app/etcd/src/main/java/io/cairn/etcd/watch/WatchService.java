@@ -3,11 +3,9 @@ package io.cairn.etcd.watch;
 import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.WatchRequest;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.etcd.budget.Spools;
-import io.cairn.etcd.rpc.Failures;
 import io.cairn.etcd.rpc.Headers;
-import io.cairn.etcd.rpc.PeerInfo;
-import io.cairn.etcd.rpc.RequestLimits;
+import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
@@ -15,17 +13,18 @@ import io.grpc.stub.StreamObserver;
 public final class WatchService extends WatchGrpc.WatchImplBase {
     private final WatchPump pump;
     private final WatchMessages messages;
-    private final Failures failures;
+    private final Replies replies;
 
-    public WatchService(PeerInfo peer, WatchPump pump, RequestLimits limits, Spools spools, Failures failures) {
+    public WatchService(ServiceContext context, WatchPump pump) {
         this.pump = pump;
-        this.messages = new WatchMessages(new Headers(peer), limits.messageBytes(), spools);
-        this.failures = failures;
+        this.replies = context.replies();
+        this.messages =
+                new WatchMessages(new Headers(context.peer()), context.limits().messageBytes(), replies.spools());
     }
 
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
-        WatchCall call = new WatchCall((ServerCallStreamObserver<WatchResponse>) responses, messages, failures);
+        WatchCall call = new WatchCall((ServerCallStreamObserver<WatchResponse>) responses, messages, replies);
         call.begin(pump);
         return call;
     }

@@ -113,7 +113,7 @@ public final class WatchStream {
         return taken;
     }
 
-    /** When the next progress notification is due, by {@link System#nanoTime}. */
+    /** When the next progress notification is due, in nanoseconds of the {@link ProgressClock}. */
     long progressDue() {
         return progressDue;
     }

@@ -22,6 +22,7 @@ import io.cairn.api.admin.ReplaceMemberResponse;
 import io.cairn.api.admin.Role;
 import io.cairn.api.admin.Snapshot;
 import io.cairn.api.admin.Transfer;
+import io.cairn.common.Version;
 import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.log.ApplyGaps;
@@ -68,7 +69,7 @@ class AdminServiceTest {
         assertEquals(2000, status.getLogMaxBytes());
         assertEquals(1, status.getToleratedFailures());
         assertTrue(status.getReady());
-        assertEquals("0.1.0", status.getCairnVersion());
+        assertEquals(Version.current(), status.getCairnVersion());
         assertEquals("3.7.4", status.getEtcdVersion());
         assertEquals(4096, status.getDbBytes());
         Transfer transfer = status.getTransfers(0);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.etcd.rpc.FakeUsers;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.statemachine.PasswordHash;
@@ -39,7 +40,7 @@ class JwtTokensTest {
     Path directory;
 
     private Path secret;
-    private long seconds = 1_000_000;
+    private final SimulatedTime time = new SimulatedTime();
     private long revision = 7;
 
     private record KeyFiles(Path signing, Path verifying) {}
@@ -63,9 +64,9 @@ class JwtTokensTest {
     void shouldEndHoweverOftenItIsUsed() throws Exception {
         Tokens tokens = peer("HS256", secret, null);
         String token = issue(tokens);
-        seconds += 299;
+        time.advance(Duration.ofSeconds(299));
         assertEquals(EVE, identify(tokens, token));
-        seconds++;
+        time.advance(Duration.ofSeconds(1));
         assertNull(identify(tokens, token));
     }
 
@@ -88,7 +89,7 @@ class JwtTokensTest {
                 "a.b.c",
                 signed("HS512", "'username':'eve','revision':7"),
                 signed("HS256", "'username':'bob','revision':7"),
-                signed("HS256", "'username':'eve','revision':7,'nbf':2000000"),
+                signed("HS256", "'username':'eve','revision':7,'nbf':2000000000"),
                 signed("HS256", "'username':'eve','revision':7,'x':'" + "x".repeat(JwtTokens.TOKEN_MAX_CHARS) + "'"))) {
             assertNull(identify(tokens, token), token);
         }
@@ -118,7 +119,7 @@ class JwtTokensTest {
     }
 
     private Tokens peer(String method, @Nullable Path signing, @Nullable Path verifying) throws IOException {
-        return new JwtTokens(new JwtOptions(method, signing, verifying, Duration.ofMinutes(5)), () -> seconds * 1000);
+        return new JwtTokens(new JwtOptions(method, signing, verifying, Duration.ofMinutes(5)), time);
     }
 
     private String issue(Tokens by) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.etcd.rpc.FakeUsers;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Principal;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -23,12 +23,12 @@ class SimpleTokensTest {
     private static final PasswordHash HASH = new PasswordHash(Bytes.utf8("$2a$10$the-hash-of-eve"));
 
     private final Map<String, PasswordHash> users = new HashMap<>(Map.of("eve", HASH, "bob", HASH));
-    private long seconds = 1_000_000;
+    private final SimulatedTime time = new SimulatedTime();
     private final SimpleTokens tokens = peer();
 
     /** Peers share only the clock, the users and the key. */
     private SimpleTokens peer() {
-        return new SimpleTokens(LIFETIME, () -> seconds * 1000, () -> TimeUnit.SECONDS.toNanos(seconds));
+        return new SimpleTokens(LIFETIME, time);
     }
 
     private @Nullable Principal identify(SimpleTokens by, String token) {
@@ -48,20 +48,21 @@ class SimpleTokensTest {
         String token = tokens.issue(KEY, "eve", HASH, 1);
         for (int i = 0; i < 10; i++) {
             assertNotNull(identify(tokens, token), "use " + i);
-            seconds += 299;
+            time.advance(Duration.ofSeconds(299));
         }
-        seconds += 2;
+        time.advance(Duration.ofSeconds(2));
         assertNull(identify(tokens, token));
         assertNull(identify(peer(), token), "a peer that never saw it goes by the time it was made");
     }
 
     @Test
     void shouldAllowForClocksThatDiffer() {
-        String token = tokens.issue(KEY, "eve", HASH, 1);
-        seconds -= 200;
-        assertNotNull(identify(peer(), token));
-        seconds -= 200;
-        assertNull(identify(peer(), token));
+        SimulatedTime ahead = new SimulatedTime();
+        SimpleTokens issuer = new SimpleTokens(LIFETIME, ahead);
+        ahead.advance(Duration.ofSeconds(200));
+        assertNotNull(identify(peer(), issuer.issue(KEY, "eve", HASH, 1)));
+        ahead.advance(Duration.ofSeconds(200));
+        assertNull(identify(peer(), issuer.issue(KEY, "eve", HASH, 1)));
     }
 
     @Test

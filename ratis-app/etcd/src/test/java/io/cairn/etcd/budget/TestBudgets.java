@@ -4,7 +4,8 @@ import java.nio.file.Path;
 
 /** Budgets for tests. Spool files have no names, so they need no directory of their own. */
 public final class TestBudgets {
-    public static final SpoolDisk DISK = SpoolDisk.keepingFree(Path.of(System.getProperty("java.io.tmpdir")), 0);
+    public static final SpoolDisk DISK =
+            new SpoolDisk(Path.of(System.getProperty("java.io.tmpdir")), used -> Long.MAX_VALUE / 4);
 
     private TestBudgets() {}
 

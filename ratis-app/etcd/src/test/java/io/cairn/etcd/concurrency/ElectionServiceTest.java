@@ -17,6 +17,7 @@ import io.cairn.api.etcd.election.ProclaimRequest;
 import io.cairn.api.etcd.election.ResignRequest;
 import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.etcd.rpc.StoreServer;
+import io.cairn.testkit.Await;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
@@ -85,13 +86,7 @@ class ElectionServiceTest {
     }
 
     private void awaitKeys(List<String> keys) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SOON_SECONDS);
-        while (!run.keys().equals(keys)) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("keys " + run.keys());
-            }
-            Thread.onSpinWait();
-        }
+        Await.passes(() -> assertEquals(keys, run.keys()));
     }
 
     private long proclaim(LeaderKey leader, String value) {
@@ -240,12 +235,8 @@ class ElectionServiceTest {
         assertEquals(0, run.server.pump.watches(), "it does not watch the next leader either");
     }
 
-    private void awaitWatches(int watches) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SOON_SECONDS);
-        while (run.server.pump.watches() != watches && System.nanoTime() - deadline < 0) {
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
-        assertEquals(watches, run.server.pump.watches());
+    private void awaitWatches(int watches) {
+        Await.passes(() -> assertEquals(watches, run.server.pump.watches()));
     }
 
     private void observe(BlockingQueue<LeaderResponse> seen) {

@@ -13,6 +13,7 @@ import io.cairn.api.etcd.lock.UnlockRequest;
 import io.cairn.etcd.rpc.StoreServer;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.command.Operation.DeleteRange;
+import io.cairn.testkit.Await;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,23 +89,11 @@ class LockServiceTest {
     }
 
     private void awaitKeys(List<String> keys) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SOON_SECONDS);
-        while (!run.keys().containsAll(keys)) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("keys " + run.keys());
-            }
-            Thread.onSpinWait();
-        }
+        Await.until("keys " + keys, () -> run.keys().containsAll(keys));
     }
 
     private void awaitNoKey(String key) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SOON_SECONDS);
-        while (run.keys().contains(key)) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("keys " + run.keys());
-            }
-            Thread.onSpinWait();
-        }
+        Await.until(key + " is deleted", () -> !run.keys().contains(key));
     }
 
     private static void assertWaits(Future<?> future) throws Exception {
@@ -188,13 +177,7 @@ class LockServiceTest {
     }
 
     private void awaitReads(int count) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SOON_SECONDS);
-        while (reads() < count) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("only " + reads() + " reads");
-            }
-            Thread.onSpinWait();
-        }
+        Await.until(count + " reads", () -> reads() >= count);
     }
 
     @Test

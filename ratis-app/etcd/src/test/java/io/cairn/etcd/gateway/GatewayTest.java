@@ -31,6 +31,7 @@ import io.cairn.etcd.http.ClientPort;
 import io.cairn.etcd.http.HttpEndpoints;
 import io.cairn.etcd.metrics.MetricsPage;
 import io.cairn.etcd.rpc.FakePeer;
+import io.cairn.testkit.Await;
 import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -43,7 +44,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -98,17 +98,14 @@ class GatewayTest {
         gateway = new Gateway(callbacks ->
                 InProcessChannelBuilder.forName(name).executor(callbacks).build());
         FakePeer peer = new FakePeer();
-        endpoints = HttpEndpoints.start(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+        endpoints = new HttpEndpoints(
                 TestBudgets.ample(),
                 peer,
                 peer,
                 new MetricsPage(new MetricRegistry(), List.of()),
-                new HttpEndpoints.Versions("3.7.4", "3.7.0", "3.7.0", "0.1.0"),
                 () -> "{}",
                 CompletableFuture::new);
-        endpoints.serveClientPort(gateway, ClientPort.guard("*"));
-        clientPort = new ClientPort(endpoints);
+        clientPort = new ClientPort(endpoints.forClientPort(gateway, ClientPort.guard("*"), 16 << 20));
     }
 
     @AfterEach
@@ -345,25 +342,17 @@ class GatewayTest {
         return stream;
     }
 
-    private static void assertCancelled(Context context) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!context.isCancelled() && System.nanoTime() < deadline) {
-            Thread.sleep(10);
-        }
-        assertTrue(context.isCancelled(), "nobody heard that the client is gone");
+    private static void assertCancelled(Context context) {
+        Await.until("the call is cancelled", context::isCancelled);
     }
 
-    private void assertNoCalls() throws InterruptedException {
+    private void assertNoCalls() {
         assertCalls(0);
     }
 
     /** A client gets its response slightly before the call releases its slot. */
-    private void assertCalls(int expected) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (gateway.callsInProgress() != expected && System.nanoTime() < deadline) {
-            Thread.sleep(10);
-        }
-        assertEquals(expected, gateway.callsInProgress());
+    private void assertCalls(int expected) {
+        Await.passes(() -> assertEquals(expected, gateway.callsInProgress()));
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {

@@ -40,10 +40,8 @@ class BrowserFileTest {
     @BeforeEach
     void start() throws IOException {
         server = new HttpServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                exchange -> files.get(exchange.request().path()).handle(exchange),
-                TestBudgets.ample(),
-                0);
+                exchange -> files.get(exchange.request().path()).handle(exchange), TestBudgets.ample(), 0);
+        server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     @AfterEach

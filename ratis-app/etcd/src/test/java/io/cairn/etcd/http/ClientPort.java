@@ -7,6 +7,7 @@ import io.cairn.etcd.rpc.ClientAddresses;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -16,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The client port without gRPC: hands every connection to the endpoints. */
 public final class ClientPort implements AutoCloseable {
@@ -23,7 +25,7 @@ public final class ClientPort implements AutoCloseable {
     private final PortBudgets budgets = TestBudgets.ample();
     private final Channel listener;
 
-    public ClientPort(HttpEndpoints endpoints) {
+    public ClientPort(Consumer<ChannelPipeline> endpoints) {
         listener = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
@@ -31,7 +33,7 @@ public final class ClientPort implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel connection) {
                         budgets.admit(connection, false);
-                        endpoints.serve(connection.pipeline(), 16 << 20);
+                        endpoints.accept(connection.pipeline());
                     }
                 })
                 .bind(InetAddress.getLoopbackAddress(), 0)

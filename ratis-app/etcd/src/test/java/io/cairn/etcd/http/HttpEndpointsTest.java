@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.Role;
+import io.cairn.common.Version;
 import io.cairn.etcd.budget.TestBudgets;
 import io.cairn.etcd.metrics.MetricsPage;
 import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Alarm;
+import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,16 +43,14 @@ class HttpEndpointsTest {
     @BeforeEach
     void start() throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        HttpEndpoints.Versions versions = new HttpEndpoints.Versions("3.7.4", "3.7.0", "3.7.0", "0.1.0");
-        endpoints = HttpEndpoints.start(
-                address,
+        endpoints = new HttpEndpoints(
                 TestBudgets.ample(),
                 peer,
                 peer,
                 new MetricsPage(registry, List.of()),
-                versions,
                 () -> "{\"ready\": true}",
                 () -> CompletableFuture.completedFuture("{\"members\": []}"));
+        endpoints.listen(address);
     }
 
     @AfterEach
@@ -130,8 +130,8 @@ class HttpEndpointsTest {
 
     @Test
     void shouldTellVersions() throws Exception {
-        String expected =
-                "{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"cairn\":\"0.1.0\"}\n";
+        String expected = "{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"cairn\":\""
+                + Version.current() + "\"}\n";
         assertAnswer(200, expected, get("/version"));
     }
 
@@ -183,9 +183,7 @@ class HttpEndpointsTest {
         peer.barrier = new CompletableFuture<>();
         CompletableFuture<HttpResponse<String>> answer = client.sendAsync(
                 HttpRequest.newBuilder(uri("/readyz/linearizable_read")).build(), BodyHandlers.ofString());
-        while (peer.barriers.get("linearizable") == null) {
-            Thread.sleep(5);
-        }
+        Await.until("the read has begun", () -> peer.barriers.containsKey("linearizable"));
         CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> endpoints.close(Duration.ofSeconds(60)));
         Thread.sleep(100);
         assertFalse(closing.isDone());

@@ -38,8 +38,8 @@ class HttpServerTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = new HttpServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), this::answer, budgets, BODY_MAX_BYTES);
+        server = new HttpServer(this::answer, budgets, BODY_MAX_BYTES);
+        server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     @AfterEach

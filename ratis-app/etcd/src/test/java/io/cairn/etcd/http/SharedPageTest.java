@@ -43,8 +43,8 @@ class SharedPageTest {
             polls.incrementAndGet();
             return nanos.get();
         });
-        server = new HttpServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), page, TestBudgets.ample(), 0);
+        server = new HttpServer(page, TestBudgets.ample(), 0);
+        server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     @AfterEach

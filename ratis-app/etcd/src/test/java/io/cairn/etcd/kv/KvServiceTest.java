@@ -35,6 +35,7 @@ import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.Outcome.Reason;
+import io.cairn.testkit.Await;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -213,21 +214,14 @@ class KvServiceTest {
         peer.barrier = new CompletableFuture<>();
         RangeRequest request = RangeRequest.newBuilder().setKey(KEY).build();
         Future<RangeResponse> call = KVGrpc.newFutureStub(server.channel).range(request);
-        while (peer.barriers.get("linearizable") == null) {
-            Thread.sleep(5);
-        }
+        Await.until("the read has begun", () -> peer.barriers.containsKey("linearizable"));
         call.cancel(true);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+
         String cancelled = "grpc_server_handled_total{grpc_type=\"unary\",grpc_service=\"etcdserverpb.KV\","
                 + "grpc_method=\"Range\",grpc_code=\"Canceled\"}";
-        while (server.registry.counter(cancelled).getCount() == 0 && System.nanoTime() < deadline) {
-            Thread.sleep(5);
-        }
-        assertEquals(1, server.registry.counter(cancelled).getCount());
+        Await.passes(() -> assertEquals(1, server.registry.counter(cancelled).getCount()));
         peer.barrier.complete(null);
-        while (peer.openViews.get() > 0 && System.nanoTime() < deadline) {
-            Thread.sleep(5);
-        }
+        peer.assertNoViewLeft();
         assertTrue(peer.read.isEmpty());
     }
 

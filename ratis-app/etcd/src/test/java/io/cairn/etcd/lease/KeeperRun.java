@@ -2,6 +2,7 @@ package io.cairn.etcd.lease;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.Requester;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.raft.ScriptedLog;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /** A keeper over a real store, with a scripted clock, log and barrier. */
@@ -41,7 +41,7 @@ final class KeeperRun implements AutoCloseable {
     record Asked(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> answers) {}
 
     final ScriptedLog log = new ScriptedLog();
-    final AtomicLong millis = new AtomicLong(5_000);
+    final SimulatedTime time = new SimulatedTime();
     final Queue<CompletableFuture<Long>> barriers = new ArrayDeque<>();
     final Queue<Proposed> proposed = new ArrayDeque<>();
     final List<String> stops = new ArrayList<>();
@@ -64,15 +64,16 @@ final class KeeperRun implements AutoCloseable {
         store.applyConfiguration(new Position(1, ++index), new Configuration(List.of(self), List.of()));
         log.term = 1;
         keeper = new Lessor(
-                log,
+                new Lessor.Leadership(
+                        log,
+                        this::barrier,
+                        term -> termBefore,
+                        (term, leases, answers) -> asked.add(new Asked(term, leases, answers))),
                 this::view,
-                this::barrier,
-                term -> termBefore,
-                (term, leases, answers) -> asked.add(new Asked(term, leases, answers)),
                 (command, requester) -> propose((LeaseExpire) command, requester),
                 Duration.ofSeconds(EXTENSION_SECONDS),
-                (what, cause) -> stops.add(what),
-                millis::get);
+                time,
+                (what, cause) -> stops.add(what));
     }
 
     private View view() {
@@ -118,7 +119,7 @@ final class KeeperRun implements AutoCloseable {
     }
 
     void seconds(long more) {
-        millis.addAndGet(1000 * more);
+        time.advance(Duration.ofSeconds(more));
     }
 
     /** Runs a round and returns the ids of the leases proposed for expiry since the last call. */

@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.log.ClientId;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.apply.AppliedEntries;
+import io.cairn.log.peer.PeerNetwork;
+import io.cairn.log.peer.PeerService;
 import io.cairn.log.peer.ScriptedTransport;
 import io.cairn.log.peer.ScriptedTransport.Sent;
 import io.cairn.log.proto.LeaseResponse;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.Refusal;
+import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,8 +44,16 @@ class LeaseRouterTest {
         run = new KeeperRun(directory.resolve("keeper"));
         applied = new AppliedEntries(directory);
         applied.configuration(List.of(new Participant(2, "2", true)));
+        PeerNetwork network =
+                new PeerNetwork(1, () -> Configuration.EMPTY, transport.calls(), new PeerService(1, () -> 0));
         router = new LeaseRouter(
-                1, run.log, applied.progress().appliedIndex(), run.keeper, transport.calls(), Duration.ofMillis(1500));
+                network,
+                run.log,
+                applied.progress().appliedIndex(),
+                run.keeper,
+                Duration.ofMillis(1500),
+                run.time,
+                run.time.newScheduler());
     }
 
     @AfterEach
@@ -58,6 +69,32 @@ class LeaseRouterTest {
 
     private static PeerResponse.Builder renewed(Long... seconds) {
         return PeerResponse.newBuilder().setLease(LeaseResponse.newBuilder().addAllRenewed(List.of(seconds)));
+    }
+
+    private Sent retry() throws Exception {
+        assertNull(transport.sent.poll());
+        run.time.advance(LeaseLimits.ASK_AGAIN_AFTER);
+        return transport.next();
+    }
+
+    @Test
+    void shouldFailAtTheDeadlineWithoutALeader() {
+        run.log.leader = 0;
+        CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
+        run.time.advance(LeaseLimits.REQUEST_TIMEOUT.minusMillis(1));
+        assertFalse(renewed.isDone());
+        run.time.advance(LeaseLimits.ASK_AGAIN_AFTER);
+        assertTrue(renewed.isDone());
+        assertEquals(UnavailableException.Reason.NO_LEADER, KeeperRun.reason(renewed));
+    }
+
+    @Test
+    void shouldFailRequestsThatAwaitARetryWhenClosed() {
+        run.log.leader = 0;
+        CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
+        router.close();
+        assertTrue(renewed.isDone());
+        assertEquals(UnavailableException.Reason.STOPPED, KeeperRun.reason(renewed));
     }
 
     @Test
@@ -90,13 +127,13 @@ class LeaseRouterTest {
         Sent call = transport.next();
         run.log.leader = 3;
         call.answer(PeerResponse.newBuilder().setRefusal(Refusal.newBuilder().setReason(Refusal.Reason.NOT_LEADER)));
-        call = transport.next();
+        call = retry();
         assertEquals("3", call.address());
         call.answer(renewed(LeaseSchedule.EXPIRING));
-        call = transport.next();
+        call = retry();
         assertFalse(renewed.isDone());
         call.fail();
-        transport.next().answer(renewed(0L));
+        retry().answer(renewed(0L));
         assertEquals(0, get(renewed));
     }
 

@@ -16,6 +16,7 @@ import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.StoreImport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -46,9 +47,9 @@ class LessorTest {
     void shouldRevokeALeaseWhenItsTimeIsOverAndNotBefore() {
         run.lead(1).grant(7, 10);
         run.round();
-        run.millis.addAndGet(9_999);
+        run.time.advance(Duration.ofMillis(9_999));
         assertEquals(List.of(), run.round());
-        run.millis.addAndGet(1);
+        run.time.advance(Duration.ofMillis(1));
         assertEquals(List.of(7L), run.round());
         run.seconds(100);
         assertEquals(List.of(7L), run.round(), "proposed once");
@@ -110,7 +111,7 @@ class LessorTest {
         assertEquals(List.of(7L), run.leases());
         run.apply(new SetAlarm(CORRUPT, false));
         run.round();
-        run.millis.addAndGet(LeaseLimits.RETRY_MOST.toMillis());
+        run.time.advance(Duration.ofMillis(LeaseLimits.RETRY_MOST.toMillis()));
         assertEquals(List.of(7L), run.round());
         run.commitProposed();
         assertEquals(List.of(), run.leases());
@@ -309,9 +310,9 @@ class LessorTest {
             assertEquals(List.of(7L), run.round());
             run.failProposed();
             assertEquals(List.of(), run.round());
-            run.millis.addAndGet(pause - 1);
+            run.time.advance(Duration.ofMillis(pause - 1));
             assertEquals(List.of(), run.round());
-            run.millis.addAndGet(1);
+            run.time.advance(Duration.ofMillis(1));
             pause = Math.min(2 * pause, LeaseLimits.RETRY_MOST.toMillis());
         }
     }
@@ -359,7 +360,7 @@ class LessorTest {
     void shouldTellTheWholeSecondsLeft() {
         run.lead(1).grant(7, 10);
         run.round();
-        run.millis.addAndGet(2_001);
+        run.time.advance(Duration.ofMillis(2_001));
         CompletableFuture<Lessor.Answer> left = run.keeper.left(List.of(7L, 8L));
         assertFalse(left.isDone());
         run.confirm();

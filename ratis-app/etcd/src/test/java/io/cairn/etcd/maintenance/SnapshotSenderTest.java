@@ -15,6 +15,7 @@ import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.etcd.snapshotfile.BackupSource.Backup;
 import io.cairn.log.UnavailableException;
+import io.cairn.testkit.Await;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -90,12 +92,8 @@ class SnapshotSenderTest {
         return noise;
     }
 
-    private static void awaitClosed(Noise noise) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!noise.closed) {
-            assertTrue(System.nanoTime() - deadline < 0, "never closed");
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+    private static void awaitClosed(Noise noise) {
+        Await.until("the backup is closed", () -> noise.closed);
     }
 
     @Test
@@ -215,11 +213,13 @@ class SnapshotSenderTest {
                             @Override
                             public void onCompleted() {}
                         });
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (noise.at == 0 && System.nanoTime() - deadline < 0) {
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
-        TimeUnit.MILLISECONDS.sleep(1500);
+        // Reading has stopped once two polls in a row see the same position.
+        AtomicLong seen = new AtomicLong();
+        Await.until("the server stops reading", () -> {
+            Await.pause(Duration.ofMillis(300));
+            long at = noise.at;
+            return seen.getAndSet(at) == at && at > 0;
+        });
         long read = noise.at;
         assertTrue(read > 0 && read < 16 << 20, "read ahead: " + read);
         call.join().cancel("enough", null);

@@ -69,7 +69,7 @@ class ClientErrorLogTest {
         Failures failures = new Failures(fault -> {});
         for (int i = 0; i < CALLS; i++) {
             assertTrue(
-                    failures.answerTo(new IllegalStateException()).getMessage().contains("unexpected"));
+                    failures.toStatus(new IllegalStateException()).getMessage().contains("unexpected"));
         }
         log.detachAppender(logged);
 

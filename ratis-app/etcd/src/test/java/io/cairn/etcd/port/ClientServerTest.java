@@ -20,6 +20,7 @@ import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.command.Outcome;
+import io.cairn.testkit.Await;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -122,9 +123,7 @@ class ClientServerTest {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         server.peer.onPropose = command -> outcome;
         Future<PutResponse> inFlight = KVGrpc.newFutureStub(server.channel).put(PUT);
-        while (server.peer.proposed.isEmpty()) {
-            Thread.sleep(5);
-        }
+        Await.until("the put is proposed", () -> !server.peer.proposed.isEmpty());
         CompletableFuture<Void> stopping = CompletableFuture.runAsync(() -> server.close(Duration.ofSeconds(60)));
         Thread.sleep(100);
         assertFalse(stopping.isDone());
@@ -182,9 +181,7 @@ class ClientServerTest {
     @Test
     void shouldStopAtTheDeadlineWhateverIsInFlight() throws Exception {
         KVGrpc.newFutureStub(server.channel).put(PUT);
-        while (server.peer.proposed.isEmpty()) {
-            Thread.sleep(5);
-        }
+        Await.until("the put is proposed", () -> !server.peer.proposed.isEmpty());
         CompletableFuture.runAsync(() -> server.close(Duration.ofMillis(200))).get(60, TimeUnit.SECONDS);
     }
 
@@ -200,10 +197,6 @@ class ClientServerTest {
     }
 
     private void awaitCount(String name) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (server.registry.counter(name).getCount() == 0 && System.nanoTime() < deadline) {
-            Thread.onSpinWait();
-        }
-        assertEquals(1, server.registry.counter(name).getCount(), name);
+        Await.passes(() -> assertEquals(1, server.registry.counter(name).getCount(), name));
     }
 }

@@ -45,6 +45,7 @@ import io.cairn.statemachine.store.HistoryCursor;
 import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.Events;
 import io.cairn.statemachine.store.View.KeyChange;
+import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -55,7 +56,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -167,11 +167,7 @@ public final class FakePeer
 
     /** Waits until every view is closed: a client may get its response slightly earlier. */
     public void assertNoViewLeft() {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (openViews.get() != 0 && System.nanoTime() < deadline) {
-            Thread.onSpinWait();
-        }
-        assertEquals(0, openViews.get(), "views left open");
+        Await.passes(() -> assertEquals(0, openViews.get(), "views left open"));
     }
 
     private View fakeView() {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.ProbePeersResponse;
-import io.cairn.api.admin.Role;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.LeaseGrpc;
@@ -33,6 +32,7 @@ import io.cairn.etcd.maintenance.MaintenanceService;
 import io.cairn.etcd.metrics.KvCounts;
 import io.cairn.etcd.metrics.MetricsPage;
 import io.cairn.etcd.port.ClientServer;
+import io.cairn.etcd.port.GrpcServices;
 import io.cairn.etcd.traffic.TrafficMonitor;
 import io.cairn.etcd.watch.WatchPump;
 import io.cairn.etcd.watch.WatchService;
@@ -60,7 +60,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
@@ -80,6 +79,7 @@ public final class TestServer implements AutoCloseable {
     private final Passwords passwords = new Passwords(4);
     public final MaintenanceService maintenanceService;
     private final HttpEndpoints http;
+    private final GrpcServices grpc;
     private final ClientServer server;
     private final Gateway gateway;
 
@@ -110,70 +110,67 @@ public final class TestServer implements AutoCloseable {
             int streams) {
         pump = new WatchPump(peer::view, progressEvery, MemoryPlan.DEFAULT, (what, fault) -> stops.add(fault));
         pump.start();
-        Tokens tokens = new SimpleTokens(Duration.ofMinutes(5));
-        BooleanSupplier learner = () -> peer.role == Role.LISTENER;
-        Failures failures = new Failures(stops::add);
-        Replies replies =
-                new Replies(workers, failures, new SlowRequests(Duration.ofHours(1), Clock.SYSTEM), budgets.spools());
-        maintenanceService = new MaintenanceService(
-                new MaintenanceService.Parts(peer, peer, peer, peer, QUOTA, peer, peer, peer), replies);
+        Tokens tokens = new SimpleTokens(Duration.ofMinutes(5), Clock.SYSTEM);
+        Replies replies = new Replies(
+                workers,
+                new Failures(stops::add),
+                new SlowRequests(Duration.ofHours(1), Clock.SYSTEM),
+                budgets.spools());
         RequestLimits limits = new RequestLimits(1_572_864, 128, streams);
+        ServiceContext context = new ServiceContext(peer, peer, peer, limits, replies);
+        maintenanceService = new MaintenanceService(context, peer, QUOTA, peer, peer, peer);
+        AuthorizedMembers members = new AuthorizedMembers(context, peer);
         List<BindableService> services = List.of(
-                new KvService(peer, peer, peer, peer, learner, limits, new KvCounts(registry), replies),
-                new LeaseService(peer, peer, peer, peer, budgets.renewals(), replies),
-                new LockService(peer, peer, peer, peer, pump, limits, replies),
-                new ElectionService(peer, peer, peer, peer, pump, limits, replies),
-                new WatchService(peer, pump, limits, budgets.spools(), failures),
+                new KvService(context, peer, new KvCounts(registry)),
+                new LeaseService(context, peer, budgets.renewals()),
+                new LockService(context, peer, pump),
+                new ElectionService(context, peer, pump),
+                new WatchService(context, pump),
                 maintenanceService,
-                new ClusterService(peer, peer, new AuthorizedMembers(peer, peer, replies), limits, replies),
-                new AuthService(peer, peer, peer, passwords, tokens, limits, replies),
+                new ClusterService(context, members),
+                new AuthService(context, passwords, tokens),
                 new HealthService(),
                 new AdminService(
+                        context,
                         peer,
                         peer,
                         peer,
-                        peer,
-                        peer,
-                        peer,
-                        new AuthorizedMembers(peer, peer, replies),
-                        () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
-                        "0.1.0",
-                        replies));
+                        members,
+                        () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance())));
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try {
-            http = HttpEndpoints.start(
-                    anyPort,
+            http = new HttpEndpoints(
                     PortBudgets.ofMetricsPort(TestBudgets.DISK),
                     peer,
                     peer,
                     new MetricsPage(registry, List.of()),
-                    new HttpEndpoints.Versions("3.7.4", "3.7.0", "3.7.0", "0.1.0"),
                     () -> "{}",
                     CompletableFuture::new);
-            server = ClientServer.create(
+            http.listen(anyPort);
+            grpc = new GrpcServices(
+                    context,
+                    services,
+                    tokens,
+                    budgets,
+                    new GrpcServices.Telemetry(registry, new TrafficMonitor(Clock.SYSTEM), null),
+                    electionTimeout);
+            gateway = new Gateway(grpc::channel);
+            server = new ClientServer(
                     LOOPS,
-                    List.of(anyPort),
+                    new ClientServer.Binding(
+                            List.of(anyPort), tls == null ? null : new TlsEndpoint(tls, TlsProtocols.ALL), Set.of()),
                     limits,
                     budgets,
-                    services,
-                    peer,
-                    peer,
-                    tokens,
-                    learner,
-                    failures,
-                    registry,
-                    new TrafficMonitor(),
-                    null,
-                    electionTimeout,
-                    connection -> http.serve(connection, limits.jsonBytes()),
-                    tls == null ? null : new TlsEndpoint(tls, TlsProtocols.ALL),
-                    Set.of());
+                    grpc,
+                    http.forClientPort(
+                            tls == null ? gateway : new CommonNameFilter(gateway, peer),
+                            ClientPort.guard(),
+                            limits.jsonBytes()));
             server.open();
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
-        gateway = new Gateway(server::channel);
-        http.serveClientPort(tls == null ? gateway : new CommonNameFilter(gateway, peer), ClientPort.guard());
+
         channel = channel(client);
     }
 
@@ -206,7 +203,7 @@ public final class TestServer implements AutoCloseable {
 
     /** An in-process channel. */
     public Channel inside() {
-        return server.channel(Runnable::run);
+        return grpc.channel(Runnable::run);
     }
 
     public KVGrpc.KVBlockingStub kv() {

@@ -3,7 +3,7 @@ package io.cairn.etcd.space;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.etcd.space.CompactionRule.PeriodicRule;
 import io.cairn.etcd.space.CompactionRule.RevisionRule;
 import io.cairn.log.Requester;
@@ -15,26 +15,34 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs on a fake clock. */
 class AutoCompactorTest {
-    private static final long HOUR = Duration.ofHours(1).toNanos();
+    private final SimulatedTime time = new SimulatedTime();
 
     private final List<Command> proposed = new ArrayList<>();
     private Function<Command, Outcome> answers = command -> new Outcome.Compacted(1);
-    private long now = 1_000_000;
+    private Duration interval;
     private long revision = 1;
     private boolean authenticates;
     private boolean leads = true;
     private AutoCompactor compactor;
 
-    private void run(CompactionRule rule) {
-        compactor = new AutoCompactor(rule, () -> now, () -> revision, () -> leads, () -> authenticates, this::propose);
+    private void keepHours(int hours) {
+        run(new AutoCompaction(AutoCompaction.Mode.PERIODIC, Duration.ofHours(hours), 0), Duration.ofMinutes(6));
+    }
+
+    private void keepRevisions(long revisions) {
+        run(new AutoCompaction(AutoCompaction.Mode.REVISION, Duration.ZERO, revisions), Duration.ofMinutes(5));
+    }
+
+    private void run(AutoCompaction settings, Duration checkInterval) {
+        interval = checkInterval;
+        compactor = new AutoCompactor(
+                settings, time, time.newScheduler(), () -> revision, () -> leads, () -> authenticates, this::propose);
+        compactor.start();
     }
 
     @AfterEach
@@ -51,21 +59,13 @@ class AutoCompactorTest {
                 : CompletableFuture.completedFuture(outcome);
     }
 
-    /** Runs a check every tenth of an hour; the store advances ten revisions in between. */
-    private void polls(int count) throws InterruptedException {
+    /** Lets checks pass; the store advances ten revisions before each. */
+    private void polls(int count) {
         for (int i = 0; i < count; i++) {
-            now += HOUR / 10;
-            revision += 10;
-            compactor.poll();
-            settle();
-        }
-    }
 
-    /** Proposals are recorded on the scheduler's thread. */
-    private void settle() throws InterruptedException {
-        CountDownLatch settled = new CountDownLatch(1);
-        SharedScheduler.execute(settled::countDown);
-        assertTrue(settled.await(60, TimeUnit.SECONDS));
+            revision += 10;
+            time.advance(interval);
+        }
     }
 
     private List<Long> revisions() {
@@ -73,12 +73,12 @@ class AutoCompactorTest {
     }
 
     @Test
-    void shouldCompactToWhatWasOnePeriodAgo() throws Exception {
-        run(new PeriodicRule(Duration.ofHours(1), now));
+    void shouldCompactToWhatWasOnePeriodAgo() {
+        keepHours(1);
         polls(10);
         assertEquals(List.of(), revisions(), "nothing is an hour old");
         polls(1);
-        assertEquals(List.of(11L), revisions(), "the first note, of the first look");
+        assertEquals(List.of(11L), revisions(), "the first note, of the first check");
         polls(9);
         assertEquals(1, proposed.size(), "once an hour");
         polls(1);
@@ -86,8 +86,8 @@ class AutoCompactorTest {
     }
 
     @Test
-    void shouldCompactOnceAnHourWhenThePeriodIsLonger() throws Exception {
-        run(new PeriodicRule(Duration.ofHours(3), now));
+    void shouldCompactOnceAnHourWhenThePeriodIsLonger() {
+        keepHours(3);
         polls(30);
         assertEquals(List.of(), revisions());
         polls(21);
@@ -98,13 +98,13 @@ class AutoCompactorTest {
     void shouldLookTenTimesInAShortPeriod() {
         assertEquals(Duration.ofMinutes(1), new PeriodicRule(Duration.ofMinutes(10), 0).every());
         assertEquals(Duration.ofMinutes(6), new PeriodicRule(Duration.ofHours(30), 0).every());
-        run(new RevisionRule(1));
+        keepRevisions(1);
         assertEquals(Duration.ofMinutes(5), new RevisionRule(1).every());
     }
 
     @Test
-    void shouldLeaveItToTheLeaderButKeepTheBooks() throws Exception {
-        run(new PeriodicRule(Duration.ofHours(1), now));
+    void shouldLeaveItToTheLeaderButKeepTheBooks() {
+        keepHours(1);
         leads = false;
         polls(15);
         assertEquals(List.of(), revisions());
@@ -114,8 +114,8 @@ class AutoCompactorTest {
     }
 
     @Test
-    void shouldTryAgainWhatFailed() throws Exception {
-        run(new PeriodicRule(Duration.ofHours(1), now));
+    void shouldTryAgainWhatFailed() {
+        keepHours(1);
         answers = command -> null;
         polls(11);
         answers = command -> new Outcome.Compacted(1);
@@ -126,34 +126,32 @@ class AutoCompactorTest {
     }
 
     @Test
-    void shouldTakeForDoneWhatSomebodyElseDid() throws Exception {
-        run(new PeriodicRule(Duration.ofHours(1), now));
+    void shouldTakeForDoneWhatSomebodyElseDid() {
+        keepHours(1);
         answers = command -> new Outcome.Rejected(1, Outcome.Reason.COMPACTED);
         polls(12);
         assertEquals(List.of(11L), revisions());
     }
 
     @Test
-    void shouldNotCompactWhenNothingChanged() throws Exception {
-        run(new PeriodicRule(Duration.ofHours(1), now));
+    void shouldNotCompactWhenNothingChanged() {
+        keepHours(1);
         for (int i = 0; i < 40; i++) {
-            now += HOUR / 10;
+
             revision = 5;
-            compactor.poll();
-            settle();
+            time.advance(interval);
         }
         assertEquals(List.of(5L), revisions());
     }
 
     @Test
-    void shouldKeepSoManyRevisions() throws Exception {
-        run(new RevisionRule(100));
+    void shouldKeepSoManyRevisions() {
+        keepRevisions(100);
         polls(9);
         assertEquals(List.of(), revisions());
         polls(2);
         assertEquals(List.of(1L, 11L), revisions());
-        compactor.poll();
-        settle();
+        time.advance(interval);
         assertEquals(2, proposed.size(), "nothing new");
         leads = false;
         polls(1);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.DiskHeadroom;
 import io.cairn.log.Requester;
 import io.cairn.log.UnavailableException;
@@ -18,11 +19,12 @@ import io.cairn.statemachine.command.Operation.DeleteRange;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
+import io.cairn.testkit.Await;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,7 @@ class QuotaTest {
     private final List<Alarm> alarms = new CopyOnWriteArrayList<>();
     private final List<Command> proposed = new CopyOnWriteArrayList<>();
     private final List<String> stops = new CopyOnWriteArrayList<>();
+    private final SimulatedTime time = new SimulatedTime();
     private volatile long used;
     private volatile long usedAfterDefragmentation = -1;
     private volatile int defragmented;
@@ -80,6 +83,7 @@ class QuotaTest {
             QUOTA,
             new Quota.Inputs(size, () -> compacted, () -> alarms, disk, gone::contains, this::defragment),
             this::apply,
+            time,
             (what, cause) -> stops.add(what));
 
     @AfterEach
@@ -116,11 +120,18 @@ class QuotaTest {
         return false;
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, "not in time");
-            TimeUnit.MILLISECONDS.sleep(5);
+    /** Runs the quota's checks for this long. */
+    private void run(Duration duration) throws InterruptedException {
+        for (long second = 0; second < duration.toSeconds(); second++) {
+            time.advance(Duration.ofSeconds(1));
+            quota.poll();
+        }
+    }
+
+    private void assertSoon(BooleanSupplier condition) throws InterruptedException {
+        for (int seconds = 0; !condition.getAsBoolean(); seconds++) {
+            assertTrue(seconds < 10, "not within ten seconds");
+            run(Duration.ofSeconds(1));
         }
     }
 
@@ -153,32 +164,32 @@ class QuotaTest {
         usedAfterDefragmentation = 9_500;
         used = 9_500;
         assertFalse(takes(large));
-        await(() -> !alarms.isEmpty());
+        Await.until("the alarm is raised", () -> !alarms.isEmpty());
         assertEquals(List.of(new Alarm(ME, Alarm.Type.NOSPACE, true)), alarms);
         assertFalse(takes(PUT));
     }
 
     @Test
     void shouldClearTheAlarmWhenATenthIsFree() throws Exception {
-        quota.start();
+
         used = QUOTA;
-        await(() -> !alarms.isEmpty());
-        await(() -> defragmented > 0);
+        assertSoon(() -> !alarms.isEmpty());
+        assertSoon(() -> defragmented > 0);
         assertFalse(alarms.isEmpty(), "rewriting the files gave nothing back");
         used = 9_001;
-        TimeUnit.MILLISECONDS.sleep(600);
+        run(Duration.ofMinutes(1));
         assertFalse(alarms.isEmpty(), "less than a tenth is free");
         used = 8_999;
-        await(alarms::isEmpty);
+        assertSoon(alarms::isEmpty);
         assertTrue(takes(PUT));
     }
 
     @Test
     void shouldGetSpaceBackByRewritingTheFiles() throws Exception {
-        quota.start();
+
         usedAfterDefragmentation = 100;
         used = QUOTA;
-        await(() -> defragmented == 1 && alarms.isEmpty());
+        assertSoon(() -> defragmented == 1 && alarms.isEmpty());
         assertTrue(takes(PUT));
     }
 
@@ -186,33 +197,33 @@ class QuotaTest {
     void shouldRefuseAndRaiseTheAlarmWhileTheDiskIsNearlyFull() throws Exception {
         diskRefuses = true;
         assertFalse(takes(PUT), "also before the alarm is up");
-        quota.start();
-        await(() -> alarms.equals(List.of(new Alarm(ME, Alarm.Type.NOSPACE, true))));
+
+        assertSoon(() -> alarms.equals(List.of(new Alarm(ME, Alarm.Type.NOSPACE, true))));
         assertFalse(takes(PUT));
         assertTrue(takes(new DeleteRange(KeyRange.all(), false)));
         assertTrue(takes(new Compact(5)));
         diskRefuses = false;
-        await(alarms::isEmpty);
+        assertSoon(alarms::isEmpty);
         assertTrue(takes(PUT));
         assertEquals(0, defragmented, "rewriting files would have taken up more");
     }
 
     @Test
     void shouldKeepTheAlarmUntilBothTheQuotaAndTheDiskHaveRoom() throws Exception {
-        quota.start();
+
         diskRefuses = true;
         used = QUOTA;
-        await(() -> !alarms.isEmpty());
+        assertSoon(() -> !alarms.isEmpty());
         diskRefuses = false;
-        await(() -> defragmented > 0);
+        assertSoon(() -> defragmented > 0);
         assertFalse(alarms.isEmpty(), "the store is at its quota");
         diskRefuses = true;
         used = 0;
         int before = polls;
-        await(() -> polls >= before + 3);
+        assertSoon(() -> polls >= before + 3);
         assertFalse(alarms.isEmpty(), "the disk is nearly full");
         diskRefuses = false;
-        await(alarms::isEmpty);
+        assertSoon(alarms::isEmpty);
     }
 
     @Test
@@ -220,13 +231,13 @@ class QuotaTest {
         used = 1000;
         diskRefuses = true;
         diskFree = 1999;
-        quota.start();
-        await(() -> !alarms.isEmpty());
+
+        assertSoon(() -> !alarms.isEmpty());
         assertEquals(0, defragmented);
         diskFree = 2000;
-        await(() -> defragmented == 1);
+        assertSoon(() -> defragmented == 1);
         compacted = 7;
-        await(() -> defragmented == 2);
+        assertSoon(() -> defragmented == 2);
         assertFalse(alarms.isEmpty());
     }
 
@@ -236,17 +247,17 @@ class QuotaTest {
         Alarm manual = new Alarm(56, Alarm.Type.NOSPACE, false);
         alarms.add(new Alarm(55, Alarm.Type.NOSPACE, true));
         alarms.add(manual);
-        quota.start();
+
         gone.addAll(List.of(55L, 56L));
-        await(() -> alarms.equals(List.of(manual)));
+        assertSoon(() -> alarms.equals(List.of(manual)));
     }
 
     @Test
     void shouldNotClearWhatAnOperatorOrAnotherPeerRaised() throws Exception {
         alarms.add(new Alarm(ME, Alarm.Type.NOSPACE, false));
         alarms.add(new Alarm(55, Alarm.Type.NOSPACE, true));
-        quota.start();
-        TimeUnit.MILLISECONDS.sleep(600);
+
+        run(Duration.ofMinutes(1));
         assertEquals(2, alarms.size());
         assertEquals(0, defragmented);
         assertEquals(List.of(), proposed);
@@ -260,6 +271,7 @@ class QuotaTest {
                 new Quota.Inputs(size, () -> compacted, () -> alarms, disk, gone::contains, this::defragment),
                 (command, requester) -> CompletableFuture.failedFuture(
                         new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)),
+                time,
                 (what, cause) -> stops.add(what));
         Put tenth = Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[Math.toIntExact(QUOTA / 10)]));
         for (int i = 0; i < 20; i++) {

@@ -12,8 +12,10 @@ import io.cairn.api.admin.TopRequest;
 import io.cairn.api.admin.TopRow;
 import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.ResponseHeader;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.etcd.traffic.Sample.Sender;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,8 +29,8 @@ class TrafficMonitorTest {
     private static final TopRequest BY_PREFIX =
             TopRequest.newBuilder().setDepth(2).build();
 
-    private long now;
-    private final TrafficMonitor traffic = new TrafficMonitor(() -> now);
+    private final SimulatedTime time = new SimulatedTime();
+    private final TrafficMonitor traffic = new TrafficMonitor(time);
 
     private void read(Sender sender, String key, String end) {
         RequestedKeys keys = new RequestedKeys(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(end));
@@ -95,10 +97,10 @@ class TrafficMonitorTest {
         traffic.poll(BY_PREFIX.toBuilder().setLast(true).build());
         assertFalse(traffic.isRecorded());
         top();
-        now += TrafficLimits.ABANDONED_AFTER.toNanos();
+        time.advance(TrafficLimits.ABANDONED_AFTER);
         read(ANA, "a", "");
         assertTrue(traffic.isRecorded());
-        now++;
+        time.advance(Duration.ofNanos(1));
         read(ANA, "a", "");
         assertFalse(traffic.isRecorded());
     }

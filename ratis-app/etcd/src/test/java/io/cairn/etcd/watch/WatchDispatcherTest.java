@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.etcd.WatchResponse;
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.MemoryPlan;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Command.Compact;
@@ -34,6 +35,8 @@ class WatchDispatcherTest {
             (what, why) -> {});
     private static final WatchSpec ALL = new WatchSpec(0, KeyRange.all(), 0, true, true, false, false, false);
 
+    private final SimulatedTime time = new SimulatedTime();
+
     @TempDir
     Path directory;
 
@@ -45,7 +48,7 @@ class WatchDispatcherTest {
     @BeforeEach
     void open() throws Exception {
         live = new LiveStore(directory.resolve("store"));
-        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofHours(1)), MemoryPlan.DEFAULT);
+        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofHours(1), time), MemoryPlan.DEFAULT);
         dispatcher.open(stream);
     }
 
@@ -286,7 +289,7 @@ class WatchDispatcherTest {
 
     @Test
     void shouldTellQuietWatchesFromTimeToTimeHowFarTheyAre() throws Exception {
-        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofMillis(1)), MemoryPlan.DEFAULT);
+        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofMillis(1), time), MemoryPlan.DEFAULT);
         dispatcher.open(stream);
         WatchSpec progress = new WatchSpec(0, KeyRange.single(Bytes.utf8("a")), 0, true, true, false, true, false);
         dispatcher.create(stream, progress);
@@ -294,7 +297,7 @@ class WatchDispatcherTest {
         puts(2);
         Supplier<List<WatchResponse>> told = () -> receiver.of(0);
         for (int i = 0; told.get().isEmpty() && i < 1000; i++) {
-            Thread.sleep(2);
+            time.advance(Duration.ofMillis(2));
             turns();
         }
         assertTrue(told.get().get(0).getHeader().getRevision() <= 3);
@@ -305,7 +308,7 @@ class WatchDispatcherTest {
     @Test
     void shouldRefuseWatchesBeyondTheMemoryPlan() {
         MemoryPlan tiny = new MemoryPlan(MemoryPlan.LIMIT_MIN, 16 << 10);
-        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofHours(1)), tiny);
+        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofHours(1), time), tiny);
         dispatcher.open(stream);
 
         dispatcher.create(stream, key("k".repeat((int) tiny.watchKeyBytes() + 1)));

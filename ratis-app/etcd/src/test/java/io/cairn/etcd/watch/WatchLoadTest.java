@@ -12,6 +12,7 @@ import io.cairn.common.Bytes;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.etcd.rpc.WatchClient;
 import io.cairn.statemachine.command.Operation.Put;
+import io.cairn.testkit.Await;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import java.nio.file.Path;
@@ -127,11 +128,8 @@ class WatchLoadTest {
         }
     }
 
-    private void awaitSlow(int count) throws InterruptedException {
-        for (int i = 0; i < 3000 && server.pump.slowWatches() != count; i++) {
-            Thread.sleep(20);
-        }
-        assertEquals(count, server.pump.slowWatches());
+    private void awaitSlow(int count) {
+        Await.passes(() -> assertEquals(count, server.pump.slowWatches()));
     }
 
     private static long used() {

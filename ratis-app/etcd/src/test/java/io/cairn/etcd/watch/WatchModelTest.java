@@ -13,6 +13,7 @@ import io.cairn.chaos.check.EventLog;
 import io.cairn.chaos.check.WatchChecker;
 import io.cairn.chaos.check.WatchChecker.Recording;
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.MemoryPlan;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Command;
@@ -58,7 +59,8 @@ class WatchModelTest {
         random = new Random(seed);
         leader = new LiveStore(directory.resolve("leader"));
         peer = new LiveStore(directory.resolve("peer"));
-        dispatcher = new WatchDispatcher(peer::view, new ProgressClock(Duration.ofNanos(1000)), MemoryPlan.DEFAULT);
+        dispatcher = new WatchDispatcher(
+                peer::view, new ProgressClock(Duration.ofNanos(1000), Clock.SYSTEM), MemoryPlan.DEFAULT);
         for (int i = 0; i < 5; i++) {
             RecordingReceiver receiver = new RecordingReceiver();
             WatchStream stream = new WatchStream(WatchDispatcherTest.NO_PUMP, i, null, receiver);

@@ -21,6 +21,7 @@ import io.cairn.etcd.rpc.TestServer;
 import io.cairn.etcd.rpc.WatchClient;
 import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Operation;
+import io.cairn.testkit.Await;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.nio.file.Path;
@@ -278,11 +279,7 @@ class WatchServiceTest {
     }
 
     private void awaitWatches(int count) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (server.pump.watches() != count && System.nanoTime() < deadline) {
-            Thread.onSpinWait();
-        }
-        assertEquals(count, server.pump.watches());
+        Await.passes(() -> assertEquals(count, server.pump.watches()));
     }
 
     @Test
