@@ -34,10 +34,10 @@ import io.cairn.cli.status.StatusCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.cli.text.GoDuration;
 import io.cairn.cli.traffic.HistoryCommand;
 import io.cairn.cli.traffic.RequestsCommand;
 import io.cairn.cli.traffic.TopCommand;
+import io.cairn.common.GoDuration;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.PrintWriter;
@@ -185,7 +185,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     private static Duration duration(String text) {
         try {
             return GoDuration.parse(text);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | ArithmeticException e) {
             throw new TypeConversionException(e.getMessage());
         }
     }

@@ -35,7 +35,7 @@ class RecoverCommandTest {
     @Test
     void shouldSayWhatTheOtherProcessSaid() {
         CommandLineRun run = CommandLineRun.of("recover", "inspect", "d");
-        assertTrue(run.err().contains("RecoverMain"), run.err());
+        assertTrue(run.err().contains("OfflineMain"), run.err());
         assertEquals(ExitCode.ERROR, run.exitCode());
     }
 }

@@ -65,7 +65,7 @@ public final class Peer implements AutoCloseable {
             throws StartRefusedException {
         RatisInternals.resolve();
         FirstStart.check(config.log());
-        FreePorts.require(config);
+        PortCheck.require(config);
         CloseStack resources = new CloseStack();
         try {
             Peer peer = new Peer(config, machine, metrics, failStop, resources);

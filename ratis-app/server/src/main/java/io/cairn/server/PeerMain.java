@@ -44,15 +44,15 @@ public final class PeerMain {
     public static void main(String[] args) {
         shortenNameCache();
         routeJavaLogging();
-        Optional<String> answer = PeerConfigReader.answer(args);
-        if (answer.isPresent()) {
-            System.out.println(answer.get());
+        Optional<String> text = PeerConfigReader.helpOrVersion(args);
+        if (text.isPresent()) {
+            System.out.println(text.get());
             return;
         }
         try {
             run(PeerConfigReader.read(args, System.getenv(), LOG::warn, DataDirectory::earlierStart));
         } catch (ConfigException | StartRefusedException e) {
-            refuse(e.getMessage(), EXIT_REFUSED);
+            exit(e.getMessage(), EXIT_REFUSED);
         }
     }
 
@@ -72,22 +72,21 @@ public final class PeerMain {
     }
 
     private static void run(PeerConfig config) throws StartRefusedException {
-        for (HostPort endpoint : config.offLoopback()) {
+        for (HostPort endpoint : config.exposedWithoutTls()) {
             LOG.warn(
-                    "!!! {} can be reached from other machines and there is no TLS: whoever reaches it can read and"
-                            + " change everything !!!",
+                    "!!! {} can be reached from other machines and there is no TLS: anyone who can connect can read and change all data !!!",
                     endpoint.hostPort());
         }
-        refuseWithoutSpace(config);
+        requireFreeSpace(config);
         Peer peer = start(config);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(peer), "stop"));
         LOG.info("{} started, data in {}", config.log().name(), config.log().dataDir());
-        SystemdNotice.sendWhen(peer::serves);
-        waitForEver();
+        SystemdNotifier.sendWhen(peer::serves);
+        waitForever();
     }
 
     /** Keeps the JVM alive: all other threads of an idle peer are daemons. */
-    private static void waitForEver() {
+    private static void waitForever() {
         while (true) {
             LockSupport.park();
         }
@@ -98,29 +97,29 @@ public final class PeerMain {
             return Peer.start(config, PeerMain::failStop);
         } catch (StartRefusedException e) {
             if (e.getCause() instanceof IOException) {
-                refuseWithoutSpace(config);
+                requireFreeSpace(config);
             }
             throw e;
         }
     }
 
-    private static void refuseWithoutSpace(PeerConfig config) {
+    private static void requireFreeSpace(PeerConfig config) {
         String lacking = StartSpace.lacking(config.log().dataDir());
         if (lacking != null) {
-            refuse(lacking, EXIT_NO_SPACE);
+            exit(lacking, EXIT_NO_SPACE);
         }
     }
 
     /** After SIGTERM the JVM would exit with 143 regardless of its hooks, making a clean stop look like a kill. */
     private static void stop(Peer peer) {
-        int exit = EXIT_FAULT;
+        int status = EXIT_FAULT;
         try {
             LOG.info("stopping");
             peer.stop();
             LOG.info("stopped");
-            exit = 0;
+            status = 0;
         } finally {
-            Runtime.getRuntime().halt(exit);
+            Runtime.getRuntime().halt(status);
         }
     }
 
@@ -138,9 +137,9 @@ public final class PeerMain {
         }
     }
 
-    private static void refuse(@Nullable String message, int exit) {
+    private static void exit(@Nullable String message, int status) {
         LOG.error("not started: {}", message);
         System.err.println("cairn: " + message);
-        Runtime.getRuntime().halt(exit);
+        Runtime.getRuntime().halt(status);
     }
 }

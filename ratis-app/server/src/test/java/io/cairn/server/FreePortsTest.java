@@ -30,7 +30,7 @@ final class FreePortsTest {
     @Test
     void shouldRefuseOneAddressForTwoUrls() throws Exception {
         PeerConfig config = listeningOn("https://127.0.0.1:" + first, "http://127.0.0.1:" + first);
-        String why = assertThrows(StartRefusedException.class, () -> FreePorts.require(config))
+        String why = assertThrows(StartRefusedException.class, () -> PortCheck.require(config))
                 .getMessage();
         assertTrue(why.startsWith("cannot listen on 127.0.0.1:" + first + " (--listen-client-urls)"), why);
     }
@@ -38,7 +38,7 @@ final class FreePortsTest {
     @Test
     void shouldSayThatAnAddressIsNotOfThisMachine() throws Exception {
         PeerConfig config = listeningOn("https://192.0.2.1:" + first);
-        String why = assertThrows(StartRefusedException.class, () -> FreePorts.require(config))
+        String why = assertThrows(StartRefusedException.class, () -> PortCheck.require(config))
                 .getMessage();
         assertTrue(why.contains("192.0.2.1 is not an address of this machine"), why);
     }
@@ -46,7 +46,7 @@ final class FreePortsTest {
     @Test
     void shouldLeaveThePortsFree() throws Exception {
         PeerConfig config = listeningOn("https://127.0.0.1:" + first, "http://127.0.0.1:" + second);
-        assertDoesNotThrow(() -> FreePorts.require(config));
-        assertDoesNotThrow(() -> FreePorts.require(config));
+        assertDoesNotThrow(() -> PortCheck.require(config));
+        assertDoesNotThrow(() -> PortCheck.require(config));
     }
 }

@@ -1,8 +1,8 @@
 package io.cairn.cli.backup;
 
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.GoDuration;
 import io.cairn.client.CairnException;
+import io.cairn.common.GoDuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.cairn.cli.bench;
 
 import io.cairn.cli.text.Console;
-import io.cairn.cli.text.GoDuration;
 import io.cairn.cli.text.Json;
+import io.cairn.common.GoDuration;
 import io.grpc.Status;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -21,8 +21,7 @@ import java.util.Map;
  * RocksDB.
  */
 public final class StoreProcess {
-    private static final String BACKUP = "io.cairn.server.backup.BackupMain";
-    private static final String RECOVER = "io.cairn.server.recover.RecoverMain";
+    private static final String MAIN = "io.cairn.server.offline.OfflineMain";
 
     /** Prefix of lines that report progress. */
     private static final String PROGRESS = "progress\t";
@@ -39,7 +38,7 @@ public final class StoreProcess {
 
     /** Works on backups. Returns one map for each object in the output. */
     public static List<Map<String, String>> backup(Console console, List<String> args) {
-        return fields(run(console, BACKUP, args));
+        return fields(run(console, args));
     }
 
     /** Makes the data directories of a new cluster, and returns its members. */
@@ -52,11 +51,11 @@ public final class StoreProcess {
 
     /** Works on data directories of stopped peers. Returns one map for each object in the output. */
     public static List<Map<String, String>> recover(Console console, List<String> args) {
-        return fields(run(console, RECOVER, args));
+        return fields(run(console, args));
     }
 
     /** Returns the lines of standard output. If the process fails, its standard error becomes the error message. */
-    private static List<String> run(Console console, String main, List<String> args) {
+    private static List<String> run(Console console, List<String> args) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto"));
@@ -67,7 +66,7 @@ public final class StoreProcess {
         if (logging != null) {
             command.add("-Dlogback.configurationFile=" + logging);
         }
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
         command.addAll(args);
         console.flush();
         try {

@@ -22,7 +22,7 @@ final class Addresses {
     static HostPort one(SettingValue given) throws ConfigException {
         List<HostPort> all = several(given);
         if (all.size() != 1) {
-            throw given.wrong("a peer has one such URL; keep the one that all other peers can reach");
+            throw given.invalid("only one peer URL is supported; keep the one that all other peers can reach");
         }
         return all.get(0);
     }
@@ -71,15 +71,15 @@ final class Addresses {
         for (String pair : given.text().split(COMMA, -1)) {
             int equals = pair.indexOf('=');
             if (equals < 1) {
-                throw given.wrong("'" + pair + "' is not NAME=URL");
+                throw given.invalid("'" + pair + "' is not NAME=URL");
             }
             String name = Names.checked(given, pair.substring(0, equals).strip());
             HostPort endpoint = parsed(given, pair.substring(equals + 1).strip());
             if (all.containsValue(endpoint)) {
-                throw given.wrong(endpoint.url() + " is there twice");
+                throw given.invalid(endpoint.url() + " appears twice");
             }
             if (all.put(name, endpoint) != null) {
-                throw given.wrong("the name " + name + " is there twice; a member has one name and one peer URL");
+                throw given.invalid("the name " + name + " appears twice; a member has one name and one peer URL");
             }
         }
         return all;
@@ -95,11 +95,11 @@ final class Addresses {
                 || uri.getRawUserInfo() != null
                 || !bare
                 || uri.getRawQuery() != null) {
-            throw given.wrong("'" + url + "' is not http://HOST:PORT; " + EXAMPLE);
+            throw given.invalid("'" + url + "' is not http://HOST:PORT; " + EXAMPLE);
         }
         String authority = uri.getRawAuthority();
         if (authority == null || !HostPort.HOST_PORT.matcher(authority).matches() || authority.matches(".*:0+")) {
-            throw given.wrong("'" + url + "' lacks a host or a port; " + EXAMPLE);
+            throw given.invalid("'" + url + "' lacks a host or a port; " + EXAMPLE);
         }
         return endpoint(given, url, authority, secure);
     }
@@ -108,7 +108,7 @@ final class Addresses {
         try {
             return new URI(url);
         } catch (URISyntaxException e) {
-            throw given.wrong("'" + url + "' is not a URL; " + EXAMPLE);
+            throw given.invalid("'" + url + "' is not a URL; " + EXAMPLE);
         }
     }
 
@@ -117,7 +117,7 @@ final class Addresses {
         try {
             return HostPort.parse(authority, secure);
         } catch (IllegalArgumentException e) {
-            throw given.wrong("'" + url + "': a port is 1 to 65535");
+            throw given.invalid("'" + url + "': a port is 1 to 65535");
         }
     }
 }

@@ -18,8 +18,10 @@ final class AuthSettings {
 
     private AuthSettings() {}
 
-    static Authentication authentication(SettingValue lifetime, SettingValue cost, @Nullable JwtOptions jwt)
-            throws ConfigException {
+    static Authentication authentication(Layers layers) throws ConfigException {
+        JwtOptions jwt = jwt(layers.get(Setting.AUTH_TOKEN), layers::warn);
+        SettingValue lifetime = layers.get(Setting.AUTH_TOKEN_TTL);
+        SettingValue cost = layers.get(Setting.BCRYPT_COST);
         Duration given = Quantities.duration(lifetime, "s");
         return new Authentication(
                 Limits.atLeast(lifetime, given, Limits.TOKEN_LIFETIME_MIN),
@@ -27,7 +29,7 @@ final class AuthSettings {
                 jwt);
     }
     /** Returns null if simple tokens are configured. */
-    static @Nullable JwtOptions jwt(SettingValue given, Consumer<String> warnings) throws ConfigException {
+    private static @Nullable JwtOptions jwt(SettingValue given, Consumer<String> warnings) throws ConfigException {
         String[] parts = given.text().split(",", -1);
         if (given.with(parts[0]).isFirst("simple", "jwt")) {
             return null;
@@ -36,7 +38,7 @@ final class AuthSettings {
         for (int i = 1; i < parts.length; i++) {
             String[] pair = parts[i].split("=", 2);
             if (pair.length < 2 || unread.put(pair[0], pair[1]) != null) {
-                throw given.wrong("'" + parts[i] + "' is not OPTION=VALUE, or is there twice");
+                throw given.invalid("'" + parts[i] + "' is not OPTION=VALUE, or appears twice");
             }
         }
         SettingValue lifetime = given.with(take(unread, "ttl", DEFAULT_LIFETIME));
@@ -45,7 +47,8 @@ final class AuthSettings {
                 given.with(take(unread, "priv-key", "")).optionalPath(),
                 given.with(take(unread, "pub-key", "")).optionalPath(),
                 Limits.atLeast(lifetime, Quantities.duration(lifetime), Limits.TOKEN_LIFETIME_MIN));
-        unread.keySet().forEach(option -> warnings.accept(given.say("the unknown option " + option + " is ignored")));
+        unread.keySet()
+                .forEach(option -> warnings.accept(given.message("the unknown option " + option + " is ignored")));
         check(options, given);
         return options;
     }
@@ -56,10 +59,10 @@ final class AuthSettings {
 
     private static void check(JwtOptions options, SettingValue given) throws ConfigException {
         if (!METHOD.matcher(options.method()).matches()) {
-            throw given.wrong("sign-method must be EdDSA, or RS, PS, ES or HS with 256, 384 or 512, as in RS256");
+            throw given.invalid("sign-method must be EdDSA, or RS, PS, ES or HS with 256, 384 or 512, as in RS256");
         }
         if (options.privateKey() == null && (options.publicKey() == null || options.hasSharedSecret())) {
-            throw given.wrong("priv-key is missing");
+            throw given.invalid("priv-key is missing");
         }
     }
 }

@@ -5,18 +5,11 @@ import io.cairn.etcd.EtcdOptions;
 import io.cairn.etcd.http.HttpOptions;
 import io.cairn.etcd.rpc.ClientAddresses;
 import io.cairn.etcd.rpc.RequestLimits;
-import io.cairn.log.DiskWatermarks;
 import io.cairn.log.LogOptions;
-import io.cairn.tls.endpoint.TlsFiles;
-import io.cairn.tls.endpoint.TlsFiles.AllowedCertificates;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link PeerConfig} from the merged settings, validating each value and then their combination. */
 final class ConfigAssembly {
@@ -30,61 +23,44 @@ final class ConfigAssembly {
     }
 
     PeerConfig config() throws ConfigException {
-        flag(Setting.SUPERVISE, "true", "false"); // used by the start script; only validated here
-        PeerConfig config = new PeerConfig(
-                log(),
-                etcd(),
-                clientTls(),
-                TlsSettings.protocols(
-                        given(Setting.TLS_MIN_VERSION),
-                        given(Setting.TLS_MAX_VERSION),
-                        given(Setting.CIPHER_SUITES),
-                        layers::warn),
-                peerTls());
-        checkLogBounds(config);
+        given(Setting.SUPERVISE).isTrue(); // used by the start script; only validated here
+        TlsSettings tls = new TlsSettings(layers);
+        PeerConfig config = new PeerConfig(log(), etcd(), tls.clientFiles(), tls.protocols(), tls.peerFiles());
+        checkLogBounds(config.log());
         if (!member) {
-            checkCluster(config);
+            checkCluster(config.log());
         }
-        checkPeerTls(config);
-        warnOfPlaintext(
-                Setting.LISTEN_CLIENT_URLS,
-                Setting.CERT_FILE,
-                Setting.TRUSTED_CA_FILE,
-                Setting.CLIENT_CERT_AUTH,
-                Setting.AUTO_TLS);
-        warnOfPlaintext(
-                Setting.LISTEN_PEER_URLS,
-                Setting.PEER_CERT_FILE,
-                Setting.PEER_TRUSTED_CA_FILE,
-                Setting.PEER_CLIENT_CERT_AUTH);
+        checkPeerTls(config.log());
+        tls.warnOfUnusedSettings();
         return config;
     }
 
     private LogOptions log() throws ConfigException {
         SettingValue advertised = given(Setting.INITIAL_ADVERTISE_PEER_URLS);
+        SettingValue entries = given(Setting.SNAPSHOT_ENTRIES);
         return new LogOptions(
                 Names.checked(given(Setting.NAME), given(Setting.NAME).text()),
-                path(Setting.DATA_DIR),
+                nonEmpty(Setting.DATA_DIR).path(),
                 new LogOptions.PeerAddress(
                         Addresses.one(given(Setting.LISTEN_PEER_URLS)),
                         reachable(Setting.INITIAL_ADVERTISE_PEER_URLS, Addresses.one(advertised)),
                         advertised.origin().equals(PeerConfigReader.FROM_DATA_DIRECTORY)),
                 new LogOptions.InitialCluster(
                         Addresses.byName(given(Setting.INITIAL_CLUSTER)),
-                        flag(Setting.INITIAL_CLUSTER_STATE, "existing", "new"),
-                        text(Setting.INITIAL_CLUSTER_TOKEN)),
+                        given(Setting.INITIAL_CLUSTER_STATE).isFirst("existing", "new"),
+                        nonEmpty(Setting.INITIAL_CLUSTER_TOKEN).text()),
                 new LogOptions.SnapshotOptions(
                         size(Setting.LOG_MAX_BYTES, Limits.LOG_BYTES_MIN),
                         size(Setting.SNAPSHOT_LOG_BYTES, Limits.SNAPSHOT_LOG_BYTES_MIN),
-                        snapshotEntries(),
-                        snapshotAge(),
-                        snapshotKeep(),
+                        Limits.atLeast(entries, Quantities.count(entries), Limits.SNAPSHOT_ENTRIES_MIN),
+                        duration(Setting.SNAPSHOT_AGE, Limits.SNAPSHOT_AGE_MIN),
+                        count(Setting.SNAPSHOT_KEEP, Limits.SNAPSHOT_KEEP_MIN, Limits.SNAPSHOT_KEEP_MAX),
                         transferRate()),
                 MemoryLimit.read(layers, maxRequestBytes()),
-                diskMarks(),
+                MaintenanceSettings.diskMarks(layers),
                 electionTimeout(),
                 Quantities.duration(given(Setting.WARNING_UNARY_REQUEST_DURATION)),
-                maxLearners());
+                count(Setting.MAX_LEARNERS, Limits.LEARNERS_MIN, Limits.LEARNERS_MAX));
     }
 
     private EtcdOptions etcd() throws ConfigException {
@@ -96,30 +72,29 @@ final class ConfigAssembly {
                 new HttpOptions(
                         metricsUrls(),
                         !given(Setting.LISTEN_METRICS_URLS).isDefault(),
-                        flag(Setting.ENABLE_GRPC_GATEWAY, "true", "false"),
-                        names(Setting.CORS),
-                        names(Setting.HOST_WHITELIST)),
-                new RequestLimits(maxRequestBytes(), maxTxnOps(), maxConcurrentStreams()),
+                        given(Setting.ENABLE_GRPC_GATEWAY).isTrue(),
+                        given(Setting.CORS).names(),
+                        given(Setting.HOST_WHITELIST).names()),
+                new RequestLimits(
+                        maxRequestBytes(),
+                        count(Setting.MAX_TXN_OPS, Limits.TXN_OPS_MIN, Limits.TXN_OPS_MAX),
+                        maxConcurrentStreams()),
                 size(Setting.QUOTA_BACKEND_BYTES, 1),
-                MaintenanceSettings.autoCompaction(
-                        given(Setting.AUTO_COMPACTION_MODE), given(Setting.AUTO_COMPACTION_RETENTION)),
+                MaintenanceSettings.autoCompaction(layers),
                 MaintenanceSettings.corruptionChecks(layers),
-                watchProgressInterval(),
+                duration(Setting.WATCH_PROGRESS_NOTIFY_INTERVAL, Limits.WATCH_PROGRESS_MIN),
                 MaintenanceSettings.tracing(layers),
-                AuthSettings.authentication(
-                        given(Setting.AUTH_TOKEN_TTL),
-                        given(Setting.BCRYPT_COST),
-                        AuthSettings.jwt(given(Setting.AUTH_TOKEN), layers::warn)));
+                AuthSettings.authentication(layers));
     }
 
-    /** A URL for HTTP serves gRPC as well, so it must not be open to anybody who could not reach gRPC anyway. */
+    /** A URL for HTTP serves gRPC as well, so it must not be open to anyone who could not reach gRPC anyway. */
     private List<HostPort> clientPorts() throws ConfigException {
         List<HostPort> grpc = Addresses.ports(given(Setting.LISTEN_CLIENT_URLS));
         SettingValue given = given(Setting.LISTEN_CLIENT_HTTP_URLS);
         List<HostPort> http = given.text().isEmpty() ? List.of() : Addresses.several(given);
         for (HostPort url : http) {
             if (grpc.stream().noneMatch(open -> open.isAsOpenAs(url))) {
-                throw given.wrong(url.url() + " would serve gRPC too, and " + Setting.LISTEN_CLIENT_URLS.flag()
+                throw given.invalid(url.url() + " would serve gRPC too, and " + Setting.LISTEN_CLIENT_URLS.flag()
                         + " has no URL with that scheme and host; if all who reach it may read and write keys, move it"
                         + " there, and for metrics and health alone use " + Setting.LISTEN_METRICS_URLS.flag());
             }
@@ -127,64 +102,12 @@ final class ConfigAssembly {
         return Stream.concat(grpc.stream(), http.stream()).toList();
     }
 
-    /** As in etcd, only the URL turns TLS on. Whoever sets these without it probably believes that the port is protected. */
-    private void warnOfPlaintext(Setting urls, Setting... tls) throws ConfigException {
-        if (Addresses.ports(given(urls)).stream().noneMatch(HostPort::secure)) {
-            Stream.of(tls)
-                    .filter(setting -> !given(setting).text().equals(setting.defaultText()))
-                    .forEach(setting ->
-                            layers.warn(given(setting).say("has no effect: " + urls.flag() + " has no https:// URL")));
-        }
-    }
-
-    private @Nullable TlsFiles clientTls() throws ConfigException {
-        SettingValue certificate = given(Setting.CERT_FILE);
-        SettingValue key = given(Setting.KEY_FILE);
-        boolean automatic = flag(Setting.AUTO_TLS, "true", "false")
-                && certificate.text().isEmpty()
-                && key.text().isEmpty();
-        return TlsSettings.files(
-                given(Setting.LISTEN_CLIENT_URLS),
-                certificate,
-                key,
-                given(Setting.TRUSTED_CA_FILE),
-                given(Setting.CLIENT_CRL_FILE),
-                flag(Setting.CLIENT_CERT_AUTH, "true", "false"),
-                new AllowedCertificates(Set.of(), names(Setting.CLIENT_CERT_ALLOWED_HOSTNAME)),
-                automatic ? path(Setting.DATA_DIR).resolve("auto-tls") : null);
-    }
-
-    private @Nullable TlsFiles peerTls() throws ConfigException {
-        return TlsSettings.files(
-                given(Setting.LISTEN_PEER_URLS),
-                given(Setting.PEER_CERT_FILE),
-                given(Setting.PEER_KEY_FILE),
-                given(Setting.PEER_TRUSTED_CA_FILE),
-                given(Setting.PEER_CRL_FILE),
-                flag(Setting.PEER_CLIENT_CERT_AUTH, "true", "false"),
-                new AllowedCertificates(names(Setting.PEER_CERT_ALLOWED_CN), names(Setting.PEER_CERT_ALLOWED_HOSTNAME)),
-                null);
-    }
-
-    /** The list may be empty, but a blank entry, for example from an unset variable, is an error. */
-    private Set<String> names(Setting setting) throws ConfigException {
-        Set<String> names = new LinkedHashSet<>();
-        if (!given(setting).text().isEmpty()) {
-            for (String name : given(setting).text().split(",", -1)) {
-                if (name.isBlank()) {
-                    throw given(setting).wrong("a name is missing");
-                }
-                names.add(name.strip());
-            }
-        }
-        return names;
-    }
-
     private List<HostPort> metricsUrls() throws ConfigException {
         List<HostPort> urls = Addresses.several(given(Setting.LISTEN_METRICS_URLS));
         if (urls.stream().anyMatch(HostPort::secure)) {
             throw given(Setting.LISTEN_METRICS_URLS)
-                    .wrong("this port has no TLS; write http://, or ask the client port, which serves the same");
+                    .invalid(
+                            "this port has no TLS; write http://, or use the client port, which serves the same endpoints");
         }
         return urls;
     }
@@ -193,20 +116,11 @@ final class ConfigAssembly {
         return layers.get(setting);
     }
 
-    private boolean flag(Setting setting, String yes, String no) throws ConfigException {
-        return given(setting).isFirst(yes, no);
-    }
-
-    private String text(Setting setting) throws ConfigException {
+    private SettingValue nonEmpty(Setting setting) throws ConfigException {
         if (given(setting).text().isEmpty()) {
-            throw given(setting).wrong("must not be empty");
+            throw given(setting).invalid("must not be empty");
         }
-        return given(setting).text();
-    }
-
-    private Path path(Setting setting) throws ConfigException {
-        text(setting);
-        return given(setting).path();
+        return given(setting);
     }
 
     private List<String> urls(Setting setting) throws ConfigException {
@@ -215,8 +129,8 @@ final class ConfigAssembly {
             if (given(setting).isDefault()) {
                 reachable(setting, endpoint);
             } else if (endpoint.wildcard()) {
-                layers.warn(
-                        given(setting).say("clients that follow the member list cannot connect to " + endpoint.host()));
+                layers.warn(given(setting)
+                        .message("clients that follow the member list cannot connect to " + endpoint.host()));
             }
         }
         return Stream.concat(
@@ -229,7 +143,7 @@ final class ConfigAssembly {
     private HostPort reachable(Setting setting, HostPort endpoint) throws ConfigException {
         if (endpoint.wildcard()) {
             throw given(setting)
-                    .wrong("others cannot connect to " + endpoint.host() + "; set " + setting.flag()
+                    .invalid("others cannot connect to " + endpoint.host() + "; set " + setting.flag()
                             + " to an address of this machine");
         }
         return endpoint;
@@ -239,19 +153,12 @@ final class ConfigAssembly {
         return Limits.atLeast(given(setting), Quantities.size(given(setting)), min);
     }
 
-    private long snapshotEntries() throws ConfigException {
-        SettingValue given = given(Setting.SNAPSHOT_ENTRIES);
-        return Limits.atLeast(given, Quantities.count(given), Limits.SNAPSHOT_ENTRIES_MIN);
+    private int count(Setting setting, long min, long max) throws ConfigException {
+        return (int) Limits.between(given(setting), Quantities.count(given(setting)), min, max);
     }
 
-    private Duration snapshotAge() throws ConfigException {
-        SettingValue given = given(Setting.SNAPSHOT_AGE);
-        return Limits.atLeast(given, Quantities.duration(given), Limits.SNAPSHOT_AGE_MIN);
-    }
-
-    private int snapshotKeep() throws ConfigException {
-        SettingValue given = given(Setting.SNAPSHOT_KEEP);
-        return (int) Limits.between(given, Quantities.count(given), Limits.SNAPSHOT_KEEP_MIN, Limits.SNAPSHOT_KEEP_MAX);
+    private Duration duration(Setting setting, Duration min) throws ConfigException {
+        return Limits.atLeast(given(setting), Quantities.duration(given(setting)), min);
     }
 
     private int maxRequestBytes() throws ConfigException {
@@ -265,33 +172,10 @@ final class ConfigAssembly {
         return streams == 0 ? Integer.MAX_VALUE : (int) Math.min(streams, Integer.MAX_VALUE);
     }
 
-    private int maxTxnOps() throws ConfigException {
-        SettingValue given = given(Setting.MAX_TXN_OPS);
-        return (int) Limits.between(given, Quantities.count(given), Limits.TXN_OPS_MIN, Limits.TXN_OPS_MAX);
-    }
-
-    private Duration watchProgressInterval() throws ConfigException {
-        SettingValue given = given(Setting.WATCH_PROGRESS_NOTIFY_INTERVAL);
-        return Limits.atLeast(given, Quantities.duration(given), Limits.WATCH_PROGRESS_MIN);
-    }
-
-    private int maxLearners() throws ConfigException {
-        SettingValue given = given(Setting.MAX_LEARNERS);
-        return (int) Limits.between(given, Quantities.count(given), Limits.LEARNERS_MIN, Limits.LEARNERS_MAX);
-    }
-
     private long transferRate() throws ConfigException {
         SettingValue given = given(Setting.TRANSFER_MAX_RATE);
         long rate = Quantities.size(given);
         return rate == 0 ? 0 : Limits.atLeast(given, rate, Limits.TRANSFER_RATE_MIN);
-    }
-
-    private DiskWatermarks diskMarks() throws ConfigException {
-        return MaintenanceSettings.diskMarks(
-                given(Setting.DISK_WARN_BYTES),
-                given(Setting.DISK_PURGE_BYTES),
-                given(Setting.DISK_REFUSE_BYTES),
-                given(Setting.DISK_RESERVE_BYTES));
     }
 
     private Duration electionTimeout() throws ConfigException {
@@ -300,46 +184,44 @@ final class ConfigAssembly {
         return Limits.atMost(given, timeout, Limits.ELECTION_TIMEOUT_MAX);
     }
 
-    private void checkLogBounds(PeerConfig config) throws ConfigException {
-        if (config.log().snapshots().everyBytes()
-                > config.log().snapshots().logMaxBytes() / Limits.LOG_BYTES_PER_SNAPSHOT_LOG_BYTES) {
+    private void checkLogBounds(LogOptions log) throws ConfigException {
+        if (log.snapshots().everyBytes() > log.snapshots().logMaxBytes() / Limits.LOG_BYTES_PER_SNAPSHOT_LOG_BYTES) {
             throw given(Setting.SNAPSHOT_LOG_BYTES)
-                    .wrong("must be at most half of " + Setting.LOG_MAX_BYTES.flag() + "="
+                    .invalid("must be at most half of " + Setting.LOG_MAX_BYTES.flag() + "="
                             + given(Setting.LOG_MAX_BYTES).text());
         }
     }
 
-    private void checkCluster(PeerConfig config) throws ConfigException {
+    private void checkCluster(LogOptions log) throws ConfigException {
         SettingValue cluster = given(Setting.INITIAL_CLUSTER);
-        Map<String, HostPort> peers = config.log().cluster().members();
-        HostPort self = peers.get(config.log().name());
-        if (config.log().cluster().joining()) {
+        Map<String, HostPort> peers = log.cluster().members();
+        HostPort self = peers.get(log.name());
+        if (log.cluster().joining()) {
             if (peers.size() == (self == null ? 0 : 1)) {
-                throw cluster.wrong("must name a peer of the existing cluster, since "
-                        + config.log().dataDir() + " holds no member of a Cairn cluster");
+                throw cluster.invalid("must name a peer of the existing cluster, since " + log.dataDir()
+                        + " holds no member of a Cairn cluster");
             }
         } else if (self == null) {
-            throw cluster.wrong("must include this peer, " + Setting.NAME.flag() + "="
-                    + config.log().name());
+            throw cluster.invalid("must include this peer, " + Setting.NAME.flag() + "=" + log.name());
         }
-        if (self != null && !self.equals(config.log().address().advertised())) {
-            throw cluster.wrong("says " + self.url() + " for " + config.log().name() + ", but "
+        if (self != null && !self.equals(log.address().advertised())) {
+            throw cluster.invalid("says " + self.url() + " for " + log.name() + ", but "
                     + Setting.INITIAL_ADVERTISE_PEER_URLS.flag() + " is "
-                    + config.log().address().advertised().url());
+                    + log.address().advertised().url());
         }
     }
 
     /** A peer uses TLS for outgoing peer connections if and only if it listens with TLS. */
-    private void checkPeerTls(PeerConfig config) throws ConfigException {
-        boolean secure = config.log().address().listen().secure();
+    private void checkPeerTls(LogOptions log) throws ConfigException {
+        boolean secure = log.address().listen().secure();
         for (HostPort peer : member
-                ? List.of(config.log().address().advertised())
-                : config.log().cluster().members().values()) {
+                ? List.of(log.address().advertised())
+                : log.cluster().members().values()) {
             if (peer.secure() != secure) {
                 throw given(member ? Setting.INITIAL_ADVERTISE_PEER_URLS : Setting.INITIAL_CLUSTER)
-                        .wrong(peer.url() + " does not go with " + Setting.LISTEN_PEER_URLS.flag() + "="
-                                + config.log().address().listen().url()
-                                + ": all peers of a cluster speak TLS, or none");
+                        .invalid(peer.url() + " does not match " + Setting.LISTEN_PEER_URLS.flag() + "="
+                                + log.address().listen().url()
+                                + ": either all peers of a cluster use TLS, or none");
             }
         }
     }

@@ -28,7 +28,7 @@ record ConfigFile(Path path, String text) {
     }
 
     /** etcd takes a file of any name, and k3s calls it {@code config}. */
-    boolean isEtcds() {
+    boolean isEtcdFormat() {
         String name = path.toString();
         return name.endsWith(".yml") || name.endsWith(".yaml") || !name.endsWith(".properties") && beginsAsYaml();
     }
@@ -43,7 +43,7 @@ record ConfigFile(Path path, String text) {
 
     /** The values by flag name, without dashes. */
     Map<String, String> texts() throws ConfigException {
-        return isEtcds() ? EtcdFile.texts(this) : properties();
+        return isEtcdFormat() ? EtcdFile.texts(this) : properties();
     }
 
     private Map<String, String> properties() throws ConfigException {
@@ -58,7 +58,7 @@ record ConfigFile(Path path, String text) {
         return texts;
     }
 
-    static ConfigException unreadable(Path path, @Nullable String why) {
-        return new ConfigException("cannot read " + path + " named by --config-file: " + why);
+    static ConfigException unreadable(Path path, @Nullable String reason) {
+        return new ConfigException("cannot read " + path + " named by --config-file: " + reason);
     }
 }

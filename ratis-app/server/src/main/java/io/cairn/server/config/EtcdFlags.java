@@ -14,20 +14,20 @@ final class EtcdFlags {
     /** Many flags had this prefix before etcd 3.6. The tables name them without it. */
     private static final String EXPERIMENTAL = "experimental-";
 
-    private static final String NO_DISCOVERY = "remove it, and name the founders with --initial-cluster";
+    private static final String NO_DISCOVERY = "remove it, and list the initial members in --initial-cluster";
 
     /** Maps each ignored flag to what Cairn does instead. */
     private static final Map<String, String> IGNORED = new HashMap<>();
 
     /** Maps each rejected flag to what the operator should do instead. */
-    private static final Map<String, String> REFUSED = new HashMap<>(Map.of(
+    private static final Map<String, String> REJECTED = new HashMap<>(Map.of(
             "force-new-cluster", "remove it; if the majority is lost, begin with 'cairn recover inspect DATA-DIR'",
             "discovery", NO_DISCOVERY,
             "discovery-token", NO_DISCOVERY,
             "discovery-endpoints", NO_DISCOVERY,
             "discovery-srv", NO_DISCOVERY));
 
-    /** On by default in etcd, so whoever sets one to false expects an effect. */
+    /** On by default in etcd, so an operator who sets one to false expects an effect. */
     private static final Set<String> ALWAYS_ON = Set.of("strict-reconfig-check", "pre-vote");
 
     /** etcd's other names for Cairn's settings. */
@@ -42,28 +42,28 @@ final class EtcdFlags {
     private static final String SKIP_SAN = "peer-skip-client-san-verification";
 
     static {
-        REFUSED.put(
+        REJECTED.put(
                 "peer-client-cert-file",
                 "remove it, and use one --peer-cert-file that is valid for servers and clients");
-        REFUSED.put("peer-client-key-file", "remove it, and use one --peer-key-file for both directions");
-        REFUSED.put(
+        REJECTED.put("peer-client-key-file", "remove it, and use one --peer-key-file for both directions");
+        REJECTED.put(
                 "peer-auto-tls",
-                "it would let anybody in who speaks TLS; remove it, make certificates with 'cairn cert', and set"
+                "it would admit any TLS client as a peer; remove it, make certificates with 'cairn cert', and set"
                         + " --peer-cert-file, --peer-key-file and --peer-trusted-ca-file");
         ignore("the JSON API needs no certificate of its own", "client-cert-file client-key-file");
-        ignore("the certificate of --auto-tls is renewed by itself at a start", "self-signed-cert-validity");
-        ignore("a peer's address is not looked for in its certificate; see --peer-cert-allowed-cn", SKIP_SAN);
+        ignore("the certificate of --auto-tls is renewed automatically at startup", "self-signed-cert-validity");
+        ignore("a peer's address is not checked against its certificate; see --peer-cert-allowed-cn", SKIP_SAN);
         ignore(
-                "snapshots have settings of their own, --snapshot-entries and others",
+                "use --snapshot-entries and the other --snapshot- flags",
                 "snapshot-count max-snapshots" + " max-wals snapshot-catchup-entries");
         ignore("the log is in the data directory", "wal-dir");
         ignore("it follows from --election-timeout", "heartbeat-interval initial-election-tick-advance");
-        // CandidateTest and LeaderMembersTest hold these two claims, and PowerLossIT the one about syncing.
+        // CandidateTest and LeaderMembersTest verify these two, and PowerLossIT the one about syncing.
         ignore("Cairn always does this", "strict-reconfig-check pre-vote");
         ignore("there is no v2 API", "enable-v2 enable-v2v3 v2-deprecation");
         ignore("Cairn always syncs its log", "unsafe-no-fsync");
         ignore(
-                "the store is another one",
+                "Cairn stores data in RocksDB, not bbolt",
                 "backend-bbolt-freelist-type backend-batch-interval backend-batch-limit memory-mlock"
                         + " compaction-batch-limit compaction-sleep-interval bootstrap-defrag-threshold-megabytes");
         ignore(
@@ -73,12 +73,12 @@ final class EtcdFlags {
                 "it tunes etcd's implementation",
                 "txn-mode-write-with-shared-buffer stop-grpc-service-on-defrag wait-cluster-ready-timeout");
         ignore(
-                "etcd's defaults hold",
+                "etcd's defaults apply",
                 "grpc-keepalive-min-time grpc-keepalive-interval"
                         + " grpc-keepalive-timeout socket-reuse-port socket-reuse-address raft-read-timeout raft-write-timeout"
                         + " downgrade-check-time");
         ignore(
-                "conf/logback.xml says what is logged",
+                "logging is configured in conf/logback.xml",
                 "logger log-outputs log-level log-format enable-log-rotation"
                         + " log-rotation-config-json log-package-levels log-output debug warning-apply-duration");
         ignore("/metrics has one level of detail", "metrics");
@@ -94,8 +94,8 @@ final class EtcdFlags {
 
     private EtcdFlags() {}
 
-    private static void ignore(String why, String flags) {
-        Arrays.stream(flags.split(" ")).forEach(flag -> IGNORED.put(flag, why));
+    private static void ignore(String reason, String flags) {
+        Arrays.stream(flags.split(" ")).forEach(flag -> IGNORED.put(flag, reason));
     }
 
     /**
@@ -104,7 +104,7 @@ final class EtcdFlags {
      * @param text the flag's value; empty or false is accepted silently
      * @return false if etcd has no such flag
      */
-    static boolean take(String key, String text, String origin, Layers layers) throws ConfigException {
+    static boolean accept(String key, String text, String origin, Layers layers) throws ConfigException {
         String name = key.startsWith(EXPERIMENTAL) ? key.substring(EXPERIMENTAL.length()) : key;
         Setting setting = Setting.ofKey(name).filter(Setting::allowedInFile).orElse(ALIASES.get(name));
         if (setting != null) {
@@ -118,20 +118,20 @@ final class EtcdFlags {
         if (name.equals(SKIP_SAN) && text.matches(EtcdValues.FALSE)) {
             throw new ConfigException(
                     "--" + key + "=false (" + origin
-                            + ") is not supported: a peer's address is not looked for in its certificate; remove it, and restrict peers with --peer-cert-allowed-cn or --peer-cert-allowed-hostname");
+                            + ") is not supported: a peer's address is not checked against its certificate; remove it, and restrict peers with --peer-cert-allowed-cn or --peer-cert-allowed-hostname");
         }
-        String instead = REFUSED.get(name);
-        String why = IGNORED.get(name);
+        String instead = REJECTED.get(name);
+        String reason = IGNORED.get(name);
         boolean off = text.matches(EtcdValues.FALSE) && !ALWAYS_ON.contains(key);
         if (!text.isEmpty() && !off) {
             if (instead != null) {
                 throw new ConfigException("--" + key + " (" + origin + ") is not supported: " + instead);
             }
-            if (why != null) {
-                layers.warn("--" + key + " (" + origin + ") means nothing here: " + why);
+            if (reason != null) {
+                layers.warn("--" + key + " (" + origin + ") has no effect: " + reason);
             }
         }
-        return instead != null || why != null;
+        return instead != null || reason != null;
     }
 
     /** Both gates are alpha in etcd, so {@code AllAlpha} sets those that are not named. */
@@ -149,6 +149,6 @@ final class EtcdFlags {
         });
         gates.keySet().stream()
                 .filter(gate -> !gate.isEmpty() && !gate.equals("AllAlpha") && !GATES.containsKey(gate))
-                .forEach(gate -> layers.warn("the feature gate " + gate + " (" + origin + ") means nothing here"));
+                .forEach(gate -> layers.warn("the feature gate " + gate + " (" + origin + ") has no effect"));
     }
 }

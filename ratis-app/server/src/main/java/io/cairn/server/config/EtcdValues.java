@@ -43,7 +43,7 @@ final class EtcdValues {
         choosePorts(Setting.LISTEN_PEER_URLS, Setting.INITIAL_ADVERTISE_PEER_URLS, Setting.INITIAL_CLUSTER);
         choosePorts(Setting.LISTEN_METRICS_URLS);
         onePeerUrl();
-        loneMember();
+        singleMember();
     }
 
     /** Accepts the spellings of Go's {@code strconv.ParseBool}, which the supervisor script does not support. */
@@ -81,7 +81,7 @@ final class EtcdValues {
         SettingValue given = layers.get(Setting.INITIAL_CLUSTER);
         String members = given.text().replaceFirst(",$", "");
         if (!members.equals(given.text())) {
-            layers.warn(given.say("ends with a comma; is a member missing?"));
+            layers.warn(given.message("ends with a comma; is a member missing?"));
         }
         if (text(Setting.INITIAL_CLUSTER_STATE).equals("existing")) {
             members = members.replaceAll(",=[^,]*", "").replaceFirst("^=[^,]*,", "");
@@ -96,7 +96,7 @@ final class EtcdValues {
         for (String url : Addresses.urls(layers.get(listen))) {
             if (url.startsWith("http") && url.endsWith(ANY_PORT)) {
                 String chosen = url.substring(0, url.lastIndexOf(':') + 1) + freePort(layers.get(listen));
-                layers.warn(layers.get(listen).say("listening on " + chosen));
+                layers.warn(layers.get(listen).message("listening on " + chosen));
                 replaceUrl(url, chosen, listen);
                 replaceUrl(url, chosen, advertising);
             }
@@ -107,7 +107,7 @@ final class EtcdValues {
         try (ServerSocket socket = new ServerSocket(0)) {
             return chosenPorts.add(socket.getLocalPort()) ? socket.getLocalPort() : freePort(given);
         } catch (IOException e) {
-            throw given.wrong("no port is free: " + e.getMessage());
+            throw given.invalid("no port is free: " + e.getMessage());
         }
     }
 
@@ -126,7 +126,7 @@ final class EtcdValues {
         if (all.size() > 1) {
             SettingValue given = layers.get(Setting.INITIAL_ADVERTISE_PEER_URLS);
             if (given.isDefault()) {
-                throw listen.wrong("set " + given.setting().flag() + " to the URL that other peers use");
+                throw listen.invalid("set " + given.setting().flag() + " to the URL that other peers use");
             }
             HostPort advertised = Addresses.one(given);
             HostPort called = all.stream()
@@ -134,18 +134,18 @@ final class EtcdValues {
                             .thenComparing(endpoint -> endpoint.port() == advertised.port())
                             .thenComparing(endpoint -> endpoint.loopback() == advertised.loopback()))
                     .orElseThrow();
-            layers.warn(listen.say("a peer has one such URL; listening on " + called.url()));
+            layers.warn(listen.message("only one peer URL is supported; listening on " + called.url()));
             layers.replace(Setting.LISTEN_PEER_URLS, called.url());
         }
     }
 
     /** Container command lines advertise 0.0.0.0, which is harmless in a single-member cluster. */
-    private void loneMember() throws ConfigException {
+    private void singleMember() throws ConfigException {
         SettingValue given = layers.get(Setting.INITIAL_ADVERTISE_PEER_URLS);
         HostPort advertised = Addresses.one(given);
         if (advertised.wildcard() && isAlone()) {
             String local = new HostPort("127.0.0.1", advertised.port(), advertised.secure()).url();
-            layers.warn(given.say("advertising " + local + " instead, so peers on other machines cannot join"));
+            layers.warn(given.message("advertising " + local + " instead, so peers on other machines cannot join"));
             replaceUrl(given.text(), local, Setting.INITIAL_ADVERTISE_PEER_URLS, Setting.INITIAL_CLUSTER);
         }
     }

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** The bounds of settings, each with its rationale. */
 final class Limits {
-    /** The log needs room for entries not yet snapshotted, growth during a snapshot, and preallocated segments. */
+    /** The log needs space for entries not yet snapshotted, growth during a snapshot, and preallocated segments. */
     static final long LOG_BYTES_MIN = 64L << 20;
 
     /** Below this a peer would do little but take snapshots. */
@@ -13,7 +13,7 @@ final class Limits {
     /** Below this a peer would do little but take snapshots. */
     static final long SNAPSHOT_ENTRIES_MIN = 100;
 
-    /** The log keeps growing while a snapshot is made; twice its trigger leaves room for that. */
+    /** The log keeps growing while a snapshot is made; twice its trigger leaves space for that. */
     static final int LOG_BYTES_PER_SNAPSHOT_LOG_BYTES = 2;
 
     /** At a lower rate, receivers would consider the sender dead. */
@@ -69,28 +69,28 @@ final class Limits {
 
     static long atLeast(SettingValue given, long value, long min) throws ConfigException {
         if (value < min) {
-            throw given.wrong("must be at least " + min);
+            throw given.invalid("must be at least " + min);
         }
         return value;
     }
 
     static long between(SettingValue given, long value, long min, long max) throws ConfigException {
         if (value < min || value > max) {
-            throw given.wrong("must be " + min + " to " + max);
+            throw given.invalid("must be " + min + " to " + max);
         }
         return value;
     }
 
     static Duration atLeast(SettingValue given, Duration value, Duration min) throws ConfigException {
         if (value.compareTo(min) < 0) {
-            throw given.wrong("must be at least " + min.toMillis() + "ms");
+            throw given.invalid("must be at least " + min.toMillis() + "ms");
         }
         return value;
     }
 
     static Duration atMost(SettingValue given, Duration value, Duration max) throws ConfigException {
         if (value.compareTo(max) > 0) {
-            throw given.wrong("must be at most " + max.toMillis() + "ms");
+            throw given.invalid("must be at most " + max.toMillis() + "ms");
         }
         return value;
     }

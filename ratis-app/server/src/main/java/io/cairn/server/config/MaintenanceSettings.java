@@ -15,7 +15,9 @@ final class MaintenanceSettings {
 
     private MaintenanceSettings() {}
 
-    static AutoCompaction autoCompaction(SettingValue mode, SettingValue retention) throws ConfigException {
+    static AutoCompaction autoCompaction(Layers layers) throws ConfigException {
+        SettingValue mode = layers.get(Setting.AUTO_COMPACTION_MODE);
+        SettingValue retention = layers.get(Setting.AUTO_COMPACTION_RETENTION);
         boolean number = retention.text().matches("\\d+");
         if (number && Quantities.count(retention) == 0) {
             return NO_COMPACTION;
@@ -24,7 +26,7 @@ final class MaintenanceSettings {
             return new AutoCompaction(AutoCompaction.Mode.REVISION, Duration.ZERO, Quantities.count(retention));
         }
         if (!mode.text().equals("periodic")) {
-            throw mode.wrong("must be periodic or revision");
+            throw mode.invalid("must be periodic or revision");
         }
         Duration period = Quantities.duration(retention, "h");
         return period.isZero()
@@ -35,15 +37,19 @@ final class MaintenanceSettings {
 
     static CorruptionChecks corruptionChecks(Layers layers) throws ConfigException {
         SettingValue time = layers.get(Setting.COMPACT_HASH_CHECK_TIME);
-        boolean afterCompaction = layers.get(Setting.COMPACT_HASH_CHECK).isFirst("true", "false");
+        boolean afterCompaction = layers.get(Setting.COMPACT_HASH_CHECK).isTrue();
         return new CorruptionChecks(
-                layers.get(Setting.INITIAL_CORRUPT_CHECK).isFirst("true", "false"),
+                layers.get(Setting.INITIAL_CORRUPT_CHECK).isTrue(),
                 Quantities.duration(layers.get(Setting.CORRUPT_CHECK_TIME)),
                 afterCompaction ? Quantities.duration(time) : Duration.ZERO);
     }
 
-    static DiskWatermarks diskMarks(SettingValue warn, SettingValue purge, SettingValue refuse, SettingValue reserve)
-            throws ConfigException {
+    static DiskWatermarks diskMarks(Layers layers) throws ConfigException {
+        SettingValue warn = layers.get(Setting.DISK_WARN_BYTES);
+        SettingValue purge = layers.get(Setting.DISK_PURGE_BYTES);
+        SettingValue refuse = layers.get(Setting.DISK_REFUSE_BYTES);
+        SettingValue reserve = layers.get(Setting.DISK_RESERVE_BYTES);
+
         DiskWatermarks marks = new DiskWatermarks(
                 Quantities.size(warn), Quantities.size(purge), Quantities.size(refuse), Quantities.size(reserve));
         checkOrder(purge, marks.purgeBytes(), warn, marks.warnBytes());
@@ -55,12 +61,12 @@ final class MaintenanceSettings {
     private static void checkOrder(SettingValue later, long bytes, SettingValue earlier, long bound)
             throws ConfigException {
         if (bytes > bound) {
-            throw later.wrong("must be at most " + earlier.setting().flag() + "=" + earlier.text());
+            throw later.invalid("must be at most " + earlier.setting().flag() + "=" + earlier.text());
         }
     }
     /** Returns null if tracing is disabled; as in etcd, the other tracing settings are then ignored. */
     static @Nullable Tracing tracing(Layers layers) throws ConfigException {
-        if (!layers.get(Setting.ENABLE_DISTRIBUTED_TRACING).isFirst("true", "false")) {
+        if (!layers.get(Setting.ENABLE_DISTRIBUTED_TRACING).isTrue()) {
             return null;
         }
         String instance = layers.get(Setting.DISTRIBUTED_TRACING_INSTANCE_ID).text();
@@ -76,7 +82,7 @@ final class MaintenanceSettings {
         try {
             return Addresses.one(new SettingValue(address.setting(), "http://" + address.text(), address.origin()));
         } catch (ConfigException e) {
-            throw address.wrong("write HOST:PORT, for example localhost:4317");
+            throw address.invalid("write HOST:PORT, for example localhost:4317");
         }
     }
 }

@@ -2,7 +2,7 @@ package io.cairn.server.config;
 
 import io.cairn.log.MemoryPlan;
 
-/** Reads --memory-limit. The start scripts have read it too, to size the JVM, but leave all refusals to this class. */
+/** Reads --memory-limit. The start scripts have read it too, to size the JVM, but leave validation to this class. */
 final class MemoryLimit {
     /** The limit of the peer's cgroup, in bytes. Set by scripts/lib/memory.sh, if there is one. */
     static final String CGROUP_VARIABLE = "CAIRN_CGROUP_MEMORY";
@@ -18,12 +18,12 @@ final class MemoryLimit {
         long available = cgroup == null ? MemoryPlan.LIMIT_DEFAULT : Quantities.size(given.with(cgroup));
         long limit = automatic ? available : Quantities.size(given);
         if (cgroup != null && limit > available) {
-            throw given.wrong("the cgroup allows only " + available / MIB + "MiB");
+            throw given.invalid("the cgroup allows only " + available / MIB + "MiB");
         }
         long needed = MemoryPlan.limitForRequests(maxRequestBytes);
         if (limit < needed) {
             SettingValue request = layers.get(Setting.MAX_REQUEST_BYTES);
-            throw given.wrong((automatic ? "the cgroup allows " + limit / MIB + "MiB, but " : "")
+            throw given.invalid((automatic ? "the cgroup allows " + limit / MIB + "MiB, but " : "")
                     + "a peer needs at least " + (needed + MIB - 1) / MIB + "MiB"
                     + (needed > MemoryPlan.LIMIT_MIN
                             ? " for " + request.setting().flag() + "=" + request.text()

@@ -11,7 +11,7 @@ final class Names {
 
     static String checked(SettingValue given, String name) throws ConfigException {
         if (!VALID.matcher(name).matches()) {
-            throw given.wrong("'" + name + "' is not a name; use up to 253 letters, digits, '.', '_' and '-'");
+            throw given.invalid("'" + name + "' is not a name; use up to 253 letters, digits, '.', '_' and '-'");
         }
         return name;
     }

@@ -24,7 +24,7 @@ public record PeerConfig(
         @Nullable TlsFiles peerTls) {
 
     /** The addresses that other machines can reach without TLS, if any. Each warrants a prominent warning. */
-    public List<HostPort> offLoopback() {
+    public List<HostPort> exposedWithoutTls() {
         return Stream.concat(
                         etcd.clients().listen().stream(),
                         Stream.of(log.address().listen()))

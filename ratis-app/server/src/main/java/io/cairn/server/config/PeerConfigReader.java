@@ -31,7 +31,7 @@ public final class PeerConfigReader {
      * @param args {@code --flag=value} or {@code --flag value}; the last of several wins
      * @param env as returned by {@link System#getenv()}
      * @param warnings receives one line per ignored setting
-     * @param directories looks into a data directory
+     * @param directories reads the identity in a data directory
      */
     public static PeerConfig read(
             String[] args,
@@ -46,7 +46,7 @@ public final class PeerConfigReader {
             Optional<EarlierStart> earlier =
                     directories.apply(layers.get(Setting.DATA_DIR).path());
             if (earlier.isEmpty()) {
-                refuseAbandoning(layers, directories);
+                requireSameDataDirectory(layers, directories);
             }
             earlier.ifPresent(start -> complete(layers, start));
             values.translate();
@@ -59,7 +59,7 @@ public final class PeerConfigReader {
     }
 
     /** Earlier builds preferred ETCD_DATA_DIR to etcd's file. Ignoring it now could found a new, empty cluster. */
-    private static void refuseAbandoning(Layers layers, Function<Path, Optional<EarlierStart>> directories)
+    private static void requireSameDataDirectory(Layers layers, Function<Path, Optional<EarlierStart>> directories)
             throws ConfigException {
         SettingValue ignored = layers.replaced(Setting.DATA_DIR).orElse(null);
         if (ignored != null && directories.apply(ignored.path()).isPresent()) {
@@ -80,7 +80,7 @@ public final class PeerConfigReader {
         }
         ConfigFile file = ConfigFile.read(path);
         layers = new Layers(env);
-        if (file.isEtcds()) {
+        if (file.isEtcdFormat()) {
             SettingSources.etcdEnvironment(env, layers);
             Map<Setting, SettingValue> variables = layers.given();
             SettingSources.file(file, layers);
@@ -95,9 +95,9 @@ public final class PeerConfigReader {
     }
 
     /** What to print instead of starting a peer, if the arguments ask for {@code --help} or {@code --version}. */
-    public static Optional<String> answer(String[] args) {
+    public static Optional<String> helpOrVersion(String[] args) {
         if (Arrays.asList(args).contains("--help")) {
-            return Optional.of(Help.text());
+            return Optional.of(help());
         }
         if (Arrays.asList(args).contains("--version")) {
             return Optional.of("cairn " + Version.current());
@@ -105,26 +105,21 @@ public final class PeerConfigReader {
         return Optional.empty();
     }
 
-    /** What {@code --help} prints. */
-    static final class Help {
-        private Help() {}
-
-        static String text() {
-            StringBuilder text = new StringBuilder("Usage: start-peer.sh [--flag=value | --flag value]...\n")
-                    .append(
-                            "Runs one peer in the foreground. Flags win over CAIRN_ variables (--data-dir is CAIRN_DATA_DIR),\n")
-                    .append("these over the file of --config-file, this over defaults.\n\n");
-            for (Setting setting : Setting.values()) {
-                text.append("  ").append(setting.flag()).append(' ').append(setting.placeholder());
-                text.append("\n        ").append(setting.help());
-                if (!setting.defaultText().isEmpty() && !setting.defaultText().contains("$")) {
-                    text.append(" (default ").append(setting.defaultText()).append(')');
-                }
-                text.append('\n');
+    static String help() {
+        StringBuilder text = new StringBuilder("Usage: start-peer.sh [--flag=value | --flag value]...\n")
+                .append(
+                        "Runs one peer in the foreground. Flags override CAIRN_ variables (--data-dir is CAIRN_DATA_DIR),\n")
+                .append("which override the file of --config-file, which overrides defaults.\n\n");
+        for (Setting setting : Setting.values()) {
+            text.append("  ").append(setting.flag()).append(' ').append(setting.placeholder());
+            text.append("\n        ").append(setting.help());
+            if (!setting.defaultText().isEmpty() && !setting.defaultText().contains("$")) {
+                text.append(" (default ").append(setting.defaultText()).append(')');
             }
-            return text.append("  --help, --version\n        print this or the version, and exit")
-                    .toString();
+            text.append('\n');
         }
+        return text.append("  --help, --version\n        print this or the version, and exit")
+                .toString();
     }
 
     /** Supplies the settings that were left out. */

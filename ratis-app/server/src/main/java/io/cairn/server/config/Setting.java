@@ -26,7 +26,7 @@ enum Setting {
             "listen-client-http-urls",
             "URL,...",
             "",
-            "further ports on the hosts of listen-client-urls; unlike in etcd, each client URL serves both gRPC and HTTP"),
+            "additional ports on the hosts of listen-client-urls; unlike in etcd, each client URL serves both gRPC and HTTP"),
     ADVERTISE_CLIENT_URLS(
             "advertise-client-urls",
             "URL,...",
@@ -136,7 +136,7 @@ enum Setting {
             "SIZE|auto",
             "auto",
             "memory for heap, buffers and caches together; at least 256MiB; auto is the cgroup's limit, or 1GiB without one"),
-    QUOTA_BACKEND_BYTES("quota-backend-bytes", "SIZE", "8GiB", "refuse writes when the store is larger than this"),
+    QUOTA_BACKEND_BYTES("quota-backend-bytes", "SIZE", "8GiB", "reject writes when the store is larger than this"),
     DISK_WARN_BYTES(
             "disk-warn-bytes", "SIZE", "2GiB", "warn when free disk space falls below this; 0 disables the warning"),
     DISK_PURGE_BYTES(
@@ -176,14 +176,14 @@ enum Setting {
             "corrupt-check-time",
             "DURATION",
             "0s",
-            "how often the leader compares the members' data, raising the CORRUPT alarm if it differs; 0s for never"),
+            "how often the leader compares the members' data, raising the CORRUPT alarm if it differs; 0s disables the check"),
     COMPACT_HASH_CHECK(
             "compact-hash-check",
             "true|false",
             "false",
             "have the leader also compare the members' data after each compaction"),
     COMPACT_HASH_CHECK_TIME(
-            "compact-hash-check-time", "DURATION", "1m", "how often compact-hash-check looks for a new compaction"),
+            "compact-hash-check-time", "DURATION", "1m", "how often compact-hash-check polls for a new compaction"),
     ELECTION_TIMEOUT(
             "election-timeout",
             "DURATION",
@@ -196,7 +196,7 @@ enum Setting {
             "max-concurrent-streams",
             "COUNT",
             "0",
-            "maximum number of calls at once on one connection; 0: as many as the memory limit allows"),
+            "maximum number of concurrent calls per connection; 0 for as many as the memory limit allows"),
     WATCH_PROGRESS_NOTIFY_INTERVAL(
             "watch-progress-notify-interval",
             "DURATION",

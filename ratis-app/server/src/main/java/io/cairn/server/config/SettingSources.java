@@ -62,7 +62,7 @@ final class SettingSources {
             String text = flag.group("value") == null ? following(setting, words) : flag.group("value");
             if (setting.isPresent()) {
                 into.put(setting.get(), text, COMMAND_LINE);
-            } else if (!EtcdFlags.take(key, text, COMMAND_LINE, into)) {
+            } else if (!EtcdFlags.accept(key, text, COMMAND_LINE, into)) {
                 throw unknown("flag", DASHES + key, Setting::flag, true);
             }
         }
@@ -101,8 +101,8 @@ final class SettingSources {
             Optional<Setting> setting = Setting.ofKey(key);
             if (setting.isPresent()) {
                 into.put(setting.get(), text, "from " + variable);
-            } else if (!EtcdFlags.take(key, text, "from " + variable, into)) {
-                into.warn(variable + " is no setting of etcd or Cairn, and is ignored");
+            } else if (!EtcdFlags.accept(key, text, "from " + variable, into)) {
+                into.warn(variable + " is not a setting of etcd or Cairn, and is ignored");
             }
         }
     }
@@ -135,7 +135,7 @@ final class SettingSources {
             Optional<Setting> setting = Setting.ofKey(key).filter(Setting::allowedInFile);
             if (setting.isPresent()) {
                 into.put(setting.get(), entry.getValue(), origin);
-            } else if (!EtcdFlags.take(key, entry.getValue(), origin, into)) {
+            } else if (!EtcdFlags.accept(key, entry.getValue(), origin, into)) {
                 throw unknown("key in " + file.path(), key, Setting::key, false);
             }
         }
@@ -148,6 +148,6 @@ final class SettingSources {
                 .map(spelling)
                 .toList();
         return new ConfigException(
-                "unknown " + what + ": " + word + "; did you mean " + Spelling.to(word, known) + "?");
+                "unknown " + what + ": " + word + "; did you mean " + Spelling.closest(word, known) + "?");
     }
 }

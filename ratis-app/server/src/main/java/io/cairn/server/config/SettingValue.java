@@ -2,6 +2,8 @@ package io.cairn.server.config;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A setting with its raw value and origin, which prefix every message about it. */
@@ -13,12 +15,12 @@ record SettingValue(Setting setting, String text, String origin) {
         return origin.equals(DEFAULT);
     }
 
-    ConfigException wrong(String why) {
-        return new ConfigException(say(why));
+    ConfigException invalid(String reason) {
+        return new ConfigException(message(reason));
     }
 
     /** Formats a message about this setting for the operator. */
-    String say(String what) {
+    String message(String what) {
         return setting.flag() + "=" + text + " (" + origin + "): " + what;
     }
 
@@ -30,9 +32,25 @@ record SettingValue(Setting setting, String text, String origin) {
     /** Returns true for {@code yes} and false for {@code no}; rejects any other value. */
     boolean isFirst(String yes, String no) throws ConfigException {
         if (!text.equals(yes) && !text.equals(no)) {
-            throw wrong("must be " + yes + " or " + no);
+            throw invalid("must be " + yes + " or " + no);
         }
         return text.equals(yes);
+    }
+
+    boolean isTrue() throws ConfigException {
+        return isFirst("true", "false");
+    }
+
+    /** A comma-separated list. It may be empty, but a blank entry, for example from an unset variable, is an error. */
+    Set<String> names() throws ConfigException {
+        Set<String> names = new LinkedHashSet<>();
+        for (String name : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+            if (name.isBlank()) {
+                throw invalid("a name is missing");
+            }
+            names.add(name.strip());
+        }
+        return names;
     }
 
     /** Null when nothing was given. */
@@ -45,7 +63,7 @@ record SettingValue(Setting setting, String text, String origin) {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
-            throw wrong("not a path: " + e.getReason());
+            throw invalid("not a path: " + e.getReason());
         }
     }
 }

@@ -8,7 +8,7 @@ final class Spelling {
     private Spelling() {}
 
     /** Returns the candidate with the smallest edit distance to the word. Requires at least one candidate. */
-    static String to(String word, Collection<String> candidates) {
+    static String closest(String word, Collection<String> candidates) {
         return candidates.stream()
                 .min(Comparator.<String>comparingInt(candidate -> distance(word, candidate))
                         .thenComparing(Comparator.naturalOrder()))

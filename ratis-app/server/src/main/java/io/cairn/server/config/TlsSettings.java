@@ -9,12 +9,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the TLS settings of a port. */
+/** Reads the TLS settings of the client port and the peer port. */
 final class TlsSettings {
     private static final String TLS_1_2 = "TLS1.2";
     private static final String TLS_1_3 = "TLS1.3";
@@ -22,14 +22,78 @@ final class TlsSettings {
     private static final Pattern WEAK = Pattern.compile(
             "TLS_(ECDHE_RSA|ECDHE_ECDSA|RSA)_WITH_(RC4_128|3DES_EDE_CBC)_SHA|TLS_RSA_WITH_AES_(128|256)_(CBC|GCM)_SHA(256|384)?");
 
-    private TlsSettings() {}
+    private final Layers layers;
+
+    TlsSettings(Layers layers) {
+        this.layers = layers;
+    }
+
+    @Nullable
+    TlsFiles clientFiles() throws ConfigException {
+        SettingValue certificate = layers.get(Setting.CERT_FILE);
+        SettingValue key = layers.get(Setting.KEY_FILE);
+        boolean automatic = layers.get(Setting.AUTO_TLS).isTrue()
+                && certificate.text().isEmpty()
+                && key.text().isEmpty();
+        return files(
+                layers.get(Setting.LISTEN_CLIENT_URLS),
+                certificate,
+                key,
+                layers.get(Setting.TRUSTED_CA_FILE),
+                layers.get(Setting.CLIENT_CRL_FILE),
+                layers.get(Setting.CLIENT_CERT_AUTH).isTrue(),
+                new AllowedCertificates(
+                        Set.of(),
+                        layers.get(Setting.CLIENT_CERT_ALLOWED_HOSTNAME).names()),
+                automatic ? layers.get(Setting.DATA_DIR).path().resolve("auto-tls") : null);
+    }
+
+    @Nullable
+    TlsFiles peerFiles() throws ConfigException {
+        return files(
+                layers.get(Setting.LISTEN_PEER_URLS),
+                layers.get(Setting.PEER_CERT_FILE),
+                layers.get(Setting.PEER_KEY_FILE),
+                layers.get(Setting.PEER_TRUSTED_CA_FILE),
+                layers.get(Setting.PEER_CRL_FILE),
+                layers.get(Setting.PEER_CLIENT_CERT_AUTH).isTrue(),
+                new AllowedCertificates(
+                        layers.get(Setting.PEER_CERT_ALLOWED_CN).names(),
+                        layers.get(Setting.PEER_CERT_ALLOWED_HOSTNAME).names()),
+                null);
+    }
+
+    /** As in etcd, only the URL turns TLS on. An operator who sets these without it may believe that the port is protected. */
+    void warnOfUnusedSettings() throws ConfigException {
+        warnIfPlaintext(
+                Setting.LISTEN_CLIENT_URLS,
+                Setting.CERT_FILE,
+                Setting.TRUSTED_CA_FILE,
+                Setting.CLIENT_CERT_AUTH,
+                Setting.AUTO_TLS);
+        warnIfPlaintext(
+                Setting.LISTEN_PEER_URLS,
+                Setting.PEER_CERT_FILE,
+                Setting.PEER_TRUSTED_CA_FILE,
+                Setting.PEER_CLIENT_CERT_AUTH);
+    }
+
+    private void warnIfPlaintext(Setting urls, Setting... tls) throws ConfigException {
+        if (Addresses.ports(layers.get(urls)).stream().noneMatch(HostPort::secure)) {
+            Stream.of(tls)
+                    .map(layers::get)
+                    .filter(given -> !given.text().equals(given.setting().defaultText()))
+                    .forEach(given ->
+                            layers.warn(given.message("has no effect: " + urls.flag() + " has no https:// URL")));
+        }
+    }
 
     /**
      * Returns null if the port has no TLS.
      *
      * @param own directory for a generated certificate and key; null if the operator supplies them
      */
-    static @Nullable TlsFiles files(
+    private static @Nullable TlsFiles files(
             SettingValue urls,
             SettingValue certificate,
             SettingValue key,
@@ -44,7 +108,7 @@ final class TlsSettings {
         }
         for (SettingValue file : List.of(certificate, key)) {
             if (own == null && file.text().isEmpty()) {
-                throw urls.wrong("https:// needs " + certificate.setting().flag() + " and "
+                throw urls.invalid("https:// needs " + certificate.setting().flag() + " and "
                         + key.setting().flag() + ", and " + file.setting().flag() + " is not set");
             }
         }
@@ -57,18 +121,20 @@ final class TlsSettings {
                 allowed,
                 own != null);
         if (!allowed.equals(AllowedCertificates.ANY) && !files.asksForCertificate()) {
-            throw authorities.wrong("must be set: without it nobody is asked for a certificate, and all are let in");
+            throw authorities.invalid(
+                    "must be set: without it no certificate is requested, and every caller is accepted");
         }
         return files;
     }
 
-    static TlsProtocols protocols(
-            SettingValue oldest, SettingValue newest, SettingValue suites, Consumer<String> warnings)
-            throws ConfigException {
+    TlsProtocols protocols() throws ConfigException {
+        SettingValue oldest = layers.get(Setting.TLS_MIN_VERSION);
+        SettingValue newest = layers.get(Setting.TLS_MAX_VERSION);
+        SettingValue suites = layers.get(Setting.CIPHER_SUITES);
         boolean with12 = oldest.isFirst(TLS_1_2, TLS_1_3);
         boolean with13 = newest.isFirst(TLS_1_3, TLS_1_2);
         if (!with12 && !with13) {
-            throw oldest.wrong("is newer than " + newest.setting().flag() + "=" + newest.text());
+            throw oldest.invalid("is newer than " + newest.setting().flag() + "=" + newest.text());
         }
         List<String> versions = new ArrayList<>();
         if (with13) {
@@ -77,13 +143,12 @@ final class TlsSettings {
         if (with12) {
             versions.add("TLSv1.2");
         }
-        return new TlsProtocols(versions, suites.text().isEmpty() ? List.of() : suites(suites, with12, warnings));
+        return new TlsProtocols(versions, suites.text().isEmpty() ? List.of() : suites(suites, with12));
     }
 
-    private static List<String> suites(SettingValue given, boolean with12, Consumer<String> warnings)
-            throws ConfigException {
+    private List<String> suites(SettingValue given, boolean with12) throws ConfigException {
         if (!with12) {
-            throw given.wrong("cipher suites cannot be configured when only TLS1.3 is enabled");
+            throw given.invalid("cipher suites cannot be configured when only TLS1.3 is enabled");
         }
         Set<String> known = known();
         List<String> suites = new ArrayList<>();
@@ -93,14 +158,14 @@ final class TlsSettings {
             if (known.contains(suite)) {
                 suites.add(suite);
             } else if (WEAK.matcher(suite).matches()) {
-                warnings.accept(given.say(suite + " is left out: this Java has turned it off as too weak"));
+                layers.warn(given.message(suite + " is ignored: this JVM has disabled it as too weak"));
             } else {
-                throw given.wrong(
-                        "unknown cipher suite " + suite + "; did you mean " + Spelling.to(suite, known) + "?");
+                throw given.invalid(
+                        "unknown cipher suite " + suite + "; did you mean " + Spelling.closest(suite, known) + "?");
             }
         }
         if (suites.isEmpty()) {
-            throw given.wrong("this Java has none of them; remove the setting to get all secure suites");
+            throw given.invalid("this JVM supports none of them; remove the setting to get all secure suites");
         }
         return suites;
     }

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /** The command line that started this process. It keeps this process's standard input open for as long as it lives. */
-public final class ParentProcess {
+final class ParentProcess {
     private ParentProcess() {}
 
     /** Exits when the parent is gone. One that gets SIGKILL cannot stop this process, which would go on writing unseen. */
-    public static void follow() {
+    static void follow() {
         DaemonThreads.of("parent", ParentProcess::exitAtEndOfInput).start();
     }
 

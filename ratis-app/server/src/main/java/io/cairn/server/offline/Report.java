@@ -5,7 +5,7 @@ import java.io.PrintStream;
 
 /** Output for the parent process: one {@code name<TAB>value} line per field. */
 public final class Report implements ImportListener {
-    private static final char BETWEEN = '\t';
+    private static final char SEPARATOR = '\t';
 
     private static final String PROGRESS = "progress";
     private static final String WARNING = "warning";
@@ -22,7 +22,7 @@ public final class Report implements ImportListener {
     }
 
     public void put(String name, Object value) {
-        out.println(name + BETWEEN + String.valueOf(value).replaceAll("[\\t\\r\\n]+", " "));
+        out.println(name + SEPARATOR + String.valueOf(value).replaceAll("[\\t\\r\\n]+", " "));
     }
 
     /** Not part of the result. */
@@ -34,7 +34,7 @@ public final class Report implements ImportListener {
     /** Reports progress. Flushed immediately, and not part of the result. */
     @Override
     public void progress(String what, long done, long total) {
-        out.println(PROGRESS + BETWEEN + what + BETWEEN + done + BETWEEN + total);
+        out.println(PROGRESS + SEPARATOR + what + SEPARATOR + done + SEPARATOR + total);
         out.flush();
     }
 }

@@ -75,8 +75,8 @@ final class ConfigMistakesTest {
                 "n2=http://h:1 | must include this peer, --name=n1",
                 "n1=http://h:1 | says http://h:1 for n1, but --initial-advertise-peer-urls is http://127.0.0.1:2380",
                 "n1 | 'n1' is not NAME=URL",
-                "n1=http://h:1,n1=http://i:1 | the name n1 is there twice; a member has one name and one peer URL",
-                "n1=http://h:1,n2=http://h:1 | http://h:1 is there twice",
+                "n1=http://h:1,n1=http://i:1 | the name n1 appears twice; a member has one name and one peer URL",
+                "n1=http://h:1,n2=http://h:1 | http://h:1 appears twice",
                 "n1=http://h:1,,n2=http://i:1 | '' is not NAME=URL",
             })
     void shouldRefuseFoundersThatCannotMeet(String cluster, String why) {
@@ -122,7 +122,7 @@ final class ConfigMistakesTest {
     void shouldNotPromiseToKeepSomebodyOutWhenNobodyIsAsked() {
         String[] secure = {"--listen-client-urls=https://127.0.0.1:2379", "--auto-tls"};
         assertMistake(
-                "--trusted-ca-file= (default): must be set: without it nobody is asked for a certificate, and all are let in",
+                "--trusted-ca-file= (default): must be set: without it no certificate is requested, and every caller is accepted",
                 secure[0],
                 secure[1],
                 "--client-cert-allowed-hostname=h");
@@ -138,7 +138,7 @@ final class ConfigMistakesTest {
     void shouldRefuseTlsWhereThereIsNone() {
         assertMistake(
                 "--listen-metrics-urls=https://127.0.0.1:2381 (from the command line): this port has no TLS;"
-                        + " write http://, or ask the client port, which serves the same",
+                        + " write http://, or use the client port, which serves the same endpoints",
                 "--listen-metrics-urls=https://127.0.0.1:2381");
     }
 

@@ -74,10 +74,10 @@ final class EtcdStartTest {
 
         assertEquals(
                 List.of(
-                        "ETCD_ROOT_PASWORD is no setting of etcd or Cairn, and is ignored",
-                        "--snapshot-count (from the command line) means nothing here:"
-                                + " snapshots have settings of their own, --snapshot-entries and others",
-                        "--enable-pprof (from the command line) means nothing here: pprof is for programs written in Go"),
+                        "ETCD_ROOT_PASWORD is not a setting of etcd or Cairn, and is ignored",
+                        "--snapshot-count (from the command line) has no effect:"
+                                + " use --snapshot-entries and the other --snapshot- flags",
+                        "--enable-pprof (from the command line) has no effect: pprof is for programs written in Go"),
                 warnings);
     }
 
@@ -249,8 +249,7 @@ final class EtcdStartTest {
     @Test
     void shouldWarnAboutWhatCannotBeTurnedOff() throws Exception {
         read(Map.of(), "--pre-vote=false");
-        assertEquals(
-                List.of("--pre-vote (from the command line) means nothing here: Cairn always does this"), warnings);
+        assertEquals(List.of("--pre-vote (from the command line) has no effect: Cairn always does this"), warnings);
     }
 
     @Test
@@ -274,8 +273,7 @@ final class EtcdStartTest {
                 read(Map.of("ETCD_FEATURE_GATES", "InitialCorruptCheck=false,LeaseCheckpoint=true"))
                         .etcd()
                         .corruptionChecks());
-        assertEquals(
-                List.of("the feature gate LeaseCheckpoint (from ETCD_FEATURE_GATES) means nothing here"), warnings);
+        assertEquals(List.of("the feature gate LeaseCheckpoint (from ETCD_FEATURE_GATES) has no effect"), warnings);
     }
 
     @Test

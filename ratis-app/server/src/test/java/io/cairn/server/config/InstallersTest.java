@@ -228,7 +228,7 @@ final class InstallersTest {
             auth.peer.useAutoTLS | BITNAMI | peer-auto-tls=true | make certificates with 'cairn cert'
             metrics over TLS | KUBEADM | listen-metrics-urls=https://10.0.0.1:2381 | write http://
             requests above 10 MiB | KUBESPRAY | max-request-bytes=33554432 | must be 1024 to 10485760
-            discovery by DNS | KUBEADM | discovery-srv=example.com | name the founders with --initial-cluster
+            discovery by DNS | KUBEADM | discovery-srv=example.com | list the initial members in --initial-cluster
             HTTP without the TLS of gRPC | KUBEADM | listen-client-http-urls=http://10.0.0.1:2382 | would serve gRPC too
             HTTP where gRPC is not | KUBEADM | listen-client-http-urls=https://0.0.0.0:2382 | would serve gRPC too
             a later start on a lost disk | TALOS | initial-cluster-state=existing | /var/lib/etcd holds no member
@@ -261,7 +261,7 @@ final class InstallersTest {
         assertEquals(
                 List.of("TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256", "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256"),
                 taken.subList(0, 2));
-        assertTrue(warnings.stream().anyMatch(line -> line.contains(weak + " is left out")), warnings::toString);
+        assertTrue(warnings.stream().anyMatch(line -> line.contains(weak + " is ignored")), warnings::toString);
         assertThrows(ConfigException.class, () -> read(Installer.KUBEADM, "cipher-suites=" + weak, Optional.empty()));
     }
 

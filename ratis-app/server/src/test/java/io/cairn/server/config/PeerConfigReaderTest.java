@@ -46,7 +46,7 @@ final class PeerConfigReaderTest {
         assertEquals(Duration.ofSeconds(1), config.log().electionTimeout());
         assertEquals(Duration.ofSeconds(2), config.log().electionTimeoutMax());
         assertFalse(config.log().cluster().joining());
-        assertTrue(config.offLoopback().isEmpty());
+        assertTrue(config.exposedWithoutTls().isEmpty());
     }
 
     @Test
@@ -112,7 +112,7 @@ final class PeerConfigReaderTest {
                 "--listen-peer-urls=http://localhost:2380",
                 "--listen-metrics-urls=http://n1.example:2381");
 
-        assertEquals(config.etcd().clients().listen(), config.offLoopback());
+        assertEquals(config.etcd().clients().listen(), config.exposedWithoutTls());
         assertEquals(
                 List.of("http://10.0.0.1:2379", "http://n1.example:2379"),
                 config.etcd().clients().advertisedUrls());
@@ -138,13 +138,15 @@ final class PeerConfigReaderTest {
 
     @Test
     void shouldAnswerHelpAndVersionInsteadOfStarting() {
-        String help = PeerConfigReader.answer(new String[] {"--name", "--help"}).orElseThrow();
+        String help = PeerConfigReader.helpOrVersion(new String[] {"--name", "--help"})
+                .orElseThrow();
         for (Setting setting : Setting.values()) {
             assertTrue(help.contains("  " + setting.flag() + " "), setting.flag());
         }
-        String version = PeerConfigReader.answer(new String[] {"--version"}).orElseThrow();
+        String version =
+                PeerConfigReader.helpOrVersion(new String[] {"--version"}).orElseThrow();
         assertTrue(version.matches("cairn \\d+\\.\\d+\\.\\d+.*"), version);
-        assertTrue(PeerConfigReader.answer(new String[] {"--name=a"}).isEmpty());
+        assertTrue(PeerConfigReader.helpOrVersion(new String[] {"--name=a"}).isEmpty());
     }
 
     private Path file(String text) throws IOException {

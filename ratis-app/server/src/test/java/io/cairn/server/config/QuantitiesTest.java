@@ -1,6 +1,7 @@
 package io.cairn.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.time.Duration;
 import java.util.List;
@@ -16,15 +17,33 @@ final class QuantitiesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"500ms,500", "10s,10000", "30m,1800000", "1h,3600000", "1m30s,90000", "1s500ms,1500"})
+    @CsvSource({
+        "500ms,500",
+        "10s,10000",
+        "30m,1800000",
+        "1h,3600000",
+        "1m30s,90000",
+        "1s500ms,1500",
+        "1.5s,1500",
+        ".5h,1800000",
+        "0,0",
+        "2000us,2"
+    })
     void shouldReadDurations(String text, long millis) throws ConfigException {
         assertEquals(
                 Duration.ofMillis(millis), Quantities.duration(new SettingValue(Setting.SNAPSHOT_AGE, text, "test")));
     }
 
     @Test
+    void shouldRejectADurationThatTimersWouldTakeForZero() {
+        SettingValue given = new SettingValue(Setting.CORRUPT_CHECK_TIME, "999us", "test");
+        assertThrows(ConfigException.class, () -> Quantities.duration(given));
+    }
+
+    @Test
     void shouldFindTheNearestWord() {
-        assertEquals("snapshot-age", Spelling.to("snapshot-ago", List.of("snapshot-keep", "snapshot-age", "name")));
+        assertEquals(
+                "snapshot-age", Spelling.closest("snapshot-ago", List.of("snapshot-keep", "snapshot-age", "name")));
         assertEquals(3, Spelling.distance("kitten", "sitting"));
         assertEquals(4, Spelling.distance("", "name"));
     }

@@ -1,4 +1,4 @@
-package io.cairn.server.backup;
+package io.cairn.server.offline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -162,7 +162,7 @@ class RestoreIT {
         Files.delete(manifest);
         assertEquals(
                 0, new ProcessBuilder("mkfifo", manifest.toString()).start().waitFor());
-        List<String> command = new ArrayList<>(PeerJvm.command(BackupMain.class.getName()));
+        List<String> command = new ArrayList<>(PeerJvm.command(OfflineMain.class.getName()));
         command.addAll(List.of("verify", "--path=" + backup));
         Process process = new ProcessBuilder(command).start();
         try {

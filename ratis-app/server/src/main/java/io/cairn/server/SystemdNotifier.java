@@ -10,12 +10,12 @@ import org.slf4j.LoggerFactory;
  * Notifies systemd once the peer serves clients, if run by a {@code Type=notify} unit; see sd_notify(3). Uses the
  * systemd-notify command because Java cannot write to that kind of socket.
  */
-final class SystemdNotice {
-    private static final Logger LOG = LoggerFactory.getLogger(SystemdNotice.class);
+final class SystemdNotifier {
+    private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
 
     private static final long POLL_INTERVAL_MILLIS = 100;
 
-    private SystemdNotice() {}
+    private SystemdNotifier() {}
 
     /** Blocks until the notification is issued; returns immediately if systemd expects none. */
     static void sendWhen(BooleanSupplier serves) {
@@ -28,7 +28,7 @@ final class SystemdNotice {
             }
             new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
         } catch (IOException e) {
-            LOG.warn("systemd does not learn that this peer is ready: {}", e.toString());
+            LOG.warn("cannot notify systemd that this peer is ready: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,7 +1,5 @@
-package io.cairn.server.backup;
+package io.cairn.server.offline;
 
-import io.cairn.server.offline.Failure;
-import io.cairn.server.offline.Report;
 import io.cairn.statemachine.backup.Backup;
 import io.cairn.statemachine.backup.BackupVerifier;
 import io.cairn.statemachine.snapshot.Manifest;
@@ -13,12 +11,12 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /** A backup from {@code cairn backup save}, verified against its file checksums and the source peer's state hash. */
-record SavedBackup(Backup backup, Scratch scratch) implements Source {
-    static SavedBackup of(Path path) throws IOException, Failure {
+record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreInput {
+    static SavedBackup of(Path path) throws IOException, OfflineException {
         if (Files.notExists(path.resolve(Manifest.NAME)) && Files.notExists(path.resolve(Snapshot.FILES))) {
-            throw new Failure(path + " is neither a backup nor an etcd data directory with member/snap/db");
+            throw new OfflineException(path + " is neither a backup nor an etcd data directory with member/snap/db");
         }
-        return new SavedBackup(Backup.open(path), new Scratch(path));
+        return new SavedBackup(Backup.open(path), new ScratchDirectory(path));
     }
 
     @Override
@@ -32,7 +30,7 @@ record SavedBackup(Backup backup, Scratch scratch) implements Source {
     }
 
     @Override
-    public void prove(Path copies, Path store) throws IOException {
+    public void verifyCopy(Path copies, Path store) throws IOException {
         Verification.contents(copies, backup.manifest());
         BackupVerifier.ofStore(backup, store);
     }
@@ -41,14 +39,14 @@ record SavedBackup(Backup backup, Scratch scratch) implements Source {
     @Override
     public void verify(Report report) throws IOException {
         backup.checkContents();
-        BackupVerifier proof = BackupVerifier.of(backup, scratch.room("copy"));
+        BackupVerifier verified = BackupVerifier.of(backup, scratch.newPath("copy"));
         long now = System.currentTimeMillis();
         if (Files.isWritable(backup.directory())) {
             backup.markVerified(now);
         }
         report.put("path", backup.directory());
-        report.put("revision", proof.revision());
-        report.put("hash", HexFormat.of().toHexDigits(proof.hash()));
+        report.put("revision", verified.revision());
+        report.put("hash", HexFormat.of().toHexDigits(verified.hash()));
         report.put("compared", true);
         report.put("files", backup.manifest().files().size());
         report.put("bytes", backup.manifest().bytes());

@@ -1,26 +1,24 @@
-package io.cairn.server.backup;
+package io.cairn.server.offline;
 
 import io.cairn.etcd.snapshotfile.EtcdDataDirectory;
 import io.cairn.etcd.snapshotfile.SnapshotReader.Options;
-import io.cairn.server.offline.Failure;
-import io.cairn.server.offline.NewMembers;
-import io.cairn.server.offline.Report;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The input of a verify or restore: a backup, a Cairn or etcd snapshot file, or an etcd data directory. */
-sealed interface Source extends NewMembers.Source, AutoCloseable permits SavedBackup, ImportedSnapshot {
+sealed interface RestoreInput extends NewDataDirectories.Source, AutoCloseable permits SavedBackup, ImportedSnapshot {
     /**
      * @param beside temporary files go next to this path, since the backup may be on read-only storage
      * @param options for a snapshot file
      */
-    static Source open(Path path, Path beside, Options options, Report report) throws IOException, Failure {
+    static RestoreInput open(Path path, Path beside, Options options, Report report)
+            throws IOException, OfflineException {
         if (Files.isRegularFile(path)) {
             return ImportedSnapshot.of(path, beside, options, report);
         }
         if (!Files.isDirectory(path)) {
-            throw new Failure(path + " does not exist");
+            throw new OfflineException(path + " does not exist");
         }
         EtcdDataDirectory etcd = new EtcdDataDirectory(path);
         return etcd.exists()

@@ -1,10 +1,8 @@
-package io.cairn.server.recover;
+package io.cairn.server.offline;
 
 import io.cairn.log.disk.OwnerOnly;
 import io.cairn.log.raft.EntryConsumer;
-import io.cairn.server.offline.NewMembers;
-import io.cairn.server.offline.Report;
-import io.cairn.server.recover.Survivor.Base;
+import io.cairn.server.offline.Survivor.Base;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;
@@ -22,11 +20,11 @@ import java.util.List;
 import java.util.Objects;
 
 /** A directory's state with its whole log applied. Built from copies, leaving the old cluster's files untouched. */
-final class Recovered implements NewMembers.Source {
+final class ReplayedState implements NewDataDirectories.Source {
     private final Snapshot snapshot;
     private final long revision;
 
-    private Recovered(Snapshot snapshot, long revision) {
+    private ReplayedState(Snapshot snapshot, long revision) {
         this.snapshot = snapshot;
         this.revision = revision;
     }
@@ -37,7 +35,7 @@ final class Recovered implements NewMembers.Source {
      *
      * @param scratch does not exist yet; the caller deletes it
      */
-    static Recovered make(Survivor from, Path scratch, Report report) throws IOException {
+    static ReplayedState of(Survivor from, Path scratch, Report report) throws IOException {
         OwnerOnly.create(scratch);
         Path directory = scratch.resolve("store");
         Base base = from.base();
@@ -47,20 +45,20 @@ final class Recovered implements NewMembers.Source {
         }
         report.progress("applying the log of " + from.name(), 0, 1);
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
-            if (from.connects()) {
+            if (from.isContiguous()) {
                 from.readLog(new Replay(store, from.end()));
             }
-            report.progress("writing the state down", 0, 1);
+            report.progress("saving the state", 0, 1);
             return write(store, scratch, from.directory().identity().clusterId());
         }
     }
 
     /** Snapshots the open store: a failed flush is reported here, but not when RocksDB flushes on close. */
-    private static Recovered write(Store store, Path scratch, long cluster) throws IOException {
+    private static ReplayedState write(Store store, Path scratch, long cluster) throws IOException {
         SnapshotInfo info = new SnapshotInfo(store.position(), store.revision(), System.currentTimeMillis(), cluster);
         Snapshot made =
                 SnapshotStore.open(scratch.resolve("checkpoints"), 1).create(info, store::writeCheckpoint, () -> false);
-        Recovered recovered = new Recovered(Objects.requireNonNull(made, "nobody aborts it"), info.revision());
+        ReplayedState recovered = new ReplayedState(Objects.requireNonNull(made, "never aborted"), info.revision());
         Inspection.verify(recovered.files());
         return recovered;
     }
@@ -106,7 +104,7 @@ final class Recovered implements NewMembers.Source {
     }
 
     @Override
-    public void prove(Path copies, Path store) throws IOException {
+    public void verifyCopy(Path copies, Path store) throws IOException {
         Verification.contents(copies, snapshot.manifest());
     }
 }

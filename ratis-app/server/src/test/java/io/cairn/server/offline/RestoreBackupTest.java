@@ -1,4 +1,4 @@
-package io.cairn.server.backup;
+package io.cairn.server.offline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,7 +9,6 @@ import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.EarlierStart;
 import io.cairn.log.bootstrap.Identity;
-import io.cairn.server.offline.Failure;
 import io.cairn.statemachine.backup.BackupState;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import io.cairn.testkit.Directories;
@@ -94,7 +93,7 @@ class RestoreBackupTest {
     void shouldNotRestoreOverAFinishedRestore() throws Exception {
         restore("a", "n1", "t");
 
-        Failure failure = assertThrows(Failure.class, () -> restore("a", "n1", "t"));
+        OfflineException failure = assertThrows(OfflineException.class, () -> restore("a", "n1", "t"));
         assertTrue(String.valueOf(failure.getMessage()).contains("holds a finished restore"), failure.getMessage());
         DataDirectory.open(folder.resolve("a/n1"), "n1", "t").close();
     }
@@ -118,7 +117,7 @@ class RestoreBackupTest {
     void shouldNeverWriteOverData() throws Exception {
         Files.createDirectories(folder.resolve("a/n1"));
         Files.writeString(folder.resolve("a/n1/precious"), "x");
-        Failure failure = assertThrows(Failure.class, () -> restore("a", "n1", "t"));
+        OfflineException failure = assertThrows(OfflineException.class, () -> restore("a", "n1", "t"));
         assertTrue(String.valueOf(failure.getMessage()).contains("not empty"), failure.getMessage());
         assertEquals("x", Files.readString(folder.resolve("a/n1/precious")));
     }
@@ -169,9 +168,9 @@ class RestoreBackupTest {
         restore("a", "n1", "t");
         assertEquals(List.of(), Directories.openToOthers(folder.resolve("a/n1")));
 
-        try (Scratch scratch = new Scratch(backup)) {
+        try (ScratchDirectory scratch = new ScratchDirectory(backup)) {
             assertEquals(
-                    List.of(), Directories.openToOthers(scratch.room("copy").getParent()));
+                    List.of(), Directories.openToOthers(scratch.newPath("copy").getParent()));
         }
     }
 }

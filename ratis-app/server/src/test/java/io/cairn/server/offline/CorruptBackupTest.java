@@ -1,11 +1,10 @@
-package io.cairn.server.backup;
+package io.cairn.server.offline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.server.offline.Failure;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +52,7 @@ class CorruptBackupTest {
         assertFalse(Files.exists(target.resolve("n1")), how);
     }
 
-    private String restore(Path target) throws IOException, Failure {
+    private String restore(Path target) throws IOException, OfflineException {
         return SampleBackup.run(
                 "restore",
                 "--check-hash=true",

@@ -1,4 +1,4 @@
-package io.cairn.server.recover;
+package io.cairn.server.offline;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.log.bootstrap.Identity;
@@ -7,8 +7,7 @@ import io.cairn.log.raft.EntryConsumer;
 import io.cairn.log.ratis.storage.LogContents;
 import io.cairn.log.ratis.storage.LogContents.LogDamage;
 import io.cairn.log.ratis.storage.LogFiles;
-import io.cairn.server.offline.Report;
-import io.cairn.server.recover.Survivor.Base;
+import io.cairn.server.offline.Survivor.Base;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
@@ -23,12 +22,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a whole data directory and verifies its checksums. Read-only. */
 final class SurvivorReader {
-    static final String LOG_GONE = "its log is gone: what it acknowledged and its state does not have is not here";
+    static final String LOG_GONE = "its log is missing: entries that it acknowledged but did not apply are lost";
 
     private static final Set<String> IN_SNAPSHOT = Set.of(Manifest.NAME, Snapshot.FILES);
 
@@ -60,20 +58,20 @@ final class SurvivorReader {
         LastConfiguration last = new LastConfiguration();
         LogContents log = files.read(base == null ? 0 : base.position().index(), last);
         damage(log.damage());
-        if (!logged && isCountedOn()) {
+        if (!logged && mayHaveAcknowledged()) {
             problems.add(LOG_GONE);
         }
         Survivor survivor =
                 new Survivor(directory, logged ? files.term() : -1, log, base, snapshotIndex, last.found, problems);
-        if (log.first() > 0 && !survivor.connects()) {
+        if (log.first() > 0 && !survivor.isContiguous()) {
             problems.add("its log begins at entry " + log.first() + ", but the newest state that can be read ends at "
-                    + survivor.state().position().index() + ": the log is of no use");
+                    + survivor.state().position().index() + ": the log cannot be replayed");
         }
         return new Survivor(directory, survivor.term(), log, base, snapshotIndex, survivor.logged(), problems);
     }
 
     /** Whether the peer may have acknowledged something that was recorded only in its log. */
-    private boolean isCountedOn() {
+    private boolean mayHaveAcknowledged() {
         Identity.Phase phase = directory.identity().phase();
         return phase == Identity.Phase.STARTED || phase == Identity.Phase.LISTED;
     }
@@ -92,18 +90,18 @@ final class SurvivorReader {
         }
     }
 
-    private void snapshot(Path folder) {
+    private void snapshot(Path path) {
         try {
-            progress("the snapshot " + folder.getFileName());
-            Manifest manifest = Manifest.read(folder.resolve(Manifest.NAME));
-            Verification.shape(folder, manifest, IN_SNAPSHOT);
-            Path files = folder.resolve(Snapshot.FILES);
+            progress("the snapshot " + path.getFileName());
+            Manifest manifest = Manifest.read(path.resolve(Manifest.NAME));
+            Verification.shape(path, manifest, IN_SNAPSHOT);
+            Path files = path.resolve(Snapshot.FILES);
             Verification.contents(files, manifest);
             use(new Base(files, Inspection.of(files)));
             snapshotIndex = Math.max(snapshotIndex, manifest.info().position().index());
             done += manifest.bytes();
         } catch (IOException | FaultException e) {
-            problems.add("the snapshot " + folder.getFileName() + " cannot be used: " + e.getMessage());
+            problems.add("the snapshot " + path.getFileName() + " cannot be used: " + e.getMessage());
         }
     }
 
@@ -118,9 +116,9 @@ final class SurvivorReader {
     private List<Path> snapshots() throws IOException {
         List<Path> found = new ArrayList<>();
         if (Files.isDirectory(directory.snapshots())) {
-            try (Stream<Path> all = Files.list(directory.snapshots())) {
-                all.filter(p -> p.getFileName().toString().matches("\\d+_\\d+")).forEach(found::add);
-            }
+            DurableFiles.list(directory.snapshots()).stream()
+                    .filter(p -> p.getFileName().toString().matches("\\d+_\\d+"))
+                    .forEach(found::add);
         }
         if (Files.exists(directory.incoming().resolve(Manifest.NAME))) {
             found.add(directory.incoming());

@@ -1,9 +1,8 @@
-package io.cairn.server.backup;
+package io.cairn.server.offline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.server.offline.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ScratchTest {
+class ScratchDirectoryTest {
     @TempDir
     Path directory;
 
@@ -21,9 +20,9 @@ class ScratchTest {
     static final class Interrupted {
         private Interrupted() {}
 
-        public static void main(String[] args) throws IOException, Failure {
+        public static void main(String[] args) throws IOException, OfflineException {
             SavedBackup source = SavedBackup.of(Path.of(args[0]));
-            Path copy = Files.createDirectory(source.scratch().room("copy"));
+            Path copy = Files.createDirectory(source.scratch().newPath("copy"));
             Files.write(copy.resolve("file"), new byte[] {1});
             System.exit(names(Path.of(args[0]).getParent()).size());
         }

@@ -1,4 +1,4 @@
-package io.cairn.server.recover;
+package io.cairn.server.offline;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,8 +10,6 @@ import io.cairn.common.DurableFiles;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.Identity;
 import io.cairn.log.bootstrap.StartedDirectory;
-import io.cairn.server.offline.Failure;
-import io.cairn.server.offline.Report;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Outcome;
@@ -46,20 +44,20 @@ class RecoverTest {
     @TempDir
     Path folder;
 
-    private Sample sample;
+    private SampleSurvivors sample;
 
     @BeforeEach
     void prepare() {
-        sample = new Sample(folder.resolve("old"), TOKEN);
+        sample = new SampleSurvivors(folder.resolve("old"), TOKEN);
     }
 
-    private String inspect(Path... directories) throws IOException, Failure {
-        return Sample.run(
+    private String inspect(Path... directories) throws IOException, OfflineException {
+        return SampleSurvivors.run(
                 Stream.concat(Stream.of("inspect"), Stream.of(directories).map(d -> "--dir=" + d))
                         .toArray(String[]::new));
     }
 
-    private String commit(String... more) throws IOException, Failure {
+    private String commit(String... more) throws IOException, OfflineException {
         List<String> args = new ArrayList<>(List.of("commit", "--token=" + TOKEN, "--bump=" + BUMP));
         args.addAll(List.of("--compact=true", "--peer=m1=127.0.0.1:11", "--member=m1=" + folder.resolve("new/m1")));
         List<String> given = List.of(more);
@@ -67,11 +65,11 @@ class RecoverTest {
             args.add("--plan=false");
         }
         args.addAll(given);
-        return Sample.run(args.toArray(String[]::new));
+        return SampleSurvivors.run(args.toArray(String[]::new));
     }
 
     private String refusal(String... more) {
-        Failure failure = assertThrows(Failure.class, () -> commit(more));
+        OfflineException failure = assertThrows(OfflineException.class, () -> commit(more));
         assertFalse(Files.exists(folder.resolve("new")), "nothing was made");
         return String.valueOf(failure.getMessage());
     }
@@ -125,7 +123,8 @@ class RecoverTest {
         assertEquals("4", value(report, "from\t", "replayed"));
         assertEquals("9", value(report, "from\t", "old_revision"));
         Path made = folder.resolve("new/m1");
-        String refusal = assertThrows(Failure.class, () -> inspect(made)).getMessage();
+        String refusal =
+                assertThrows(OfflineException.class, () -> inspect(made)).getMessage();
         assertTrue(String.valueOf(refusal).endsWith("start its peer with the others"), refusal);
         try (DataDirectory directory = DataDirectory.open(made, "m1", TOKEN)) {
             assertEquals(Identity.Phase.SEEDED, directory.identity().phase());
@@ -149,7 +148,7 @@ class RecoverTest {
         OutputStream out = new ByteArrayOutputStream() {
             @Override
             public void flush() {
-                if (toString(StandardCharsets.UTF_8).endsWith("writing the state down\t0\t1\n")) {
+                if (toString(StandardCharsets.UTF_8).endsWith("saving the state\t0\t1\n")) {
                     // PrintStream would swallow an IOException.
                     assertDoesNotThrow(() -> refuseTables(folder.resolve("new/m1/cairn-restore/replay/store/live-1")));
                 }
@@ -159,7 +158,7 @@ class RecoverTest {
         String[] args = {"commit", "--token=" + TOKEN, "--bump=1", "--compact=true", "--plan=false"};
         List<String> all = new ArrayList<>(List.of(args));
         all.addAll(List.of("--peer=m1=127.0.0.1:11", "--member=m1=" + folder.resolve("new/m1"), "--dir=" + n1));
-        assertThrows(IOException.class, () -> RecoverMain.run(all.toArray(String[]::new), report));
+        assertThrows(IOException.class, () -> OfflineMain.run(all.toArray(String[]::new), report));
         assertTrue(isEmpty(folder.resolve("new")), "neither a member nor scratch");
     }
 
@@ -195,7 +194,7 @@ class RecoverTest {
 
     /** Two peers that lost their logs do not count as a majority that has every entry. */
     @Test
-    void shouldNotTakeADirectoryWithoutItsLogForWhole() throws Exception {
+    void shouldNotCountADirectoryWithoutItsLogAsIntact() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         Path n2 = sample.make("n2", 5, 9, 1);
         for (Path directory : List.of(n1, n2)) {
@@ -203,7 +202,7 @@ class RecoverTest {
             DurableFiles.delete(directory.resolve("raft"));
         }
         String report = inspect(n1, n2);
-        assertTrue(report.contains("its log is gone"), report);
+        assertTrue(report.contains("its log is missing"), report);
         assertFalse(report.contains("nothing that was acknowledged"), report);
     }
 
@@ -270,7 +269,7 @@ class RecoverTest {
     @Test
     void shouldRefuseADirectoryThatAPeerRunsOn() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
-        try (DataDirectory running = Sample.locked(n1, "n1", TOKEN)) {
+        try (DataDirectory running = SampleSurvivors.locked(n1, "n1", TOKEN)) {
             assertEquals(1, running.identity().incarnation());
             assertTrue(refusal("--dir=" + n1).contains("a peer runs on " + n1), refusal("--dir=" + n1));
         }
@@ -280,15 +279,15 @@ class RecoverTest {
     @Test
     void shouldRefuseDirectoriesThatDoNotGoTogether() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
-        Path other = new Sample(folder.resolve("other"), "another").make("n2", 5, 9, 1);
+        Path other = new SampleSurvivors(folder.resolve("other"), "another").make("n2", 5, 9, 1);
         assertTrue(refusal("--dir=" + n1, "--dir=" + other).contains("give directories of one cluster only"));
         assertTrue(refusal("--dir=" + n1, "--dir=" + n1).contains("are of the same peer, 'n1'"));
         assertTrue(refusal("--dir=" + folder).contains("is not the data directory of a peer"));
-        assertTrue(refusal("--dir=" + n1, "--from=" + other).contains("is none of the directories given"));
+        assertTrue(refusal("--dir=" + n1, "--from=" + other).contains("is not among the given directories"));
         assertTrue(refusal().contains("no directory is given"));
         Path fresh = folder.resolve("fresh");
-        Sample.locked(fresh, "n9", TOKEN).close();
-        assertTrue(refusal("--dir=" + fresh).contains("never was in a cluster"));
+        SampleSurvivors.locked(fresh, "n9", TOKEN).close();
+        assertTrue(refusal("--dir=" + fresh).contains("never joined a cluster"));
     }
 
     @Test

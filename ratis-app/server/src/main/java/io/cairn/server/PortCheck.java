@@ -18,13 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Checks before startup that the peer can bind its addresses: Ratis exits the process if its port is in use. */
-final class FreePorts {
+final class PortCheck {
     /** Mask for the file type bits of a mode; see inode(7). */
     private static final int S_IFMT = 0170000;
 
     private static final int S_IFSOCK = 0140000;
 
-    private FreePorts() {}
+    private PortCheck() {}
 
     static void require(PeerConfig config) throws StartRefusedException {
         for (Path file : config.etcd().clients().sockets()) {
@@ -43,7 +43,7 @@ final class FreePorts {
                 }
             }
         } finally {
-            held.forEach(FreePorts::close);
+            held.forEach(PortCheck::close);
         }
     }
 
@@ -67,7 +67,7 @@ final class FreePorts {
         try {
             SocketChannel.open(UnixDomainSocketAddress.of(file)).close();
             return false;
-        } catch (ConnectException nobodyListens) {
+        } catch (ConnectException notListening) {
             return true;
         }
     }
@@ -92,7 +92,7 @@ final class FreePorts {
     private static String advice(HostPort endpoint) {
         try (ServerSocket anyPort = new ServerSocket()) {
             anyPort.bind(new InetSocketAddress(endpoint.host(), 0));
-            return "stop what uses the port or choose another one";
+            return "stop the process that uses the port, or choose another port";
         } catch (IOException notLocal) {
             return endpoint.host() + " is not an address of this machine; use one that is, or 0.0.0.0";
         }

@@ -1,7 +1,6 @@
-package io.cairn.server.backup;
+package io.cairn.server.offline;
 
 import io.cairn.etcd.snapshotfile.SnapshotReader;
-import io.cairn.server.offline.Report;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
@@ -16,12 +15,13 @@ import java.util.HexFormat;
  * @param files the temporary store's files
  * @param hash etcd's HashKV at its revision
  */
-record ImportedSnapshot(Path file, Path files, View.HashResult.Hash hash, Scratch scratch) implements Source {
+record ImportedSnapshot(Path file, Path files, View.HashResult.Hash hash, ScratchDirectory scratch)
+        implements RestoreInput {
     static ImportedSnapshot of(Path file, Path beside, SnapshotReader.Options options, Report report)
             throws IOException {
-        Scratch scratch = new Scratch(beside);
+        ScratchDirectory scratch = new ScratchDirectory(beside);
         try {
-            Path store = scratch.room("imported");
+            Path store = scratch.newPath("imported");
             Path files = SnapshotReader.read(file, options, store, report);
             return new ImportedSnapshot(file, files, hashOf(store), scratch);
         } catch (IOException | RuntimeException e) {
@@ -43,7 +43,7 @@ record ImportedSnapshot(Path file, Path files, View.HashResult.Hash hash, Scratc
     }
 
     @Override
-    public void prove(Path copies, Path store) throws IOException {
+    public void verifyCopy(Path copies, Path store) throws IOException {
         if (!hashOf(store).equals(hash)) {
             throw new IOException("the copy in " + copies + " is not what " + file + " holds; is the disk damaged?");
         }

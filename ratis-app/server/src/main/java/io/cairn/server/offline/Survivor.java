@@ -1,4 +1,4 @@
-package io.cairn.server.recover;
+package io.cairn.server.offline;
 
 import io.cairn.log.bootstrap.SurvivingDirectory;
 import io.cairn.log.raft.EntryConsumer;
@@ -55,14 +55,14 @@ record Survivor(
     }
 
     /** Whether there is no gap between the state and the start of the log. */
-    boolean connects() {
+    boolean isContiguous() {
         return log.first() > 0 && log.first() <= state().position().index() + 1;
     }
 
     /** The last recoverable entry; {@link Position#START} if there is none. */
     Position end() {
         Position applied = state().position();
-        return connects() && log.last().index() > applied.index() ? log.last() : applied;
+        return isContiguous() && log.last().index() > applied.index() ? log.last() : applied;
     }
 
     boolean isUsable() {
@@ -70,7 +70,7 @@ record Survivor(
     }
 
     /** Whether every entry the peer ever acknowledged is recoverable. */
-    boolean isWhole() {
+    boolean isIntact() {
         return isUsable() && problems.isEmpty();
     }
 
@@ -82,7 +82,7 @@ record Survivor(
 
     /** The last configuration known to the peer. */
     Configuration configuration() {
-        if (logged != null && connects()) {
+        if (logged != null && isContiguous()) {
             return logged;
         }
         return base == null

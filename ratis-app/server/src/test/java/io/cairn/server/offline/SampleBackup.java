@@ -1,8 +1,6 @@
-package io.cairn.server.backup;
+package io.cairn.server.offline;
 
 import io.cairn.log.apply.AppliedEntries;
-import io.cairn.server.offline.Failure;
-import io.cairn.server.offline.Report;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.backup.BackupState;
 import io.cairn.statemachine.snapshot.Snapshot;
@@ -53,9 +51,9 @@ final class SampleBackup {
     }
 
     /** Runs a subcommand as its process would and returns the output. */
-    static String run(String... args) throws IOException, Failure {
+    static String run(String... args) throws IOException, OfflineException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        BackupMain.run(args, new Report(new PrintStream(out, true, StandardCharsets.UTF_8)));
+        OfflineMain.run(args, new Report(new PrintStream(out, true, StandardCharsets.UTF_8)));
         return out.toString(StandardCharsets.UTF_8);
     }
 }

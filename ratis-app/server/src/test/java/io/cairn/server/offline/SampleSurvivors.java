@@ -1,11 +1,9 @@
-package io.cairn.server.recover;
+package io.cairn.server.offline;
 
 import io.cairn.common.Bytes;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.SampleIdentities;
 import io.cairn.log.ratis.storage.WrittenLog;
-import io.cairn.server.offline.Failure;
-import io.cairn.server.offline.Report;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;
@@ -23,14 +21,14 @@ import java.util.List;
 import java.util.Map;
 
 /** The data directories of n1, n2 and n3, as left by killed processes. */
-final class Sample {
+final class SampleSurvivors {
     static final Map<String, String> MEMBERS = Map.of("n1", "127.0.0.1:1", "n2", "127.0.0.1:2", "n3", "127.0.0.1:3");
 
     final SampleIdentities identities;
     final List<Participant> voters = new ArrayList<>();
     private final Path folder;
 
-    Sample(Path folder, String token) {
+    SampleSurvivors(Path folder, String token) {
         this.folder = folder;
         this.identities = new SampleIdentities(MEMBERS, token);
         MEMBERS.forEach((name, address) -> voters.add(new Participant(identities.id(name), address, true)));
@@ -72,9 +70,9 @@ final class Sample {
     }
 
     /** Runs a subcommand as its process would and returns the output, without progress messages. */
-    static String run(String... args) throws IOException, Failure {
+    static String run(String... args) throws IOException, OfflineException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        RecoverMain.run(args, new Report(new PrintStream(out, true, StandardCharsets.UTF_8)));
+        OfflineMain.run(args, new Report(new PrintStream(out, true, StandardCharsets.UTF_8)));
         return out.toString(StandardCharsets.UTF_8).replaceAll("(?m)^progress\t.*\n", "");
     }
 }

@@ -1,4 +1,4 @@
-package io.cairn.server.recover;
+package io.cairn.server.offline;
 
 import io.cairn.log.raft.EntryConsumer;
 import io.cairn.statemachine.Configuration;
@@ -8,41 +8,42 @@ import java.io.IOException;
 import java.util.List;
 
 /** Describes the data that a recovery would lose. */
-final class Losses {
-    private Losses() {}
+final class DataLoss {
+    private DataLoss() {}
 
     /** The loss due to missing directories. */
     static String ofVoters(Survivors survivors) {
         List<String> lost = survivors.lostVoters();
-        if (survivors.best().isEmpty()) {
+        if (survivors.mostAdvanced().isEmpty()) {
             return "everything: no directory can be used";
         }
         if (!survivors.mayLackAcknowledged()) {
-            return "nothing that was acknowledged: the lost voters are no majority";
+            return "nothing that was acknowledged: the lost voters are not a majority";
         }
         return "what a majority among " + String.join(", ", lost) + " acknowledged and no directory here has received"
                 + " yet, if there is any: nothing on these disks can tell";
     }
 
     /** The loss due to choosing a directory other than the most advanced. */
-    static String ofChoice(Survivors survivors, Survivor best, Survivor chosen) throws IOException {
-        long common = survivors.common(best, chosen);
-        Tally tally = new Tally(common);
-        best.readLog(tally);
-        return survivors.lacks(chosen) + " entries that " + best.directory().path() + " has and "
+    static String ofChoice(Survivors survivors, Survivor mostAdvanced, Survivor chosen) throws IOException {
+        long common = survivors.common(mostAdvanced, chosen);
+        CommandCounter counter = new CommandCounter(common);
+        mostAdvanced.readLog(counter);
+        return survivors.missingEntries(chosen) + " entries that "
+                + mostAdvanced.directory().path() + " has and "
                 + chosen.directory().path() + " has not, from " + (common + 1) + " to "
-                + best.end().index() + ", with " + tally.commands + " commands of clients"
-                + (tally.complete() ? "" : " or more") + "; of these "
-                + Math.max(0, survivors.settled() - common) + " entries are known to be committed";
+                + mostAdvanced.end().index() + ", with " + counter.commands + " commands of clients"
+                + (counter.complete() ? "" : " or more") + "; of these "
+                + Math.max(0, survivors.committedIndex() - common) + " entries are known to be committed";
     }
 
     /** Counts the client commands after an index. */
-    private static final class Tally implements EntryConsumer {
+    private static final class CommandCounter implements EntryConsumer {
         private final long after;
         private long first;
         private long commands;
 
-        private Tally(long after) {
+        private CommandCounter(long after) {
             this.after = after;
         }
 

@@ -1,4 +1,4 @@
-package io.cairn.server.backup;
+package io.cairn.server.offline;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.log.disk.OwnerOnly;
@@ -8,23 +8,23 @@ import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** A temporary directory next to a file, on the same file system. Deleted on close and on JVM shutdown. */
-final class Scratch implements AutoCloseable {
+final class ScratchDirectory implements AutoCloseable {
     private final Path directory;
-    private final Thread whenEnding = new Thread(this::abandon, "abandon-scratch");
+    private final Thread shutdownHook = new Thread(this::abandon, "abandon-scratch");
 
-    Scratch(Path beside) {
+    ScratchDirectory(Path beside) {
         // Not the process id: containers that share a volume have the same.
         this.directory = DurableFiles.parent(beside.toAbsolutePath().normalize())
                 .resolve(".cairn-scratch-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE));
-        Runtime.getRuntime().addShutdownHook(whenEnding);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
     /** Returns a path for a new subdirectory. Creates its parent lazily, since a backup may be on read-only storage. */
-    Path room(String name) throws IOException {
+    Path newPath(String name) throws IOException {
         try {
-            Path room = OwnerOnly.create(directory).resolve(name);
-            DurableFiles.delete(room);
-            return room;
+            Path path = OwnerOnly.create(directory).resolve(name);
+            DurableFiles.delete(path);
+            return path;
         } catch (AccessDeniedException e) {
             throw new IOException("temporary files cannot be written to " + directory.getParent(), e);
         }
@@ -36,7 +36,7 @@ final class Scratch implements AutoCloseable {
         try {
             DurableFiles.rename(directory, abandoned);
             DurableFiles.delete(abandoned);
-        } catch (IOException nothingThere) {
+        } catch (IOException missing) {
             // Or deletion failed, which cannot be reported during shutdown.
             return;
         }
@@ -45,8 +45,8 @@ final class Scratch implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            Runtime.getRuntime().removeShutdownHook(whenEnding);
-        } catch (IllegalStateException ending) {
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        } catch (IllegalStateException shuttingDown) {
             // The shutdown hook deletes it.
             return;
         }

@@ -1,10 +1,8 @@
-package io.cairn.server.recover;
+package io.cairn.server.offline;
 
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.Identity;
 import io.cairn.log.bootstrap.SurvivingDirectory;
-import io.cairn.server.offline.Failure;
-import io.cairn.server.offline.Report;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Member;
@@ -22,7 +20,7 @@ final class Survivors implements AutoCloseable {
     private Survivors() {}
 
     /** Reads every directory in full. */
-    static Survivors read(List<String> directories, Report report) throws IOException, Failure {
+    static Survivors read(List<String> directories, Report report) throws IOException, OfflineException {
         Survivors survivors = new Survivors();
         try {
             for (String directory : directories) {
@@ -32,41 +30,42 @@ final class Survivors implements AutoCloseable {
                 survivors.all.add(new SurvivorReader(directory, report).read());
             }
             return survivors;
-        } catch (IOException | Failure | RuntimeException e) {
+        } catch (IOException | OfflineException | RuntimeException e) {
             survivors.close();
             throw e;
         }
     }
 
-    private void open(Path path) throws IOException, Failure {
+    private void open(Path path) throws IOException, OfflineException {
         SurvivingDirectory directory;
         try {
             directory = SurvivingDirectory.open(path);
         } catch (StartRefusedException e) {
-            throw new Failure(String.valueOf(e.getMessage()));
+            throw new OfflineException(String.valueOf(e.getMessage()));
         }
         open.add(directory);
         if (directory.identity().phase() == Identity.Phase.SEEDED) {
-            throw new Failure(
+            throw new OfflineException(
                     path + " was restored and has not founded its cluster yet: start its peer with the others");
         }
         if (directory.identity().clusterId() == 0) {
-            throw new Failure(path + " is that of a peer that never was in a cluster: there is nothing to recover");
+            throw new OfflineException(
+                    path + " belongs to a peer that never joined a cluster: there is nothing to recover");
         }
         for (SurvivingDirectory other : open.subList(0, open.size() - 1)) {
-            refuseStranger(other, directory);
+            requireSameCluster(other, directory);
         }
     }
 
-    private static void refuseStranger(SurvivingDirectory one, SurvivingDirectory other) throws Failure {
+    private static void requireSameCluster(SurvivingDirectory one, SurvivingDirectory other) throws OfflineException {
         long cluster = one.identity().clusterId();
         if (other.identity().clusterId() != cluster) {
-            throw new Failure(one.path() + " is of cluster " + Long.toHexString(cluster) + ", " + other.path()
+            throw new OfflineException(one.path() + " is of cluster " + Long.toHexString(cluster) + ", " + other.path()
                     + " of cluster " + Long.toHexString(other.identity().clusterId())
                     + ": give directories of one cluster only");
         }
         if (other.identity().id() == one.identity().id()) {
-            throw new Failure(one.path() + " and " + other.path() + " are of the same peer, '"
+            throw new OfflineException(one.path() + " and " + other.path() + " are of the same peer, '"
                     + one.identity().name() + "': give only the one it ran on last");
         }
     }
@@ -76,27 +75,27 @@ final class Survivors implements AutoCloseable {
     }
 
     /** The most advanced survivor; the first wins a tie. */
-    Optional<Survivor> best() {
-        Survivor best = null;
+    Optional<Survivor> mostAdvanced() {
+        Survivor mostAdvanced = null;
         for (Survivor one : all) {
-            if (one.isUsable() && (best == null || best.isBehind(one))) {
-                best = one;
+            if (one.isUsable() && (mostAdvanced == null || mostAdvanced.isBehind(one))) {
+                mostAdvanced = one;
             }
         }
-        return Optional.ofNullable(best);
+        return Optional.ofNullable(mostAdvanced);
     }
 
     /** The survivor for the given directory. */
-    Survivor in(String directory) throws Failure {
+    Survivor in(String directory) throws OfflineException {
         Path path = Path.of(directory).toAbsolutePath().normalize();
         return all.stream()
                 .filter(s -> s.directory().path().equals(path))
                 .findFirst()
-                .orElseThrow(() -> new Failure("--from=" + directory + " is none of the directories given"));
+                .orElseThrow(() -> new OfflineException("--from=" + directory + " is not among the given directories"));
     }
 
     /** The highest index that any survivor applied, which is therefore known to be committed. */
-    long settled() {
+    long committedIndex() {
         return all.stream().mapToLong(s -> s.state().position().index()).max().orElse(0);
     }
 
@@ -112,26 +111,27 @@ final class Survivors implements AutoCloseable {
     }
 
     /** How many of the most advanced survivor's entries the given one lacks. */
-    long lacks(Survivor one) {
-        return best().map(b -> b.end().index() - common(b, one)).orElse(0L);
+    long missingEntries(Survivor one) {
+        return mostAdvanced().map(b -> b.end().index() - common(b, one)).orElse(0L);
     }
 
     /** Names of the voters in the most advanced survivor's configuration whose directory is missing or damaged. */
     List<String> lostVoters() {
-        return voters().stream().filter(v -> !isWhole(v)).map(this::label).toList();
+        return voters().stream().filter(v -> !isIntact(v)).map(this::label).toList();
     }
 
     List<Participant> voters() {
-        Configuration configuration = best().map(Survivor::configuration).orElse(Configuration.EMPTY);
+        Configuration configuration =
+                mostAdvanced().map(Survivor::configuration).orElse(Configuration.EMPTY);
         return configuration.current().stream().filter(Participant::voter).toList();
     }
 
-    private boolean isWhole(Participant voter) {
-        return all.stream().anyMatch(s -> s.id() == voter.id() && s.isWhole());
+    private boolean isIntact(Participant voter) {
+        return all.stream().anyMatch(s -> s.id() == voter.id() && s.isIntact());
     }
 
     private String label(Participant voter) {
-        return best().stream()
+        return mostAdvanced().stream()
                 .flatMap(b -> b.members().stream())
                 .filter(m -> m.id() == voter.id() && !m.name().isEmpty())
                 .map(Member::name)
@@ -146,7 +146,7 @@ final class Survivors implements AutoCloseable {
 
     /** Whether the lost voters could have acknowledged a write on their own. */
     boolean mayLackAcknowledged() {
-        boolean joint = best().map(b -> !b.configuration().isStable()).orElse(false);
+        boolean joint = mostAdvanced().map(b -> !b.configuration().isStable()).orElse(false);
         return joint ? !lostVoters().isEmpty() : lostVoters().size() > voters().size() / 2;
     }
 

@@ -1,25 +1,23 @@
-package io.cairn.server.recover;
+package io.cairn.server.offline;
 
 import io.cairn.log.bootstrap.Identity;
-import io.cairn.server.offline.Failure;
-import io.cairn.server.offline.Report;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 
 /** Reports what the surviving directories hold, which is the most advanced, and what would be lost. */
-final class Inspect {
+final class RecoveryInspection {
     private final Survivors survivors;
     private final Report report;
 
-    private Inspect(Survivors survivors, Report report) {
+    private RecoveryInspection(Survivors survivors, Report report) {
         this.survivors = survivors;
         this.report = report;
     }
 
-    static void run(List<String> directories, Report report) throws IOException, Failure {
+    static void run(List<String> directories, Report report) throws IOException, OfflineException {
         try (Survivors survivors = Survivors.read(directories, report)) {
-            Inspect inspect = new Inspect(survivors, report);
+            RecoveryInspection inspect = new RecoveryInspection(survivors, report);
             survivors.all().forEach(inspect::describe);
             inspect.conclude();
         }
@@ -40,11 +38,13 @@ final class Inspect {
         report.put("applied_index", one.state().position().index());
         report.put("snapshot_index", one.snapshotIndex());
         report.put("revision", one.state().revision());
-        report.put("unsettled", Math.max(0, one.end().index() - survivors.settled()));
-        report.put("lacks", one.isUsable() ? survivors.lacks(one) : 0);
+        report.put("unsettled", Math.max(0, one.end().index() - survivors.committedIndex()));
+        report.put("lacks", one.isUsable() ? survivors.missingEntries(one) : 0);
         report.put("log_lost", one.hasLostLog());
         report.put("usable", one.isUsable());
-        report.put("most_advanced", survivors.best().filter(b -> b == one).isPresent());
+        report.put(
+                "most_advanced",
+                survivors.mostAdvanced().filter(b -> b.id() == one.id()).isPresent());
         for (int i = 0; i < one.problems().size(); i++) {
             report.put("problem." + i, one.problems().get(i));
         }
@@ -53,11 +53,14 @@ final class Inspect {
     private void conclude() {
         report.next();
         report.put("summary", true);
-        report.put("settled_index", survivors.settled());
+        report.put("settled_index", survivors.committedIndex());
         report.put("voters", survivors.voters().size());
         report.put("majority", survivors.isMajority());
-        report.put("lost", Losses.ofVoters(survivors));
-        survivors.best().ifPresent(best -> report.put("best", best.directory().path()));
+        report.put("lost", DataLoss.ofVoters(survivors));
+        survivors
+                .mostAdvanced()
+                .ifPresent(mostAdvanced ->
+                        report.put("best", mostAdvanced.directory().path()));
         List<String> missing = survivors.lostVoters();
         for (int i = 0; i < missing.size(); i++) {
             report.put("missing." + i, missing.get(i));

@@ -1,10 +1,10 @@
 package io.cairn.server.offline;
 
 /** Aborts the command with a one-line message for the operator. */
-public final class Failure extends Exception {
+final class OfflineException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    public Failure(String line) {
+    OfflineException(String line) {
         super(line);
     }
 }

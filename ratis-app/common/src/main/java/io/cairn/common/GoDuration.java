@@ -1,13 +1,19 @@
-package io.cairn.cli.text;
+package io.cairn.common;
 
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations in Go's format, like etcdctl: {@code 1m30s}, {@code 250ms}, {@code 1.5s}. */
+/** Durations in Go's format, as etcd and etcdctl read and write them: {@code 1m30s}, {@code 250ms}, {@code 1.5s}. */
 public final class GoDuration {
-    private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d+)?)(ns|us|µs|ms|s|m|h)");
+    /** Go accepts both the micro sign and the Greek letter mu. */
+    private static final Pattern PART = Pattern.compile("(\\d++(?:\\.\\d*+)?|\\.\\d++)(ns|[uµμ]s|ms|s|m|h)");
+
+    /** A hundred years: longer than any wait, and a deadline in nanoseconds does not overflow. */
+    private static final BigDecimal MAX_NANOS =
+            BigDecimal.valueOf(Duration.ofDays(36_500).toNanos());
+
     private static final long MICRO = 1_000;
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
@@ -15,17 +21,29 @@ public final class GoDuration {
 
     private GoDuration() {}
 
-    /** Parses a duration of zero or more. Throws {@link IllegalArgumentException} for anything else. */
+    /**
+     * Parses a duration without a sign.
+     *
+     * @throws IllegalArgumentException if the text is malformed
+     * @throws ArithmeticException if the duration is longer than a hundred years
+     */
     public static Duration parse(String text) {
+        if (text.equals("0")) {
+            return Duration.ZERO;
+        }
         Matcher part = PART.matcher(text);
         BigDecimal nanos = BigDecimal.ZERO;
         int end = 0;
-        while (part.find() && part.start() == end) {
+        // A single regex for the whole text would use stack for each part.
+        while (part.region(end, text.length()).lookingAt()) {
             nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit(part.group(2)))));
             end = part.end();
         }
         if (end == 0 || end != text.length()) {
             throw new IllegalArgumentException("invalid duration \"" + text + "\", want for example 5s or 250ms");
+        }
+        if (nanos.compareTo(MAX_NANOS) > 0) {
+            throw new ArithmeticException("duration \"" + text + "\" is too large");
         }
         return Duration.ofNanos(nanos.longValue());
     }

@@ -19,8 +19,8 @@ import java.util.Map;
  * Fills the data directories of a new cluster with a store's files: all of them, or none, since a member would wait
  * forever for the missing ones. The peers found the cluster when they first start.
  */
-public final class NewMembers implements AutoCloseable {
-    private final Wanted wanted;
+final class NewDataDirectories implements AutoCloseable {
+    private final ClusterSpec spec;
     private final Report report;
     private final Map<String, RestoreTarget> targets = new LinkedHashMap<>();
 
@@ -30,26 +30,26 @@ public final class NewMembers implements AutoCloseable {
      * @param directories name to the data directory to be filled; one member, or all of them
      * @param highestRevision of the backups beside the source; 0 if there are none
      */
-    public record Wanted(
+    record ClusterSpec(
             Map<String, Path> directories, String token, RestoredData.Options options, long highestRevision) {
-        public Wanted {
+        ClusterSpec {
             directories = new LinkedHashMap<>(directories);
         }
 
-        /** @throws Failure if a directory holds data */
-        public void refuseUsed() throws IOException, Failure {
+        /** @throws OfflineException if a directory holds data */
+        void requireEmpty() throws IOException, OfflineException {
             for (Path directory : directories.values()) {
                 try {
                     RestoreTarget.requireEmpty(directory);
                 } catch (StartRefusedException e) {
-                    throw new Failure(String.valueOf(e.getMessage()));
+                    throw new OfflineException(String.valueOf(e.getMessage()));
                 }
             }
         }
     }
 
     /** The files that every member begins with. */
-    public interface Source {
+    interface Source {
         /** The database directory. */
         Path files();
 
@@ -63,26 +63,26 @@ public final class NewMembers implements AutoCloseable {
          * @param store the store directory that contains them
          * @throws IOException if verification fails
          */
-        void prove(Path copies, Path store) throws IOException;
+        void verifyCopy(Path copies, Path store) throws IOException;
     }
 
-    private NewMembers(Wanted wanted, Report report) {
-        this.wanted = wanted;
+    private NewDataDirectories(ClusterSpec spec, Report report) {
+        this.spec = spec;
         this.report = report;
     }
 
-    /** Locks the directories. Closing leaves them as they were, unless {@link #make} succeeded. */
-    public static NewMembers open(Wanted wanted, Report report) throws IOException, Failure {
-        wanted.refuseUsed();
-        NewMembers members = new NewMembers(wanted, report);
+    /** Locks the directories. Closing leaves them as they were, unless {@link #fill} succeeded. */
+    static NewDataDirectories open(ClusterSpec spec, Report report) throws IOException, OfflineException {
+        spec.requireEmpty();
+        NewDataDirectories members = new NewDataDirectories(spec, report);
         try {
-            for (Map.Entry<String, Path> member : wanted.directories().entrySet()) {
+            for (Map.Entry<String, Path> member : spec.directories().entrySet()) {
                 members.targets.put(member.getKey(), RestoreTarget.open(member.getValue()));
             }
             return members;
         } catch (StartRefusedException e) {
             members.close();
-            throw new Failure(String.valueOf(e.getMessage()));
+            throw new OfflineException(String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
             members.close();
             throw e;
@@ -90,26 +90,26 @@ public final class NewMembers implements AutoCloseable {
     }
 
     /** A path that is not in use yet, inside a data directory, beside which temporary files may go. */
-    public Path workspace() {
+    Path workspace() {
         return targets.values().iterator().next().store();
     }
 
     /** Copies the source into each directory, and reports them. */
-    public void make(Source source) throws IOException {
+    void fill(Source source) throws IOException {
         long each = DurableFiles.totalSize(source.files());
         long done = 0;
         for (Map.Entry<String, RestoreTarget> member : targets.entrySet()) {
-            report.progress("filling the directory of " + member.getKey(), done, each * targets.size());
+            report.progress("restoring the directory of " + member.getKey(), done, each * targets.size());
             Path store = member.getValue().store();
-            source.prove(Seed.copy(source.files(), store), store);
+            source.verifyCopy(Seed.copy(source.files(), store), store);
             done += each;
         }
-        RestoredData data = new RestoredData(contents(source), wanted.options(), wanted.highestRevision());
+        RestoredData data = new RestoredData(contents(source), spec.options(), spec.highestRevision());
         for (Map.Entry<String, RestoreTarget> member : targets.entrySet()) {
-            member.getValue().finish(member.getKey(), wanted.token(), data);
+            member.getValue().finish(member.getKey(), spec.token(), data);
         }
         targets.values().forEach(RestoreTarget::keep);
-        wanted.directories().forEach((name, directory) -> tell(name, directory, data.contents()));
+        spec.directories().forEach((name, directory) -> reportMember(name, directory, data.contents()));
     }
 
     private Contents contents(Source source) throws IOException {
@@ -120,7 +120,7 @@ public final class NewMembers implements AutoCloseable {
         }
     }
 
-    private void tell(String name, Path directory, Contents contents) {
+    private void reportMember(String name, Path directory, Contents contents) {
         report.next();
         report.put("name", name);
         report.put("data_dir", directory);
