@@ -41,6 +41,7 @@ import io.cairn.common.GoDuration;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,8 +137,8 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         ErrorHandler errors = new ErrorHandler(console);
         CommandLine command = new CommandLine(new Cairn(console))
                 .registerConverter(Duration.class, Cairn::duration)
-                .setOut(new PrintWriter(console.out()))
-                .setErr(new PrintWriter(console.err()))
+                .setOut(new PrintWriter(console.out(), false, StandardCharsets.UTF_8))
+                .setErr(new PrintWriter(console.err(), false, StandardCharsets.UTF_8))
                 .setAbbreviatedOptionsAllowed(false)
                 .setParameterExceptionHandler(errors)
                 .setExecutionExceptionHandler(errors);

@@ -157,7 +157,7 @@ class MigrateIT {
     @Test
     void shouldKeepLeasesAliveThatTheOldClusterKeeps() throws Exception {
         Lease lease = source.leases().grant(STALL_SECONDS);
-        LeaseKeeper keeper = source.leases().keep(lease);
+        LeaseKeeper keeper = source.leases().keepAlive(lease);
         try {
             source.kv().put(Bytes.utf8("alive"), Bytes.EMPTY, PutOptions.DEFAULTS.lease(lease.id()));
             CommandLineRun done = migrate(STALL_SECONDS + 1);

@@ -9,8 +9,6 @@ import io.cairn.client.admin.Members;
 import io.cairn.client.admin.Snapshots;
 import io.cairn.client.admin.Status;
 import io.cairn.client.admin.Traffic;
-import io.cairn.client.concurrency.LeaderElections;
-import io.cairn.client.concurrency.Locks;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Connections;
 import io.cairn.client.internal.Login;
@@ -27,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Reads are retried on other endpoints until the request timeout. So are puts, deletes and transactions, which
  * Cairn applies once. Other writes, and all writes to etcd, are retried only while it is certain that nothing was applied.
  * Otherwise the call fails, and {@link CairnException#applied()} is UNKNOWN: the caller decides.
+ *
+ * <p>Locks and leader elections are built on top of a client; see the package {@code io.cairn.client.concurrency}.
  *
  * <pre>{@code
  * try (CairnClient client = CairnClient.connect("127.0.0.1:2379", "127.0.0.1:22379")) {
@@ -90,16 +90,6 @@ public final class CairnClient implements AutoCloseable {
     /** Leases that keys can be attached to. */
     public Leases leases() {
         return leases;
-    }
-
-    /** Locks that one client holds at a time. */
-    public Locks locks() {
-        return new Locks(this);
-    }
-
-    /** Elections of one leader among clients. */
-    public LeaderElections elections() {
-        return new LeaderElections(this);
     }
 
     /** Alarms and defragmentation. */

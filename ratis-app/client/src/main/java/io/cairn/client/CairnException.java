@@ -84,6 +84,7 @@ public final class CairnException extends RuntimeException {
 
     /** Appends a note for logs if the write's outcome is unknown. */
     @Override
+    @SuppressWarnings("OverrideThrowableToString") // getMessage() must stay etcd's text, which programs match.
     public String toString() {
         return super.toString() + (applied == Applied.UNKNOWN ? " (it is unknown whether the write was applied)" : "");
     }

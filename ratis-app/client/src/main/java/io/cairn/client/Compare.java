@@ -1,6 +1,5 @@
 package io.cairn.client;
 
-import io.cairn.api.etcd.Compare.Builder;
 import io.cairn.api.etcd.Compare.CompareResult;
 import io.cairn.api.etcd.Compare.CompareTarget;
 import io.cairn.client.internal.Wire;
@@ -13,7 +12,7 @@ import io.cairn.common.Bytes;
 public final class Compare {
     private final io.cairn.api.etcd.Compare wire;
 
-    private Compare(Builder wire) {
+    private Compare(io.cairn.api.etcd.Compare.Builder wire) {
         this.wire = wire.build();
     }
 
@@ -93,7 +92,7 @@ public final class Compare {
         return wire;
     }
 
-    private static Builder start(Bytes key, Relation relation) {
+    private static io.cairn.api.etcd.Compare.Builder start(Bytes key, Relation relation) {
         CompareResult result = switch (relation) {
             case EQUAL -> CompareResult.EQUAL;
             case GREATER -> CompareResult.GREATER;

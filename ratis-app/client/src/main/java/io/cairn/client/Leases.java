@@ -106,17 +106,17 @@ public final class Leases {
     }
 
     /** Renews a lease in the background until the keeper is closed or the lease is lost. */
-    public LeaseKeeper keep(Lease lease) {
-        return keep(lease, System.nanoTime());
+    public LeaseKeeper keepAlive(Lease lease) {
+        return keepAlive(lease, System.nanoTime());
     }
 
     /**
-     * Like {@link #keep(Lease)}, but measures the TTL from when the lease was requested. Use this if the holder must
+     * Like {@link #keepAlive(Lease)}, but measures the TTL from when the lease was requested. Use this if the holder must
      * never consider a lease alive after the cluster has expired it.
      *
      * @param askedNanos {@link System#nanoTime()} before the lease was requested
      */
-    public LeaseKeeper keep(Lease lease, long askedNanos) {
+    public LeaseKeeper keepAlive(Lease lease, long askedNanos) {
         return new LeaseKeeper(() -> async.renew(lease.id()), lease, askedNanos);
     }
 
@@ -157,7 +157,7 @@ public final class Leases {
          * Like {@link #revoke}, but also retries after an unknown outcome. Fails with NOT_FOUND if the lease was
          * already gone or an earlier response was lost.
          */
-        public CompletableFuture<Header> end(long id) {
+        public CompletableFuture<Header> revokeWithRetries(long id) {
             LeaseRevokeRequest request =
                     LeaseRevokeRequest.newBuilder().setID(id).build();
             return calls.read(LeaseGrpc.getLeaseRevokeMethod(), request, r -> Wire.header(r.getHeader()));

@@ -85,7 +85,7 @@ class LeaseKeeperTest {
         try (FakeServer peer = FakeServer.answering(new Renewing());
                 CairnClient client = client(peer)) {
             assertEquals(77, client.leases().renew(77).id());
-            LeaseKeeper keeper = client.leases().keep(lease(TTL_SECONDS));
+            LeaseKeeper keeper = client.leases().keepAlive(lease(TTL_SECONDS));
             int before = renewals.get();
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHIN_SECONDS);
             while (renewals.get() < before + RENEWALS && System.nanoTime() < deadline) {
@@ -109,7 +109,7 @@ class LeaseKeeperTest {
                 CairnClient client = client(peer)) {
             broken = true;
             long start = System.nanoTime();
-            LeaseKeeper keeper = client.leases().keep(lease(1));
+            LeaseKeeper keeper = client.leases().keepAlive(lease(1));
             CairnException why = keeper.lost().get(WITHIN_SECONDS, TimeUnit.SECONDS);
             assertEquals(Kind.TIMEOUT, why.kind());
             assertTrue(System.nanoTime() - start >= TimeUnit.SECONDS.toNanos(1), "not before its time");
@@ -205,7 +205,7 @@ class LeaseKeeperTest {
     void shouldSayThatItsClientWasClosed() throws Exception {
         try (FakeServer peer = FakeServer.answering(new Renewing())) {
             CairnClient client = client(peer);
-            LeaseKeeper keeper = client.leases().keep(lease(TTL_SECONDS));
+            LeaseKeeper keeper = client.leases().keepAlive(lease(TTL_SECONDS));
             client.close();
             assertEquals(
                     Kind.CANCELLED,
@@ -217,7 +217,7 @@ class LeaseKeeperTest {
     void shouldStopWhenClosed() throws Exception {
         try (FakeServer peer = FakeServer.answering(new Renewing());
                 CairnClient client = client(peer)) {
-            LeaseKeeper keeper = client.leases().keep(lease(2));
+            LeaseKeeper keeper = client.leases().keepAlive(lease(2));
             keeper.close();
             int before = renewals.get();
             TimeUnit.SECONDS.sleep(2);

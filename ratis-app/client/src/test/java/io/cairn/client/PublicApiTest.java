@@ -44,4 +44,12 @@ class PublicApiTest {
     @ArchTest
     static final ArchRule SHOULD_NEED_NEITHER_RATIS_NOR_ROCKSDB =
             noClasses().should().dependOnClassesThat().resideInAnyPackage("org.apache.ratis..", "org.rocksdb..");
+
+    @ArchTest
+    static final ArchRule SHOULD_NOT_DEPEND_ON_LOCKS_AND_ELECTIONS = noClasses()
+            .that()
+            .resideOutsideOfPackage("..concurrency")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.cairn.client.concurrency");
 }

@@ -150,12 +150,12 @@ public final class CairnCluster implements AutoCloseable {
      * peer's files are closed cleanly, and it can be restarted.
      */
     public void kill(String name) {
-        cutOff(name);
+        isolate(name);
         stop(name);
     }
 
     /** Cuts a peer off from all other peers, until {@link #heal}. Clients still reach it. */
-    public void cutOff(String name) {
+    public void isolate(String name) {
         isolated.add(peer(name).id());
     }
 
@@ -165,7 +165,7 @@ public final class CairnCluster implements AutoCloseable {
      */
     public void pause(String name) {
         peer(name).faults().silence(true);
-        cutOff(name);
+        isolate(name);
     }
 
     /**
@@ -184,7 +184,7 @@ public final class CairnCluster implements AutoCloseable {
         }
     }
 
-    /** Ends {@link #cutOff}, {@link #pause} and {@link #fillDisk}. Does not wait for the peer to catch up. */
+    /** Ends {@link #isolate}, {@link #pause} and {@link #fillDisk}. Does not wait for the peer to catch up. */
     public void heal(String name) {
         CairnPeer peer = peer(name);
         isolated.remove(peer.id());
@@ -299,7 +299,7 @@ public final class CairnCluster implements AutoCloseable {
          * Sets the data directory. A cluster restarted on it keeps its data and addresses, and must have the same
          * number of peers. Default: a temporary directory that is deleted on close.
          */
-        public Builder data(Path data) {
+        public Builder dataDirectory(Path data) {
             this.directory = data;
             return this;
         }

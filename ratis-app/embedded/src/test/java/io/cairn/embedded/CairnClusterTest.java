@@ -137,7 +137,7 @@ class CairnClusterTest {
 
     @Test
     void shouldKeepItsFilesWhereItIsToldTo(@TempDir Path directory) {
-        CairnCluster.Builder builder = CairnCluster.builder().peers(3).data(directory);
+        CairnCluster.Builder builder = CairnCluster.builder().peers(3).dataDirectory(directory);
         try (CairnCluster cluster = builder.start();
                 CairnCluster other = CairnCluster.start(1)) {
             cluster.client().kv().put("k", "kept");

@@ -12,6 +12,7 @@ import io.cairn.client.GetOptions;
 import io.cairn.client.KeyRange;
 import io.cairn.client.Kv;
 import io.cairn.client.concurrency.HeldLock;
+import io.cairn.client.concurrency.Locks;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
@@ -39,7 +40,7 @@ class FaultsTest {
             String old = cluster.leader();
             try (CairnClient behind = patient(cluster.peer(old).endpoints()).build()) {
                 behind.kv().put("k", "old");
-                cluster.cutOff(old);
+                cluster.isolate(old);
                 try (CairnClient ahead =
                         patient(cluster.peer(cluster.leader()).endpoints()).build()) {
                     long revision = ahead.kv().put("k", "new").header().revision();
@@ -105,7 +106,7 @@ class FaultsTest {
     void shouldFillADiskAndMoveAClock() throws Exception {
         try (CairnCluster cluster = CairnCluster.start(1);
                 CairnClient client = patient(cluster.endpoints()).build()) {
-            HeldLock lock = client.locks().ttl(Duration.ofHours(1)).acquire("lock");
+            HeldLock lock = Locks.of(client).ttl(Duration.ofHours(1)).acquire("lock");
             cluster.advanceClock("n1", Duration.ofHours(2));
             lock.lost().toCompletableFuture().get(Await.LONG.toSeconds(), TimeUnit.SECONDS);
 

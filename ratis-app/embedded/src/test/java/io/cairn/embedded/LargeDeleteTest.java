@@ -33,7 +33,7 @@ class LargeDeleteTest {
 
     private void withKeys(String memoryLimit, Consumer<Kv> test) {
         try (CairnCluster cluster = CairnCluster.builder()
-                        .data(directory)
+                        .dataDirectory(directory)
                         .setting("memory-limit", memoryLimit)
                         .start();
                 CairnClient client = CairnClient.builder(cluster.endpoints())

@@ -37,7 +37,7 @@ class OutageTest {
                         .exactlyOnce(false)
                         .observer((method, outcome, took) -> outcomes.add(method + " " + outcome))
                         .build()) {
-            cluster.cutOff("n1");
+            cluster.isolate("n1");
             Await.until(
                     "it misses the leader",
                     () -> client.status().etcd(client.endpoints().get(0)).leader() == 0);

@@ -23,7 +23,9 @@ import io.cairn.client.Watches.WatchEvents;
 import io.cairn.client.concurrency.ElectionListener;
 import io.cairn.client.concurrency.HeldLock;
 import io.cairn.client.concurrency.LeaderCandidate;
+import io.cairn.client.concurrency.LeaderElections;
 import io.cairn.client.concurrency.Leadership;
+import io.cairn.client.concurrency.Locks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +97,7 @@ class ClientRecipesTest {
     @Test
     void shouldWriteWhileItHasALock(CairnClient client) throws InterruptedException {
         boolean written;
-        try (HeldLock lock = client.locks().acquire("locks/orders")) {
+        try (HeldLock lock = Locks.of(client).acquire("locks/orders")) {
             Txn next = Txn.when(lock.guard()).then(Op.put("orders/next", "43"));
             written = client.kv().commit(next).succeeded();
         }
@@ -105,7 +107,7 @@ class ClientRecipesTest {
     @Test
     void shouldScheduleOnOneHost(CairnClient client) throws InterruptedException {
         Scheduler scheduler = new Scheduler();
-        LeaderCandidate candidate = client.elections().run("scheduler", "host-1", new ElectionListener() {
+        LeaderCandidate candidate = LeaderElections.of(client).run("scheduler", "host-1", new ElectionListener() {
             @Override
             public void elected(Leadership leadership) {
                 scheduler.start();

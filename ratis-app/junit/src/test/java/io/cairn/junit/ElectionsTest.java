@@ -13,6 +13,7 @@ import io.cairn.client.KeyValue;
 import io.cairn.client.Kv.GetResult;
 import io.cairn.client.concurrency.ElectionListener;
 import io.cairn.client.concurrency.LeaderCandidate;
+import io.cairn.client.concurrency.LeaderElections;
 import io.cairn.client.concurrency.LeaderListener;
 import io.cairn.client.concurrency.LeaderObserver;
 import io.cairn.client.concurrency.Leadership;
@@ -81,12 +82,12 @@ class ElectionsTest {
 
     @Test
     void shouldHaveOneLeaderAfterTheOther(CairnClient client, CairnCluster cluster) throws Exception {
-        LeaderObserver observer = client.elections().observe("team", new Onlooker());
+        LeaderObserver observer = LeaderElections.of(client).observe("team", new Onlooker());
         assertEquals("nobody", next(seen));
-        LeaderCandidate one = client.elections().run("team", "one", new Scheduler("one"));
+        LeaderCandidate one = LeaderElections.of(client).run("team", "one", new Scheduler("one"));
         assertEquals("+one true", next(told));
         assertEquals("one", next(seen));
-        LeaderCandidate two = client.elections().run("team", "two", new Scheduler("two"));
+        LeaderCandidate two = LeaderElections.of(client).run("team", "two", new Scheduler("two"));
         while (client.kv().getAll("team/").size() < 2) {
             TimeUnit.MILLISECONDS.sleep(10);
         }
@@ -111,7 +112,7 @@ class ElectionsTest {
         one.close();
         assertEquals("-one true", next(told));
         assertFalse(one.isLeader());
-        assertTrue(client.elections().leader("team").first().isEmpty());
+        assertTrue(LeaderElections.of(client).leader("team").first().isEmpty());
         observer.close();
         assertEquals(List.of(), threads());
     }
@@ -119,7 +120,7 @@ class ElectionsTest {
     /** Part of the leader's work may already be running when the callback fails. */
     @Test
     void shouldDeposeWhoFailedToBegin(CairnClient client) throws Exception {
-        LeaderCandidate candidate = client.elections().run("failing", "one", new Scheduler("one") {
+        LeaderCandidate candidate = LeaderElections.of(client).run("failing", "one", new Scheduler("one") {
             @Override
             public void elected(Leadership leadership) {
                 super.elected(leadership);
@@ -129,15 +130,15 @@ class ElectionsTest {
         assertEquals("+one true", next(told));
         assertEquals("-one true", next(told));
         candidate.close();
-        assertTrue(client.elections().leader("failing").first().isEmpty(), "it has resigned");
+        assertTrue(LeaderElections.of(client).leader("failing").first().isEmpty(), "it has resigned");
     }
 
     @Test
     void shouldSayThatItsClientWasClosed(CairnCluster cluster) throws Exception {
         CairnClient own = CairnClient.connect(cluster.endpoints().toArray(String[]::new));
-        LeaderCandidate candidate = own.elections().run("closed", "one", new Scheduler("one"));
+        LeaderCandidate candidate = LeaderElections.of(own).run("closed", "one", new Scheduler("one"));
         assertEquals("+one true", next(told));
-        LeaderObserver observer = own.elections().observe("closed", new Onlooker());
+        LeaderObserver observer = LeaderElections.of(own).observe("closed", new Onlooker());
         assertEquals("one", next(seen));
         own.close();
         assertEquals("-one false", next(told));

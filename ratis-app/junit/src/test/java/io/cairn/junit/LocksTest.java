@@ -53,7 +53,7 @@ class LocksTest {
 
     @Test
     void shouldPassFromOneToTheNextThoughTheLeaderIsGone(CairnClient client, CairnCluster cluster) throws Exception {
-        Locks locks = client.locks().ttl(TTL);
+        Locks locks = Locks.of(client).ttl(TTL);
         HeldLock first = locks.acquire("door");
         assertTrue(locks.tryAcquire("door", Duration.ZERO).isEmpty());
         assertTrue(locks.tryAcquire("door", Duration.ofMillis(50)).isEmpty());
@@ -77,7 +77,7 @@ class LocksTest {
 
     @Test
     void shouldSayForEverThatItWasLost(CairnClient client) throws Exception {
-        HeldLock lock = client.locks().ttl(TTL).acquire("lost");
+        HeldLock lock = Locks.of(client).ttl(TTL).acquire("lost");
         client.kv().delete(lock.key().text());
         assertEquals(
                 Kind.NOT_FOUND,
@@ -86,7 +86,7 @@ class LocksTest {
         // A callback may use the client.
         lock.lost().thenAccept(why -> client.kv().put("after", "1")).get(WITHIN_SECONDS, TimeUnit.SECONDS);
         lock.close();
-        try (HeldLock again = client.locks().acquire("lost")) {
+        try (HeldLock again = Locks.of(client).acquire("lost")) {
             assertTrue(again.isHeld());
             assertFalse(lock.isHeld());
         }
@@ -94,8 +94,8 @@ class LocksTest {
 
     @Test
     void shouldOutliveTheCompactionOfItsHistory(CairnClient client, CairnCluster cluster) throws Exception {
-        HeldLock lock = client.locks().ttl(TTL).acquire("old");
-        FutureTask<HeldLock> waiter = start(() -> client.locks().ttl(TTL).acquire("old"));
+        HeldLock lock = Locks.of(client).ttl(TTL).acquire("old");
+        FutureTask<HeldLock> waiter = start(() -> Locks.of(client).ttl(TTL).acquire("old"));
         awaitQueue(client, "old", 2);
         for (String peer : cluster.running()) {
             cluster.stop(peer);
@@ -110,10 +110,10 @@ class LocksTest {
 
     @Test
     void shouldLeaveTheQueueWhenItIsInterrupted(CairnClient client) throws Exception {
-        HeldLock lock = client.locks().ttl(TTL).acquire("busy");
+        HeldLock lock = Locks.of(client).ttl(TTL).acquire("busy");
         FutureTask<Boolean> waiter = new FutureTask<>(() -> {
             assertThrows(
-                    InterruptedException.class, () -> client.locks().ttl(TTL).acquire("busy"));
+                    InterruptedException.class, () -> Locks.of(client).ttl(TTL).acquire("busy"));
             return Thread.interrupted();
         });
         Thread thread = new Thread(waiter, "locks-test");
@@ -131,8 +131,8 @@ class LocksTest {
     @Test
     void shouldEndWithItsClient(CairnClient client, CairnCluster cluster) throws Exception {
         CairnClient own = CairnClient.connect(cluster.endpoints().toArray(String[]::new));
-        HeldLock lock = own.locks().ttl(TTL).acquire("closed");
-        FutureTask<HeldLock> waiter = start(() -> own.locks().ttl(TTL).acquire("closed"));
+        HeldLock lock = Locks.of(own).ttl(TTL).acquire("closed");
+        FutureTask<HeldLock> waiter = start(() -> Locks.of(own).ttl(TTL).acquire("closed"));
         awaitQueue(client, "closed", 2);
         own.close();
         assertEquals(
@@ -141,13 +141,13 @@ class LocksTest {
         assertFalse(lock.isHeld());
         ExecutionException ended = assertThrows(ExecutionException.class, () -> got(waiter));
         assertTrue(ended.getCause() instanceof CairnException || ended.getCause() instanceof IllegalStateException);
-        assertThrows(IllegalStateException.class, () -> own.locks().acquire("closed"));
+        assertThrows(IllegalStateException.class, () -> Locks.of(own).acquire("closed"));
     }
 
     @Test
     void shouldQueueAgainWhenItLostItsPlace(CairnClient client) throws Exception {
-        HeldLock lock = client.locks().ttl(TTL).acquire("place");
-        FutureTask<HeldLock> waiter = start(() -> client.locks().ttl(TTL).acquire("place"));
+        HeldLock lock = Locks.of(client).ttl(TTL).acquire("place");
+        FutureTask<HeldLock> waiter = start(() -> Locks.of(client).ttl(TTL).acquire("place"));
         awaitQueue(client, "place", 2);
         List<KeyValue> before = client.kv().getAll("place/");
         for (KeyValue contender : before) {
@@ -166,14 +166,14 @@ class LocksTest {
     void shouldNotWaitForEverForDataBelowItsName(CairnClient client) {
         client.kv().put("data/1", "stays");
         CairnException refused =
-                assertThrows(CairnException.class, () -> client.locks().acquire("data"));
+                assertThrows(CairnException.class, () -> Locks.of(client).acquire("data"));
         assertEquals(Kind.FAILED_PRECONDITION, refused.kind());
         assertEquals(1, client.kv().getAll("data/").size(), "it left the queue");
     }
 
     @Test
     void shouldRefuseWhatMakesNoSense(CairnClient client) {
-        assertThrows(IllegalArgumentException.class, () -> client.locks().acquire(""));
-        assertThrows(IllegalArgumentException.class, () -> client.locks().ttl(Duration.ofMillis(999)));
+        assertThrows(IllegalArgumentException.class, () -> Locks.of(client).acquire(""));
+        assertThrows(IllegalArgumentException.class, () -> Locks.of(client).ttl(Duration.ofMillis(999)));
     }
 }

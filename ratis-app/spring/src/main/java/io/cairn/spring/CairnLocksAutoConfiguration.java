@@ -1,6 +1,7 @@
 package io.cairn.spring;
 
 import io.cairn.client.CairnClient;
+import io.cairn.client.concurrency.Locks;
 import java.util.UUID;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -21,7 +22,7 @@ public final class CairnLocksAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(LockRegistry.class)
     CairnLockRegistry cairnLockRegistry(CairnClient client) {
-        return new CairnLockRegistry(client.locks());
+        return new CairnLockRegistry(Locks.of(client));
     }
 
     /** Spring's standard initiator, which publishes leader events and starts and stops the role's endpoints. */
@@ -31,6 +32,6 @@ public final class CairnLocksAutoConfiguration {
     LockRegistryLeaderInitiator cairnLeaderInitiator(CairnClient client, Environment environment) {
         DefaultCandidate candidate = new DefaultCandidate(
                 UUID.randomUUID().toString(), environment.getRequiredProperty("cairn.leader.role"));
-        return new LockRegistryLeaderInitiator(new CairnLockRegistry(client.locks()), candidate);
+        return new LockRegistryLeaderInitiator(new CairnLockRegistry(Locks.of(client)), candidate);
     }
 }

@@ -30,12 +30,12 @@ record CairnProperties(
     /**
      * TLS files.
      *
-     * @param authorities CA certificates for verifying servers (PEM). Defaults to the system trust store.
+     * @param trustedCa CA certificates for verifying servers (PEM). Defaults to the system trust store.
      * @param certificate Client certificate to present to servers (PEM).
      * @param key Private key of the client certificate (PEM).
      */
     record Tls(
-            @Nullable Path authorities,
+            @Nullable Path trustedCa,
             @Nullable Path certificate,
             @Nullable Path key) {}
 
@@ -46,8 +46,8 @@ record CairnProperties(
         if (user != null) {
             client.user(user, password);
         }
-        if (tls.authorities != null) {
-            client.trust(tls.authorities);
+        if (tls.trustedCa != null) {
+            client.trust(tls.trustedCa);
         }
         if ((tls.certificate == null) != (tls.key == null)) {
             throw new IllegalArgumentException("set both cairn.tls.certificate and cairn.tls.key, or none of them");

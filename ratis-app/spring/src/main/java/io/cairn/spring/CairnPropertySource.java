@@ -29,7 +29,7 @@ final class CairnPropertySource extends EnumerablePropertySource<String> {
     }
 
     /** Rereads all keys and returns what changed. */
-    CairnConfigChanged reload(CairnClient client) {
+    CairnConfigChangedEvent reload(CairnClient client) {
         Kv.GetResult read = client.kv().range(keys(), GetOptions.DEFAULTS);
         Map<String, String> before = properties;
         Map<String, String> after = new HashMap<>();
@@ -41,7 +41,7 @@ final class CairnPropertySource extends EnumerablePropertySource<String> {
         Set<String> changed = Stream.concat(before.keySet().stream(), after.keySet().stream())
                 .filter(key -> !Objects.equals(before.get(key), after.get(key)))
                 .collect(Collectors.toSet());
-        return new CairnConfigChanged(changed, read.header().revision());
+        return new CairnConfigChangedEvent(changed, read.header().revision());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.cairn.spring;
 import io.cairn.client.CairnClient;
 import io.cairn.client.ChangeStream;
 import io.cairn.client.WatchOptions;
+import io.cairn.common.concurrent.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -46,9 +47,7 @@ final class ConfigRefresher implements SmartLifecycle {
     }
 
     private Thread thread(CairnClient cluster, CairnPropertySource source) {
-        Thread thread = new Thread(() -> follow(cluster, source), "cairn-config");
-        thread.setDaemon(true);
-        return thread;
+        return DaemonThreads.of("cairn-config", () -> follow(cluster, source));
     }
 
     private boolean isWanted() {
@@ -74,7 +73,7 @@ final class ConfigRefresher implements SmartLifecycle {
 
     /** Reads everything after each change: settings are few, and compacted history needs no special case. */
     private void refreshAndWait(CairnClient cluster, CairnPropertySource source) throws InterruptedException {
-        CairnConfigChanged change = source.reload(cluster);
+        CairnConfigChangedEvent change = source.reload(cluster);
         if (!change.names().isEmpty()) {
             ConfigurationPropertyCaching.get(environment).clear();
             events.publishEvent(change);

@@ -212,7 +212,7 @@ class CairnStarterTest {
         private final BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
 
         @EventListener
-        void changed(CairnConfigChanged change) {
+        void changed(CairnConfigChangedEvent change) {
             heard.add(change.names());
         }
 

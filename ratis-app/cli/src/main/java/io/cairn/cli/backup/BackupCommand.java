@@ -88,7 +88,7 @@ public final class BackupCommand extends CommandGroup {
     static final class Unschedule extends ClientCommand {
         @Override
         protected int run(CairnClient client) {
-            client.backups().note(Optional.empty(), Duration.ZERO);
+            client.backups().recordSchedule(Optional.empty(), Duration.ZERO);
             return ExitCode.OK;
         }
     }

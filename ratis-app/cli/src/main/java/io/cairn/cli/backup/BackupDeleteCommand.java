@@ -1,7 +1,8 @@
 package io.cairn.cli.backup;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.CliCommand;
-import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,14 +35,13 @@ final class BackupDeleteCommand extends CliCommand {
     @Override
     protected void check() {
         if (names.isEmpty() == (cluster == null)) {
-            throw new CliException(ExitCode.BAD_ARGS, "after TARGET, give either names of backups or --cluster-id");
+            throw badArguments("after TARGET, give either names of backups or --cluster-id");
         }
         if (cluster != null && !cluster.matches("[0-9a-fA-F]{1,16}")) {
-            throw new CliException(
-                    ExitCode.BAD_ARGS, "--cluster-id takes a hexadecimal ID, as cairn backup list shows");
+            throw badArguments("--cluster-id takes a hexadecimal ID, as cairn backup list shows");
         }
         if (S3Address.is(target) && BackupStaging.address(target).backup().isPresent()) {
-            throw new CliException(ExitCode.BAD_ARGS, "TARGET names one backup; put a space before that name");
+            throw badArguments("TARGET names one backup; put a space before that name");
         }
     }
 

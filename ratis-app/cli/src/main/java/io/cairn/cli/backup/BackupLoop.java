@@ -42,8 +42,8 @@ final class BackupLoop {
         /** Saves a backup, verifies it, adds it, and returns its name. */
         String backUp(BackupTarget target) throws IOException;
 
-        /** See {@link io.cairn.client.admin.Backups#note}. */
-        void note(Optional<Instant> good, Duration every);
+        /** See {@link io.cairn.client.admin.Backups#recordSchedule}. */
+        void recordSchedule(Optional<Instant> good, Duration every);
     }
 
     /** The wall clock, and waiting. */
@@ -60,7 +60,7 @@ final class BackupLoop {
     private final Consumer<String> steps;
     private Optional<Long> announced = Optional.empty();
     private Set<String> notices = Set.of();
-    private Optional<Instant> noted = Optional.empty();
+    private Optional<Instant> recorded = Optional.empty();
 
     /** @param steps receives one log line per step */
     BackupLoop(BackupSchedule schedule, BackupTarget target, Cluster cluster, Time time, Consumer<String> steps) {
@@ -97,7 +97,7 @@ final class BackupLoop {
             try {
                 round(schedule.every().dividedBy(SOON));
                 return;
-            } catch (TransientFailure | CairnException e) {
+            } catch (TransientStoreException | CairnException e) {
                 if (attempt == ONCE_ATTEMPTS || e instanceof CairnException call && !call.isTransient()) {
                     throw e;
                 }
@@ -121,14 +121,14 @@ final class BackupLoop {
             backups = inventory(clusterId);
             StoredBackup added = BackupStore.named(backups.own(), name)
                     .filter(StoredBackup::isGood)
-                    .orElseThrow(
-                            () -> new TransientFailure(name + " is not listed as a good backup of this cluster", null));
-            note(backups.good());
+                    .orElseThrow(() -> new TransientStoreException(
+                            name + " is not listed as a good backup of this cluster", null));
+            recordLatest(backups.good());
             scrub(backups, added);
             backups = inventory(clusterId);
             prune(backups);
         }
-        note(backups.good());
+        recordLatest(backups.good());
         Duration left = schedule.untilNext(backups.good(), time.now());
         steps.accept("the next one is due in " + GoDuration.format(left.truncatedTo(ChronoUnit.SECONDS)));
         return backups;
@@ -137,7 +137,7 @@ final class BackupLoop {
     /** Before anything that may fail, or there would be no alert when the first backup does. */
     private void announce(long clusterId) {
         if (!announced.equals(Optional.of(clusterId))) {
-            cluster.note(Optional.empty(), schedule.every());
+            cluster.recordSchedule(Optional.empty(), schedule.every());
             announced = Optional.of(clusterId);
         }
     }
@@ -170,11 +170,11 @@ final class BackupLoop {
     }
 
     /** Once for each new backup, and once for each start: the cluster may have been restored. */
-    private void note(List<BackupName> good) {
+    private void recordLatest(List<BackupName> good) {
         Optional<Instant> last = schedule.last(good, time.now()).map(BackupName::time);
-        if (last.isPresent() && !last.equals(noted)) {
-            cluster.note(last, schedule.every());
-            noted = last;
+        if (last.isPresent() && !last.equals(recorded)) {
+            cluster.recordSchedule(last, schedule.every());
+            recorded = last;
         }
     }
 

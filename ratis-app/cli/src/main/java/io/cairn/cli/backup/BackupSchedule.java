@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * @param every the backup interval
  * @param keep the retention rule
  */
-record BackupSchedule(Duration every, KeepRule keep) {
+record BackupSchedule(Duration every, RetentionRule keep) {
     /** Clocks of two machines may differ by this much. */
     private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(1);
 

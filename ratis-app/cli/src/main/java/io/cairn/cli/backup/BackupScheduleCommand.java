@@ -1,8 +1,9 @@
 package io.cairn.cli.backup;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.Peers.Peer;
-import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
@@ -78,9 +79,9 @@ final class BackupScheduleCommand extends ClientCommand {
     @Override
     protected void check() {
         try {
-            schedule = new BackupSchedule(every, new KeepRule(hourly, daily, weekly));
+            schedule = new BackupSchedule(every, new RetentionRule(hourly, daily, weekly));
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.BAD_ARGS, String.valueOf(e.getMessage()));
+            throw badArguments(e);
         }
     }
 
@@ -161,8 +162,8 @@ final class BackupScheduleCommand extends ClientCommand {
         }
 
         @Override
-        public void note(Optional<Instant> good, Duration interval) {
-            client.backups().note(good, interval);
+        public void recordSchedule(Optional<Instant> good, Duration interval) {
+            client.backups().recordSchedule(good, interval);
         }
     }
 

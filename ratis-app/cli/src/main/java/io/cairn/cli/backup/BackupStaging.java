@@ -1,5 +1,7 @@
 package io.cairn.cli.backup;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import java.io.IOException;
@@ -47,7 +49,7 @@ final class BackupStaging {
         try {
             return S3Address.parse(target);
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.BAD_ARGS, String.valueOf(e.getMessage()));
+            throw badArguments(e);
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 /**
  * The object store operations that backups need. If the store is unresponsive or far too slow, calls fail with a
- * one-line message for the operator; with a {@link TransientFailure} if trying again may help.
+ * one-line message for the operator; with a {@link TransientStoreException} if trying again may help.
  */
 interface Bucket extends AutoCloseable {
     /** An object without its content. */

@@ -62,7 +62,7 @@ final class BucketBackups implements BackupStore {
             return objects.readText(name, BackupText.MANIFEST)
                     .filter(bytes -> BackupText.decode(bytes).isEmpty())
                     .isPresent();
-        } catch (UnreadableFile e) {
+        } catch (UnreadableFileException e) {
             return true;
         }
     }

@@ -79,7 +79,7 @@ final class BucketObjects {
     /**
      * Empty if it is missing.
      *
-     * @throws UnreadableFile if only this object is affected
+     * @throws UnreadableFileException if only this object is affected
      */
     Optional<byte[]> readText(String backup, String text) throws IOException {
         return read(key(backup, text), 0, in -> in.readNBytes(BackupText.BYTES_MAX));
@@ -90,7 +90,7 @@ final class BucketObjects {
         try {
             return readText(backup, text)
                     .filter(bytes -> BackupManifest.decode(bytes).isPresent());
-        } catch (UnreadableFile e) {
+        } catch (UnreadableFileException e) {
             return Optional.empty();
         }
     }
@@ -100,7 +100,7 @@ final class BucketObjects {
         try {
             Optional<Checksum> found = read(key(file), file.size(), Checksum::of);
             return found.isEmpty() ? Optional.of(DataFile.MISSING) : found.get().differenceFrom(file);
-        } catch (UnreadableFile e) {
+        } catch (UnreadableFileException e) {
             return Optional.ofNullable(e.getMessage());
         }
     }
@@ -115,7 +115,7 @@ final class BucketObjects {
                 return bucket.read(key, size, reader);
             } catch (IOException again) {
                 bucket.list(key, String::isEmpty);
-                throw new UnreadableFile(again);
+                throw new UnreadableFileException(again);
             }
         }
     }

@@ -92,13 +92,13 @@ final class DirectoryBackups implements BackupStore {
 
     private record DirectoryParts(Path backup) implements StoredBackup.Parts {
         @Override
-        public Optional<byte[]> text(String name) throws UnreadableFile {
+        public Optional<byte[]> text(String name) throws UnreadableFileException {
             try (InputStream in = Files.newInputStream(backup.resolve(name))) {
                 return Optional.of(in.readNBytes(BackupText.BYTES_MAX));
             } catch (NoSuchFileException e) {
                 return Optional.empty();
             } catch (IOException e) {
-                throw new UnreadableFile(e);
+                throw new UnreadableFileException(e);
             }
         }
 
@@ -133,7 +133,7 @@ final class DirectoryBackups implements BackupStore {
         } catch (NoSuchFileException e) {
             return Optional.of(DataFile.MISSING);
         } catch (IOException e) {
-            return Optional.ofNullable(new UnreadableFile(e).getMessage());
+            return Optional.ofNullable(new UnreadableFileException(e).getMessage());
         }
     }
 

@@ -64,7 +64,7 @@ final class DirectoryTarget implements BackupTarget {
         Object intact = store.copyOf(added, file);
         for (StoredBackup other : sharing) {
             Object copy = store.copyOf(other, file);
-            boolean suspect = other == sharing.get(0) || other.problem().isPresent();
+            boolean suspect = other.equals(sharing.get(0)) || other.problem().isPresent();
             if (!copy.equals(intact)
                     && (damaged.contains(copy)
                             || suspect && store.check(other, file).isPresent())) {

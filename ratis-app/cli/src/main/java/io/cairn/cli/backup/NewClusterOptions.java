@@ -1,7 +1,7 @@
 package io.cairn.cli.backup;
 
-import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class NewClusterOptions {
     /** Validates the options and translates them for {@code StoreProcess}. */
     List<String> args() {
         if (bump != null && bump < 0) {
-            throw new CliException(ExitCode.BAD_ARGS, "--bump-revision: revisions never go down");
+            throw badArguments("--bump-revision: revisions never go down");
         }
         Map<String, String> peers = peers();
         List<String> args = new ArrayList<>(List.of("--token=" + token, "--compact=" + compact));
@@ -81,22 +81,20 @@ final class NewClusterOptions {
         Path root = all;
         if (root != null) {
             if (dataDir != null || name != null) {
-                throw new CliException(
-                        ExitCode.BAD_ARGS, "--all makes every directory: leave out --name and --data-dir");
+                throw badArguments("--all makes every directory: leave out --name and --data-dir");
             }
             peers.keySet().forEach(member -> directories.put(member, root.resolve(member)));
             return directories;
         }
         if (name == null || dataDir == null) {
-            throw new CliException(ExitCode.BAD_ARGS, "give --all DATA-ROOT, or --name NAME and --data-dir DIR");
+            throw badArguments("give --all DATA-ROOT, or --name NAME and --data-dir DIR");
         }
         String address = peers.get(name);
         if (address == null) {
-            throw new CliException(ExitCode.BAD_ARGS, "--initial-cluster has no member named " + name);
+            throw badArguments("--initial-cluster has no member named " + name);
         }
         if (advertise != null && !hostPort(advertise).equals(address)) {
-            throw new CliException(
-                    ExitCode.BAD_ARGS, "--initial-advertise-peer-urls is not what --initial-cluster has for " + name);
+            throw badArguments("--initial-advertise-peer-urls is not what --initial-cluster has for " + name);
         }
         directories.put(name, dataDir);
         return directories;
@@ -107,12 +105,12 @@ final class NewClusterOptions {
         for (String pair : cluster.split(",")) {
             int equals = pair.indexOf('=');
             if (equals < 1) {
-                throw new CliException(ExitCode.BAD_ARGS, "--initial-cluster: '" + pair + "' is not NAME=URL");
+                throw badArguments("--initial-cluster: '" + pair + "' is not NAME=URL");
             }
             String address = hostPort(pair.substring(equals + 1).strip());
             if (peers.containsValue(address)
                     || peers.put(pair.substring(0, equals).strip(), address) != null) {
-                throw new CliException(ExitCode.BAD_ARGS, "--initial-cluster: '" + pair + "' is there twice");
+                throw badArguments("--initial-cluster: '" + pair + "' is there twice");
             }
         }
         return peers;
@@ -121,9 +119,7 @@ final class NewClusterOptions {
     private static String hostPort(String url) {
         String address = url.replaceFirst("^https?://", "").replaceFirst("/$", "");
         if (!address.matches("(\\[[0-9a-fA-F:.]+\\]|[A-Za-z0-9._-]+):\\d{1,5}")) {
-            throw new CliException(
-                    ExitCode.BAD_ARGS,
-                    "'" + url + "' is not http://HOST:PORT; write for example http://127.0.0.1:2380");
+            throw badArguments("'" + url + "' is not http://HOST:PORT; write for example http://127.0.0.1:2380");
         }
         return address;
     }

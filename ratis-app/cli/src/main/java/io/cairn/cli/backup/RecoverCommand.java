@@ -1,9 +1,10 @@
 package io.cairn.cli.backup;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.StoreProcess;
-import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
@@ -148,7 +149,7 @@ public final class RecoverCommand extends CommandGroup {
             return Long.parseLong(object.getOrDefault(field, "0"));
         }
 
-        /** The values of {@code prefix0}, {@code prefix1}, … */
+        /** The values of the fields whose names are the prefix followed by 0, 1 and so on. */
         private static List<String> numbered(Map<String, String> object, String prefix) {
             List<String> values = new ArrayList<>();
             for (int i = 0; object.containsKey(prefix + i); i++) {
@@ -191,7 +192,7 @@ public final class RecoverCommand extends CommandGroup {
         @Override
         protected int run() {
             if (loseEntries != 0 && from == null) {
-                throw new CliException(ExitCode.BAD_ARGS, "--lose-entries goes with --from");
+                throw badArguments("--lose-entries goes with --from");
             }
             List<String> args = new ArrayList<>(List.of("commit", "--plan=" + plan));
             directories.forEach(directory -> args.add("--dir=" + directory));

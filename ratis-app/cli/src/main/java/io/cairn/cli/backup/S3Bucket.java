@@ -254,7 +254,9 @@ final class S3Bucket implements Bucket {
         try {
             return request.get();
         } catch (S3Exception e) {
-            throw isTransient(e) ? new TransientFailure(refusal(e, action), e) : new IOException(refusal(e, action), e);
+            throw isTransient(e)
+                    ? new TransientStoreException(refusal(e, action), e)
+                    : new IOException(refusal(e, action), e);
         } catch (SdkException | UncheckedIOException e) {
             throw explain(e);
         }
@@ -286,7 +288,7 @@ final class S3Bucket implements Bucket {
             return new IOException("the certificate of " + endpoint() + " is not valid: " + root.getMessage(), failure);
         }
         String reason = root instanceof UnknownHostException ? "unknown host " + root.getMessage() : root.getMessage();
-        return new TransientFailure("cannot reach " + endpoint() + ": " + reason, failure);
+        return new TransientStoreException("cannot reach " + endpoint() + ": " + reason, failure);
     }
 
     /** Includes a custom endpoint, since that may be the cause of the error. */

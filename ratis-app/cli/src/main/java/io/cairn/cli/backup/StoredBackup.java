@@ -27,7 +27,7 @@ record StoredBackup(
         /**
          * Empty if it is missing.
          *
-         * @throws UnreadableFile if only this file is affected
+         * @throws UnreadableFileException if only this file is affected
          */
         Optional<byte[]> text(String name) throws IOException;
 
@@ -64,7 +64,7 @@ record StoredBackup(
                 problems.put(name, bytes.isEmpty() ? DataFile.MISSING : "its checksum does not match");
             }
             return text;
-        } catch (UnreadableFile e) {
+        } catch (UnreadableFileException e) {
             problems.put(name, e.getMessage());
             return Optional.empty();
         }

@@ -1,5 +1,7 @@
 package io.cairn.cli.bench;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.api.channel.Endpoint;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.cli.text.CliException;
@@ -115,14 +117,14 @@ final class Bench {
         try {
             return Endpoint.parse(endpoint);
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.BAD_ARGS, String.valueOf(e.getMessage()));
+            throw badArguments(e);
         }
     }
 
     /** An endpoint's explicit scheme overrides the run's TLS options. */
     private boolean isSecure(String endpoint) {
         if (endpoint.startsWith("https://") && plan.tls() == null) {
-            throw new CliException(ExitCode.BAD_ARGS, "endpoint " + endpoint + ": say whom to trust with --cacert");
+            throw badArguments("endpoint " + endpoint + ": say whom to trust with --cacert");
         }
         return plan.tls() != null && !endpoint.startsWith("http://");
     }

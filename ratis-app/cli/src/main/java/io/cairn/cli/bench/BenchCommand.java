@@ -1,5 +1,7 @@
 package io.cairn.cli.bench;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
@@ -117,7 +119,7 @@ public final class BenchCommand extends CliCommand {
         positive("--clients", clients);
         positive("--key-space", keySpace);
         if (conns < 0 || valueSize < 0 || rate < 0) {
-            throw new CliException(ExitCode.BAD_ARGS, "--conns, --val-size and --rate must not be negative");
+            throw badArguments("--conns, --val-size and --rate must not be negative");
         }
         return new BenchPlan(
                 kind,
@@ -138,7 +140,7 @@ public final class BenchCommand extends CliCommand {
 
     private static void positive(String flag, int value) {
         if (value <= 0) {
-            throw new CliException(ExitCode.BAD_ARGS, flag + " must be positive");
+            throw badArguments(flag + " must be positive");
         }
     }
 }

@@ -6,7 +6,6 @@ import io.cairn.common.GoDuration;
 import io.grpc.Status;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -24,7 +23,7 @@ final class BenchRecorder {
     private final long endNanos;
     private final Histogram micros = new ConcurrentHistogram(LATENCY_MAX_MICROS, DIGITS);
     private final LongAdder errors = new LongAdder();
-    private final AtomicReference<String> lastError = new AtomicReference<>("");
+    private volatile String lastError = "";
 
     BenchRecorder(BenchPlan plan) {
         this.plan = plan;
@@ -55,7 +54,7 @@ final class BenchRecorder {
             micros.recordValue(Math.min(latency, LATENCY_MAX_MICROS));
         } else {
             errors.increment();
-            lastError.set(why(status));
+            lastError = why(status);
         }
     }
 
@@ -71,7 +70,7 @@ final class BenchRecorder {
 
     Result result() {
         return new Result(
-                plan, micros, errors.sum(), lastError.get().lines().findFirst().orElse(""));
+                plan, micros, errors.sum(), lastError.lines().findFirst().orElse(""));
     }
 
     /**

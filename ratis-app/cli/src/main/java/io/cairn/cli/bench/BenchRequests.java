@@ -1,5 +1,7 @@
 package io.cairn.cli.bench;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cairn.api.etcd.AuthenticateRequest;
@@ -12,8 +14,6 @@ import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchRequest;
 import io.cairn.cli.command.ClusterAccess.UserPassword;
-import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import java.util.Random;
 import java.util.SplittableRandom;
 
@@ -71,7 +71,7 @@ final class BenchRequests {
     AuthenticateRequest login() {
         UserPassword credentials = plan.credentials();
         if (credentials == null) {
-            throw new CliException(ExitCode.BAD_ARGS, "bench login needs --user");
+            throw badArguments("bench login needs --user");
         }
         return AuthenticateRequest.newBuilder()
                 .setName(credentials.user())

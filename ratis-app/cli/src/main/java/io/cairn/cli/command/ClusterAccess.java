@@ -1,11 +1,11 @@
 package io.cairn.cli.command;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.api.channel.Tls;
-import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
+import io.cairn.cli.text.Terminal;
 import io.cairn.client.CairnClient;
 import io.netty.handler.ssl.SslContext;
-import java.io.Console;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ public record ClusterAccess(
         boolean insecureSkipVerify) {
     public ClusterAccess {
         if (certificate.isEmpty() != key.isEmpty()) {
-            throw new CliException(ExitCode.BAD_ARGS, "--cert and --key belong together");
+            throw badArguments("--cert and --key belong together");
         }
     }
 
@@ -49,7 +49,7 @@ public record ClusterAccess(
             secure(builder);
             return builder.build();
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.BAD_ARGS, e.getMessage());
+            throw badArguments(e);
         }
     }
 
@@ -78,7 +78,7 @@ public record ClusterAccess(
         try {
             return new Tls(file(authorities), file(certificate), file(key), insecureSkipVerify).context();
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.BAD_ARGS, "TLS cannot be set up: " + e.getMessage());
+            throw badArguments("TLS cannot be set up: " + e.getMessage());
         }
     }
 
@@ -103,7 +103,7 @@ public record ClusterAccess(
         static @Nullable UserPassword of(@Nullable String user, @Nullable String password) {
             if (user == null || user.isEmpty()) {
                 if (password != null) {
-                    throw new CliException(ExitCode.BAD_ARGS, "--password needs --user");
+                    throw badArguments("--password needs --user");
                 }
                 return null;
             }
@@ -117,10 +117,9 @@ public record ClusterAccess(
         }
 
         private static String ask() {
-            Console terminal = System.console();
-            char[] typed = terminal == null ? null : terminal.readPassword("Password: ");
+            char[] typed = Terminal.isInteractive() ? System.console().readPassword("Password: ") : null;
             if (typed == null) {
-                throw new CliException(ExitCode.BAD_ARGS, "no password: give --user name:password, or --password");
+                throw badArguments("no password: give --user name:password, or --password");
             }
             return new String(typed);
         }

@@ -1,5 +1,7 @@
 package io.cairn.cli.command;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.GoQuoted;
@@ -41,8 +43,9 @@ public final class Peers {
      * endpoint at which it has responded takes that one's place.
      */
     private static CompletableFuture<Peer> locate(CairnClient client, Peer listed, Map<String, MemberList> lists) {
-        List<String> responded = lists.keySet().stream()
-                .filter(endpoint -> lists.get(endpoint).header().memberId() == listed.id())
+        List<String> responded = lists.entrySet().stream()
+                .filter(list -> list.getValue().header().memberId() == listed.id())
+                .map(Map.Entry::getKey)
                 .toList();
         if (responded.isEmpty() || responded.contains(listed.endpoint())) {
             return CompletableFuture.completedFuture(listed);
@@ -176,17 +179,15 @@ public final class Peers {
             return named.get(0).id();
         }
         if (named.size() > 1) {
-            throw new CliException(ExitCode.BAD_ARGS, "more than one member is named " + nameOrId + "; give its ID");
+            throw badArguments("more than one member is named " + nameOrId + "; give its ID");
         }
         try {
             return Long.parseUnsignedLong(nameOrId, HEX);
         } catch (NumberFormatException e) {
             String names = String.join(", ", peers.stream().map(Peer::label).toList());
-            throw new CliException(
-                    ExitCode.BAD_ARGS,
-                    "bad member ID arg (strconv.ParseUint: parsing " + GoQuoted.quote(nameOrId)
-                            + ": invalid syntax), expecting ID in Hex\nno member is named " + nameOrId
-                            + "; there are " + names);
+            throw badArguments("bad member ID arg (strconv.ParseUint: parsing " + GoQuoted.quote(nameOrId)
+                    + ": invalid syntax), expecting ID in Hex\nno member is named " + nameOrId
+                    + "; there are " + names);
         }
     }
 

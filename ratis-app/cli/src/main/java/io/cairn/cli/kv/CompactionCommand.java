@@ -1,5 +1,7 @@
 package io.cairn.cli.kv;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
@@ -32,7 +34,7 @@ public final class CompactionCommand extends ClientCommand {
 
     private long revision() {
         if (args.size() != 1) {
-            throw new CliException(ExitCode.BAD_ARGS, "compaction command needs 1 argument");
+            throw badArguments("compaction command needs 1 argument");
         }
         try {
             return Long.parseLong(args.get(0));

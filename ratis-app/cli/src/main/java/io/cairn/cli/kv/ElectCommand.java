@@ -1,5 +1,7 @@
 package io.cairn.cli.kv;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
@@ -33,11 +35,10 @@ public final class ElectCommand extends SessionCommand {
     protected void check() {
         refuseTable();
         if (args().isEmpty() || args().size() > NAME_AND_PROPOSAL) {
-            throw new CliException(
-                    ExitCode.BAD_ARGS, "elect takes one election name argument and an optional proposal argument");
+            throw badArguments("elect takes one election name argument and an optional proposal argument");
         }
         if (args().size() == 1 && !listen) {
-            throw new CliException(ExitCode.BAD_ARGS, "no proposal argument but -l not set");
+            throw badArguments("no proposal argument but -l not set");
         }
     }
 
@@ -46,7 +47,7 @@ public final class ElectCommand extends SessionCommand {
         if (args().size() == 1) {
             return observe(client);
         }
-        LeaderElections elections = client.elections().ttl(TTL);
+        LeaderElections elections = LeaderElections.of(client).ttl(TTL);
         return whileHolding(() -> elections.campaign(name(), args().get(1)).lock(), lock -> {
             show(client, lock);
             throw new CliException(ExitCode.ERROR, "elect: " + awaitLoss(lock).getMessage());
@@ -55,13 +56,13 @@ public final class ElectCommand extends SessionCommand {
 
     /** Reads the leader again after every change under the name: it is the oldest candidate left. */
     private int observe(CairnClient client) {
-        GetResult shown = client.elections().leader(name());
+        GetResult shown = LeaderElections.of(client).leader(name());
         showLeader(shown);
         WatchOptions later = WatchOptions.DEFAULTS.fromRevision(shown.header().revision() + 1);
         try (ChangeStream changes = client.watches().tail(KeyRange.prefix(name() + "/"), later)) {
             while (true) {
                 changes.next();
-                GetResult now = client.elections().leader(name());
+                GetResult now = LeaderElections.of(client).leader(name());
                 if (!now.kvs().equals(shown.kvs())) {
                     showLeader(now);
                 }

@@ -1,5 +1,7 @@
 package io.cairn.cli.kv;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.GlobalOptions.Format;
 import io.cairn.cli.text.CliException;
@@ -82,7 +84,7 @@ public final class GetCommand extends ClientCommand implements TxnCommand.Operat
         range();
         options();
         if (printValueOnly && globals().format() != Format.SIMPLE) {
-            throw new CliException(ExitCode.BAD_ARGS, "print-value-only is only for `--write-out=simple`");
+            throw badArguments("print-value-only is only for `--write-out=simple`");
         }
     }
 
@@ -109,7 +111,7 @@ public final class GetCommand extends ClientCommand implements TxnCommand.Operat
         options = countOnly ? options.countOnly() : options;
         Duration bound = maxStaleness;
         if (bound != null && (bound.isNegative() || !consistency.equals("s"))) {
-            throw new CliException(ExitCode.BAD_ARGS, "--max-staleness is for --consistency=s, and not negative");
+            throw badArguments("--max-staleness is for --consistency=s, and not negative");
         }
         return switch (consistency) {
             case "l" -> options;

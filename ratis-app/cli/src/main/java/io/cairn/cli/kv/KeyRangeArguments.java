@@ -1,7 +1,7 @@
 package io.cairn.cli.kv;
 
-import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.client.KeyRange;
 import io.cairn.common.Bytes;
 import java.util.List;
@@ -31,9 +31,5 @@ final class KeyRangeArguments {
             return KeyRange.prefix(key);
         }
         return fromKey ? KeyRange.from(key) : KeyRange.key(key);
-    }
-
-    private static CliException badArguments(String line) {
-        return new CliException(ExitCode.BAD_ARGS, line);
     }
 }

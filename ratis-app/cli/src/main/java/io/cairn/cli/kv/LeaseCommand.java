@@ -1,5 +1,7 @@
 package io.cairn.cli.kv;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.text.CliException;
@@ -57,15 +59,13 @@ public final class LeaseCommand extends CommandGroup {
 
         final long id() {
             if (args.size() != 1) {
-                throw new CliException(ExitCode.BAD_ARGS, whenMissing);
+                throw badArguments(whenMissing);
             }
             try {
                 return Long.parseLong(args.get(0), HEX);
             } catch (NumberFormatException e) {
-                throw new CliException(
-                        ExitCode.BAD_ARGS,
-                        "bad lease ID arg (strconv.ParseInt: parsing " + GoQuoted.quote(args.get(0))
-                                + ": invalid syntax), expecting ID in Hex");
+                throw badArguments("bad lease ID arg (strconv.ParseInt: parsing " + GoQuoted.quote(args.get(0))
+                        + ": invalid syntax), expecting ID in Hex");
             }
         }
 
@@ -93,13 +93,12 @@ public final class LeaseCommand extends CommandGroup {
 
         private long ttlSeconds() {
             if (args.size() != 1) {
-                throw new CliException(ExitCode.BAD_ARGS, "lease grant command needs TTL argument");
+                throw badArguments("lease grant command needs TTL argument");
             }
             try {
                 return Long.parseLong(args.get(0));
             } catch (NumberFormatException e) {
-                throw new CliException(
-                        ExitCode.BAD_ARGS,
+                throw badArguments(
                         "bad TTL (strconv.ParseInt: parsing " + GoQuoted.quote(args.get(0)) + ": invalid syntax)");
             }
         }

@@ -1,5 +1,7 @@
 package io.cairn.cli.kv;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
@@ -40,14 +42,13 @@ public final class LockCommand extends SessionCommand {
     protected void check() {
         refuseTable();
         if (args().isEmpty()) {
-            throw new CliException(
-                    ExitCode.BAD_ARGS, "lock takes a lock name argument and an optional command to execute");
+            throw badArguments("lock takes a lock name argument and an optional command to execute");
         }
     }
 
     @Override
     protected int run(CairnClient client) {
-        Locks locks = client.locks().ttl(Duration.ofSeconds(Math.max(1, ttl)));
+        Locks locks = Locks.of(client).ttl(Duration.ofSeconds(Math.max(1, ttl)));
         return whileHolding(() -> locks.acquire(name()), lock -> {
             if (args().size() > 1) {
                 return execute(lock);

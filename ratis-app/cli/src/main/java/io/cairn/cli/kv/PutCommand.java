@@ -1,10 +1,13 @@
 package io.cairn.cli.kv;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
+import io.cairn.cli.text.Terminal;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Kv.PutResult;
 import io.cairn.client.Op;
@@ -117,10 +120,6 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
         }
     }
 
-    private static CliException badArguments(String line) {
-        return new CliException(ExitCode.BAD_ARGS, line);
-    }
-
     /** Whether standard input is a pipe or a file. On a terminal, a missing argument must not look like a hang. */
     private static boolean hasInput(Console console) {
         if (console.in() != System.in) {
@@ -129,9 +128,9 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
         try {
             return Files.exists(STANDARD_INPUT)
                     ? !Files.readSymbolicLink(STANDARD_INPUT).startsWith("/dev")
-                    : System.console() == null;
+                    : !Terminal.isInteractive();
         } catch (IOException unreadable) {
-            return System.console() == null;
+            return !Terminal.isInteractive();
         }
     }
 }

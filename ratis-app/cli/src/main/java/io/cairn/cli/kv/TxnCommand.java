@@ -1,5 +1,7 @@
 package io.cairn.cli.kv;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
@@ -42,7 +44,7 @@ public final class TxnCommand extends ClientCommand {
     @Override
     protected void check() {
         if (!args.isEmpty()) {
-            throw new CliException(ExitCode.BAD_ARGS, "txn command does not accept argument");
+            throw badArguments("txn command does not accept argument");
         }
         refuseTable();
         BufferedReader in = new BufferedReader(new InputStreamReader(console().in(), StandardCharsets.UTF_8));

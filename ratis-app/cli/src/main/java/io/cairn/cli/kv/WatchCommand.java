@@ -1,5 +1,7 @@
 package io.cairn.cli.kv;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
@@ -40,10 +42,10 @@ public final class WatchCommand extends ClientCommand {
     protected void check() {
         refuseTable();
         if (args.isEmpty() || args.size() > KEY_AND_END) {
-            throw new CliException(ExitCode.BAD_ARGS, "bad number of arguments");
+            throw badArguments("bad number of arguments");
         }
         if (args.size() == KEY_AND_END && prefix) {
-            throw new CliException(ExitCode.BAD_ARGS, "`range_end` and `--prefix` are mutually exclusive");
+            throw badArguments("`range_end` and `--prefix` are mutually exclusive");
         }
     }
 

@@ -40,14 +40,14 @@ public final class LogCommand extends CommandGroup {
                     entries(part.extent()),
                     ByteSize.format(part.extent().bytes()),
                     part.heldBy(),
-                    part.why());
+                    part.reason());
         }
 
         private static Json json(Peer peer, LogExplanation explanation) {
             List<Json> parts = explanation.parts().stream()
                     .map(part -> LogCommand.json(part.extent())
                             .put("held_by", part.heldBy())
-                            .put("why", part.why()))
+                            .put("why", part.reason()))
                     .toList();
             return new Json()
                     .put("name", peer.name())

@@ -97,13 +97,13 @@ public final class SnapshotCommand extends CommandGroup {
                     Long.toString(snapshot.revision()),
                     ByteSize.format(snapshot.bytes()),
                     GoDuration.format(taken.took()),
-                    GoDuration.format(taken.applyHeldUp()),
+                    GoDuration.format(taken.maxApplyDelay()),
                     LogCommand.extent(taken.logBefore()),
                     LogCommand.extent(taken.logAfter()));
             gapLines.add(peer.label() + ": gaps between applies: " + gaps(taken.applyGaps()));
             list.add(json(peer, snapshot)
                     .put("took_micros", micros(taken.took()))
-                    .put("apply_held_up_micros", micros(taken.applyHeldUp()))
+                    .put("apply_held_up_micros", micros(taken.maxApplyDelay()))
                     .put(
                             "apply_gaps",
                             taken.applyGaps().stream()

@@ -33,8 +33,8 @@ record ClusterHealth(List<MemberHealth> all) {
 
     private static MemberHealth health(Member member, @Nullable MemberProgress progress, long leader) {
         boolean voter = progress != null && progress.voter();
-        boolean answers = progress != null && progress.answers();
-        return new MemberHealth(member, voter, answers, member.id() == leader);
+        boolean responsive = progress != null && progress.responsive();
+        return new MemberHealth(member, voter, responsive, member.id() == leader);
     }
 
     MemberHealth member(long id) {
@@ -47,19 +47,19 @@ record ClusterHealth(List<MemberHealth> all) {
     /** The current voters. */
     Quorum quorum() {
         return new Quorum((int) all.stream().filter(MemberHealth::voter).count(), (int)
-                all.stream().filter(s -> s.voter() && s.answers()).count());
+                all.stream().filter(s -> s.voter() && s.responsive()).count());
     }
 
     /** Labels of the voters that do not respond. */
     List<String> down() {
         return all.stream()
-                .filter(s -> s.voter() && !s.answers())
+                .filter(s -> s.voter() && !s.responsive())
                 .map(MemberHealth::label)
                 .toList();
     }
 
     /** Number of current and future voters except one. This is what etcd's strict reconfiguration check counts. */
-    int promised(long without) {
+    int futureVoters(long without) {
         return (int) all.stream()
                 .filter(s -> s.id() != without && !s.member().learner())
                 .count();
@@ -76,10 +76,10 @@ record ClusterHealth(List<MemberHealth> all) {
      * A member and its current part in the cluster.
      *
      * @param voter whether it counts in majorities; a new member does so only once its peer has caught up
-     * @param answers whether it responds to the leader
-     * @param leads whether it is the leader
+     * @param responsive whether it responds to the leader
+     * @param isLeader whether it is the leader
      */
-    record MemberHealth(Member member, boolean voter, boolean answers, boolean leads) {
+    record MemberHealth(Member member, boolean voter, boolean responsive, boolean isLeader) {
         long id() {
             return member.id();
         }
@@ -97,26 +97,26 @@ record ClusterHealth(List<MemberHealth> all) {
     /**
      * The voters of one configuration.
      *
-     * @param answering how many of them respond to the leader
+     * @param responding how many of them respond to the leader
      */
-    record Quorum(int voters, int answering) {
+    record Quorum(int voters, int responding) {
         int majority() {
             return voters / 2 + 1;
         }
 
         /** How many more may fail before writes stop; negative if they have stopped. */
         int tolerates() {
-            return answering - majority();
+            return responding - majority();
         }
 
         /** With one voter more. */
-        Quorum with(boolean answers) {
-            return new Quorum(voters + 1, answering + (answers ? 1 : 0));
+        Quorum with(boolean responsive) {
+            return new Quorum(voters + 1, responding + (responsive ? 1 : 0));
         }
 
         /** With one voter less. */
-        Quorum without(boolean answered) {
-            return new Quorum(voters - 1, answering - (answered ? 1 : 0));
+        Quorum without(boolean wasResponsive) {
+            return new Quorum(voters - 1, responding - (wasResponsive ? 1 : 0));
         }
     }
 }

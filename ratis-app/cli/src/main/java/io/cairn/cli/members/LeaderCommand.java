@@ -1,5 +1,7 @@
 package io.cairn.cli.members;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
@@ -50,7 +52,7 @@ public final class LeaderCommand extends ClientCommand {
         @Override
         protected void check() {
             if (away.isEmpty() ? args.size() != 1 : !args.isEmpty()) {
-                throw new CliException(ExitCode.BAD_ARGS, "leader transfer needs a member, or --away and a member");
+                throw badArguments("leader transfer needs a member, or --away and a member");
             }
         }
 
@@ -90,7 +92,7 @@ public final class LeaderCommand extends ClientCommand {
         /** The most up-to-date responsive voter, since it can take over soonest. */
         private static long successor(CairnClient client, Peer leader) {
             return client.members().replication(leader.endpoint()).members().stream()
-                    .filter(s -> s.voter() && s.answers() && s.id() != leader.id())
+                    .filter(s -> s.voter() && s.responsive() && s.id() != leader.id())
                     .max(Comparator.comparingLong(MemberProgress::commit))
                     .map(MemberProgress::id)
                     .orElseThrow(() -> new CliException(
@@ -126,14 +128,12 @@ public final class LeaderCommand extends ClientCommand {
 
         private long target() {
             if (args.size() != 1) {
-                throw new CliException(ExitCode.BAD_ARGS, "move-leader command needs 1 argument");
+                throw badArguments("move-leader command needs 1 argument");
             }
             try {
                 return Long.parseUnsignedLong(args.get(0), HEX);
             } catch (NumberFormatException e) {
-                throw new CliException(
-                        ExitCode.BAD_ARGS,
-                        "strconv.ParseUint: parsing " + GoQuoted.quote(args.get(0)) + ": invalid syntax");
+                throw badArguments("strconv.ParseUint: parsing " + GoQuoted.quote(args.get(0)) + ": invalid syntax");
             }
         }
     }

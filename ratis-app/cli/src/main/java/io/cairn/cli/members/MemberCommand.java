@@ -1,5 +1,7 @@
 package io.cairn.cli.members;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.Peers;
@@ -146,7 +148,7 @@ public final class MemberCommand extends CommandGroup {
 
         final String onlyArg() {
             if (args.size() != 1) {
-                throw new CliException(ExitCode.BAD_ARGS, "member ID is not provided");
+                throw badArguments("member ID is not provided");
             }
             return args.get(0);
         }
@@ -254,7 +256,7 @@ public final class MemberCommand extends CommandGroup {
         long id(CairnClient client) {
             long id = super.id(client);
             if (peerUrls.isEmpty()) {
-                throw new CliException(ExitCode.BAD_ARGS, "member peer urls not provided");
+                throw badArguments("member peer urls not provided");
             }
             return id;
         }
@@ -296,13 +298,13 @@ public final class MemberCommand extends CommandGroup {
         @Override
         protected void check() {
             if (args().isEmpty()) {
-                throw new CliException(ExitCode.BAD_ARGS, "member name not provided");
+                throw badArguments("member name not provided");
             }
             if (args().size() > 1) {
-                throw new CliException(ExitCode.BAD_ARGS, "too many arguments");
+                throw badArguments("too many arguments");
             }
             if (peerUrls.isEmpty()) {
-                throw new CliException(ExitCode.BAD_ARGS, "member peer urls not provided");
+                throw badArguments("member peer urls not provided");
             }
         }
 
@@ -376,7 +378,7 @@ public final class MemberCommand extends CommandGroup {
         protected void check() {
             onlyArg();
             if (with.indexOf('=') < 1 || newUrls().isEmpty()) {
-                throw new CliException(ExitCode.BAD_ARGS, "--with NAME=PEER-URL is not provided");
+                throw badArguments("--with NAME=PEER-URL is not provided");
             }
         }
 

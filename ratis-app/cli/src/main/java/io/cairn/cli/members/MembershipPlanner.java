@@ -52,8 +52,8 @@ final class MembershipPlanner {
             return unstarted;
         }
         int needed = now.with(false).majority();
-        if (now.voters() > 1 && now.answering() < needed) {
-            return "only " + now.answering() + " of " + now.voters() + " voters answer, and " + needed + " of "
+        if (now.voters() > 1 && now.responding() < needed) {
+            return "only " + now.responding() + " of " + now.voters() + " voters answer, and " + needed + " of "
                     + (now.voters() + 1) + " would be needed; bring back or replace " + String.join(", ", health.down())
                     + " first";
         }
@@ -62,11 +62,11 @@ final class MembershipPlanner {
 
     private String refuseUnstarted() {
         int started = health.started(0);
-        Quorum then = new Quorum(health.promised(0) + 1, started);
+        Quorum then = new Quorum(health.futureVoters(0) + 1, started);
         boolean second = started == 1 && then.voters() == 2;
         return second || then.tolerates() >= 0
                 ? ""
-                : "of " + health.promised(0) + " members only " + started
+                : "of " + health.futureVoters(0) + " members only " + started
                         + " have started; start or remove the announced ones first";
     }
 
@@ -77,9 +77,9 @@ final class MembershipPlanner {
                     leaving.started() ? ends(leaving) : "its place is taken back; a peer started for it is refused";
             return new Plan(what, List.of(end), now, List.of(now), now, "");
         }
-        Quorum then = now.without(leaving.answers());
+        Quorum then = now.without(leaving.responsive());
         List<String> steps = new ArrayList<>();
-        if (leaving.leads()) {
+        if (leaving.isLeader()) {
             steps.add("it leads: another voter takes over first");
         }
         steps.add("one joint step from " + now.voters() + " voters to " + then.voters());
@@ -92,23 +92,23 @@ final class MembershipPlanner {
     }
 
     private String refuseToRemove(MemberHealth leaving, Quorum then) {
-        Quorum started = new Quorum(health.promised(leaving.id()), health.started(leaving.id()));
+        Quorum started = new Quorum(health.futureVoters(leaving.id()), health.started(leaving.id()));
         if (then.voters() == 0) {
             return leaving.label() + " is the only voter";
         }
         if (started.tolerates() < 0) {
-            return "of the " + started.voters() + " members left only " + started.answering()
+            return "of the " + started.voters() + " members left only " + started.responding()
                     + " have started; start or remove the announced ones first";
         }
-        if (leaving.answers() && then.tolerates() < 0) {
-            return "writes would stop: of the " + then.voters() + " voters left only " + then.answering()
+        if (leaving.responsive() && then.tolerates() < 0) {
+            return "writes would stop: of the " + then.voters() + " voters left only " + then.responding()
                     + " answer; bring back, replace or remove " + String.join(", ", health.down()) + " first";
         }
         return "";
     }
 
     Plan promote(MemberHealth learner) {
-        Quorum then = now.with(learner.answers());
+        Quorum then = now.with(learner.responsive());
         String refusal = learner.voter()
                 ? learner.label() + " votes already"
                 : !learner.started() ? learner.label() + " has not joined yet" : refuseUnstarted();
@@ -131,13 +131,13 @@ final class MembershipPlanner {
             return new Plan(what, List.of(listed), now, List.of(now), now, "");
         }
         List<String> steps = new ArrayList<>();
-        if (member.leads() && now.voters() > 1) {
+        if (member.isLeader() && now.voters() > 1) {
             steps.add("it leads: another voter takes over first");
         }
         steps.add(listed + ", and the others reach the peer there from then on");
         steps.add("you start it again with its data directory and --listen-peer-urls there; until then the others do"
                 + " without it");
-        Quorum moving = member.voter() ? now.without(member.answers()).with(false) : now;
+        Quorum moving = member.voter() ? now.without(member.responsive()).with(false) : now;
         return new Plan(what, steps, now, List.of(moving), now, refuseToMove(member, moving));
     }
 
@@ -145,18 +145,18 @@ final class MembershipPlanner {
         return !member.voter() || now.voters() == 1 || moving.tolerates() >= 0
                 ? ""
                 : "writes would stop until the peer is started there: of " + moving.voters() + " voters only "
-                        + moving.answering() + " would answer; "
+                        + moving.responding() + " would answer; "
                         + (health.down().isEmpty()
                                 ? "add a voter first"
                                 : "bring back or replace " + String.join(", ", health.down()) + " first");
     }
 
     Plan replace(MemberHealth leaving, String name, String urls) {
-        Quorum then = leaving.voter() ? now.without(leaving.answers()).with(true) : now;
+        Quorum then = leaving.voter() ? now.without(leaving.responsive()).with(true) : now;
         List<String> steps = new ArrayList<>();
         steps.add("the place of " + name + " at " + urls + " is announced as a learner, unless it is there already");
         steps.add(START);
-        if (leaving.leads()) {
+        if (leaving.isLeader()) {
             steps.add("another voter takes over from " + leaving.label());
         }
         steps.add("one joint step puts " + name + " in the place of " + leaving.label());
@@ -196,7 +196,7 @@ final class MembershipPlanner {
             table.row(
                     stage,
                     quorums.stream().map(q -> Integer.toString(q.voters())).collect(Collectors.joining(" and ")),
-                    quorums.stream().map(q -> Integer.toString(q.answering())).collect(Collectors.joining(" and ")),
+                    quorums.stream().map(q -> Integer.toString(q.responding())).collect(Collectors.joining(" and ")),
                     Integer.toString(tolerates(quorums)));
         }
 
@@ -214,7 +214,7 @@ final class MembershipPlanner {
         private static Json stage(List<Quorum> quorums) {
             return new Json()
                     .put("voters", quorums.stream().map(Quorum::voters).toList())
-                    .put("answering", quorums.stream().map(Quorum::answering).toList())
+                    .put("answering", quorums.stream().map(Quorum::responding).toList())
                     .put("tolerated_failures", tolerates(quorums));
         }
 

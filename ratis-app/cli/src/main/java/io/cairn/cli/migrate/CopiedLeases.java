@@ -4,13 +4,13 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Leases.Lease;
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.DaemonThreads;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -36,11 +36,7 @@ final class CopiedLeases implements AutoCloseable {
     /** When to renew each lease next, by {@link System#nanoTime}. */
     private final Map<Long, Long> due = new ConcurrentHashMap<>();
 
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "lease-renewal");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService clock = DaemonThreads.scheduler("lease-renewal");
 
     /** Starts renewing the new cluster's existing leases. */
     CopiedLeases(BothClusters clusters) throws InterruptedException {

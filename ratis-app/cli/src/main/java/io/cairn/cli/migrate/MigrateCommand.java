@@ -1,9 +1,10 @@
 package io.cairn.cli.migrate;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.ClusterAccess;
 import io.cairn.cli.migrate.Migration.Outcome;
-import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.ProgressLine;
@@ -63,10 +64,10 @@ public final class MigrateCommand extends ClientCommand {
     @Override
     protected void check() {
         if (quiet.isNegative() || quiet.isZero()) {
-            throw new CliException(ExitCode.BAD_ARGS, "--quiet must be positive");
+            throw badArguments("--quiet must be positive");
         }
         if (holdLeases.isNegative()) {
-            throw new CliException(ExitCode.BAD_ARGS, "--hold-leases must not be negative");
+            throw badArguments("--hold-leases must not be negative");
         }
     }
 

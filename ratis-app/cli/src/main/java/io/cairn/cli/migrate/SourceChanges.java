@@ -119,7 +119,7 @@ final class SourceChanges implements AutoCloseable {
         }
 
         private static long bytes(WatchEvent event) {
-            return event.kv().key().length() + event.kv().value().length();
+            return (long) event.kv().key().length() + event.kv().value().length();
         }
 
         @Override

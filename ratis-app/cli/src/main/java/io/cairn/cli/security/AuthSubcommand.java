@@ -1,7 +1,8 @@
 package io.cairn.cli.security;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
-import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.KvJson;
@@ -41,10 +42,6 @@ abstract class AuthSubcommand extends ClientCommand {
 
     final String arg(int position) {
         return args.get(position);
-    }
-
-    static CliException badArguments(String line) {
-        return new CliException(ExitCode.BAD_ARGS, line);
     }
 
     final int done(Header header, String sentence) {

@@ -1,5 +1,7 @@
 package io.cairn.cli.security;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.text.CliException;
@@ -59,7 +61,7 @@ public final class CertCommand extends CommandGroup {
         @Override
         protected final int run() {
             if (days() < 1) {
-                throw new CliException(ExitCode.BAD_ARGS, "--days must be at least 1");
+                throw badArguments("--days must be at least 1");
             }
             try {
                 Files.createDirectories(directory);
@@ -148,7 +150,7 @@ public final class CertCommand extends CommandGroup {
         @Override
         final void make() throws IOException {
             if (!fileName().matches("[A-Za-z0-9._-]+") || fileName().equals("ca")) {
-                throw new CliException(ExitCode.BAD_ARGS, "'" + fileName() + "' cannot be the name of its files");
+                throw badArguments("'" + fileName() + "' cannot be the name of its files");
             }
             write(fileName(), authority().issue(profile()));
         }
@@ -237,7 +239,7 @@ public final class CertCommand extends CommandGroup {
         @Override
         Profile profile() {
             if (user.equals(PEER_NAME)) {
-                throw new CliException(ExitCode.BAD_ARGS, PEER_NAME + " is what peers are called");
+                throw badArguments(PEER_NAME + " is what peers are called");
             }
             return Profile.ofClient(user, validity());
         }

@@ -1,5 +1,7 @@
 package io.cairn.cli.security;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;

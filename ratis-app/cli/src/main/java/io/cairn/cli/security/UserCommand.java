@@ -1,5 +1,7 @@
 package io.cairn.cli.security;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
@@ -175,7 +177,7 @@ public final class UserCommand extends CommandGroup {
         String first = new String(terminal.readPassword("Password of %s: ", user));
         String second = new String(terminal.readPassword("Type password of %s again for confirmation: ", user));
         if (!first.equals(second)) {
-            throw new CliException(ExitCode.BAD_ARGS, "given passwords are different.");
+            throw badArguments("given passwords are different.");
         }
         return first;
     }

@@ -3,7 +3,7 @@ package io.cairn.cli.status;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.command.Peers.Response;
-import io.cairn.cli.status.Checkup.Finding;
+import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Status.Probe;
 import io.cairn.client.admin.Status.Probes;
@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -73,8 +74,12 @@ record Connectivity(Map<Peer, Probes> probes) {
         return findings;
     }
 
+    private Probes probesOf(Peer member) {
+        return Objects.requireNonNull(probes.get(member));
+    }
+
     private Optional<Probe> probe(Peer from, Peer to) {
-        return probes.get(from).members().stream()
+        return probesOf(from).members().stream()
                 .filter(probe -> probe.id() == to.id())
                 .findFirst();
     }
@@ -84,11 +89,11 @@ record Connectivity(Map<Peer, Probes> probes) {
         return probe(member, member)
                 .filter(own -> !own.isSuccess() && !isReached(member))
                 .map(Probe::address)
-                .filter(address -> !probes.get(member).advertisedUrl().endsWith("//" + address));
+                .filter(address -> !probesOf(member).advertisedUrl().endsWith("//" + address));
     }
 
     private Finding moved(Peer member, String formerAddress, boolean led) {
-        String url = probes.get(member).advertisedUrl();
+        String url = probesOf(member).advertisedUrl();
         return new Finding(
                 member.label(),
                 "runs at " + url + ", but the cluster calls it at " + formerAddress,

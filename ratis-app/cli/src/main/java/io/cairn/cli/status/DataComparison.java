@@ -3,7 +3,7 @@ package io.cairn.cli.status;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.command.Peers.Response;
-import io.cairn.cli.status.Checkup.Finding;
+import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.Status.KvHash;

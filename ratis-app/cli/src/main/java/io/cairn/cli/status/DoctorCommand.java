@@ -1,7 +1,7 @@
 package io.cairn.cli.status;
 
 import io.cairn.cli.command.CliCommand;
-import io.cairn.cli.status.Checkup.Finding;
+import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
@@ -28,11 +28,11 @@ public final class DoctorCommand extends CliCommand {
     @Override
     protected int run() {
         if (!directories.isEmpty()) {
-            DirectoryCheckup checkup = DirectoryCheckup.of(console(), directories);
+            DirectoryDiagnosis checkup = DirectoryDiagnosis.of(console(), directories);
             return report(checkup.findings(File::getUsableSpace), checkup.summary());
         }
         try (CairnClient client = globals().connect()) {
-            Checkup checkup = Checkup.of(client);
+            ClusterDiagnosis checkup = ClusterDiagnosis.of(client);
             checkup.data().notCompared().forEach(why -> console().error("could not compare the data of " + why));
             return report(checkup.findings(), checkup.summary());
         }

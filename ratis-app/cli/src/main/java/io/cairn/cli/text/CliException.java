@@ -14,6 +14,16 @@ public final class CliException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
+    /** The arguments are wrong. */
+    public static CliException badArguments(String line) {
+        return new CliException(ExitCode.BAD_ARGS, line);
+    }
+
+    /** An argument failed the validation that threw this exception. */
+    public static CliException badArguments(IllegalArgumentException invalid) {
+        return badArguments(String.valueOf(invalid.getMessage()));
+    }
+
     public int exitCode() {
         return exitCode;
     }

@@ -1,8 +1,9 @@
 package io.cairn.cli.traffic;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.Peers.Peer;
-import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Printable;
@@ -55,7 +56,7 @@ public final class RequestsCommand extends ClientCommand {
     protected void check() {
         refuseTable();
         if (limit < 1 || duration.isNegative() || duration.isZero()) {
-            throw new CliException(ExitCode.BAD_ARGS, "--limit and --duration must be more than 0");
+            throw badArguments("--limit and --duration must be more than 0");
         }
     }
 

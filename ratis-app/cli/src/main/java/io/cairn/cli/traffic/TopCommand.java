@@ -1,5 +1,7 @@
 package io.cairn.cli.traffic;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.text.ByteSize;
@@ -66,10 +68,10 @@ public final class TopCommand extends ClientCommand {
         group();
         order();
         if (depth < 1 || limit < 1) {
-            throw new CliException(ExitCode.BAD_ARGS, "--depth and --limit must be at least 1");
+            throw badArguments("--depth and --limit must be at least 1");
         }
         if (interval.compareTo(INTERVAL_MIN) < 0 || interval.compareTo(INTERVAL_MAX) > 0) {
-            throw new CliException(ExitCode.BAD_ARGS, "--interval must be 100ms to 20s");
+            throw badArguments("--interval must be 100ms to 20s");
         }
     }
 

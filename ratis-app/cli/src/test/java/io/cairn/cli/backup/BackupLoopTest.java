@@ -94,12 +94,12 @@ class BackupLoopTest {
         }
 
         @Override
-        public void note(Optional<Instant> good, Duration every) {
+        public void recordSchedule(Optional<Instant> good, Duration every) {
             notes.add(good.map(Instant::toString).orElse("-") + " " + every);
         }
     }
 
-    private BackupLoop loop(KeepRule rule) throws IOException {
+    private BackupLoop loop(RetentionRule rule) throws IOException {
         return new BackupLoop(
                 new BackupSchedule(EVERY, rule), new DirectoryTarget(directory), cluster, time, steps::add);
     }
@@ -108,7 +108,8 @@ class BackupLoopTest {
     private void run(Duration duration) throws IOException {
         time.end = time.slept.plus(duration);
         assertThrows(
-                InterruptedException.class, () -> loop(new KeepRule(2, 2, 0)).run());
+                InterruptedException.class,
+                () -> loop(new RetentionRule(2, 2, 0)).run());
     }
 
     private List<BackupName> good() throws IOException {
@@ -127,7 +128,7 @@ class BackupLoopTest {
     private void cron() throws Exception {
         time.now = time.now.plus(EVERY);
         time.end = time.slept.plus(EVERY);
-        loop(new KeepRule(2, 0, 0)).once();
+        loop(new RetentionRule(2, 0, 0)).once();
     }
 
     private List<String> said(String part) {
@@ -164,11 +165,11 @@ class BackupLoopTest {
     void shouldMakeOneEachTimeThatCronComes() throws Exception {
         for (int i = 0; i < 10; i++) {
             time.now = START.plus(EVERY.multipliedBy(i)).plusSeconds(i % 2 == 0 ? 30 : 0);
-            loop(new KeepRule(4, 0, 0)).once();
+            loop(new RetentionRule(4, 0, 0)).once();
             assertEquals(i + 1, cluster.made.size(), "it came a little earlier than the last time");
         }
         time.now = time.now.plus(EVERY.dividedBy(2));
-        loop(new KeepRule(4, 0, 0)).once();
+        loop(new RetentionRule(4, 0, 0)).once();
         assertEquals(10, cluster.made.size(), "it is not due");
     }
 
@@ -244,7 +245,7 @@ class BackupLoopTest {
         Files.delete(directory.resolve(good().get(0) + "/files/a.sst"));
         time.now = time.now.plusSeconds(1);
 
-        loop(new KeepRule(2, 0, 0)).once();
+        loop(new RetentionRule(2, 0, 0)).once();
 
         assertEquals(2, cluster.made.size());
     }

@@ -13,7 +13,7 @@ class BackupScheduleTest {
     private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
     private static final Duration EVERY = Duration.ofHours(6);
 
-    private final BackupSchedule schedule = new BackupSchedule(EVERY, new KeepRule(2, 0, 0));
+    private final BackupSchedule schedule = new BackupSchedule(EVERY, new RetentionRule(2, 0, 0));
 
     private static BackupName at(long revision, Duration ago) {
         return BackupNames.of(revision, NOW.minus(ago));

@@ -165,7 +165,7 @@ class BucketBackupsTest {
         upload(1, "shared");
         bucket.hook = (verb, key) -> {
             if (verb.equals("read") && key.equals(key("shared")) && !bucket.requests.contains("put " + key)) {
-                throw new TransientFailure("HTTP 500", null);
+                throw new TransientStoreException("HTTP 500", null);
             }
         };
         bucket.requests.clear();
@@ -178,9 +178,9 @@ class BucketBackupsTest {
         upload(1, "a");
         StoredBackup backup = backups.list().get(0);
         bucket.hook = (verb, key) -> {
-            throw new TransientFailure("cannot reach", null);
+            throw new TransientStoreException("cannot reach", null);
         };
-        assertThrows(TransientFailure.class, () -> backups.check(backup, SampleBackups.file("a")));
+        assertThrows(TransientStoreException.class, () -> backups.check(backup, SampleBackups.file("a")));
     }
 
     @Test

@@ -78,7 +78,7 @@ class S3BucketTest {
     private void assertRefusal(int status, String code, boolean passing, String advice) {
         answerWithError(status, code);
         IOException failure = assertThrows(IOException.class, this::read);
-        assertEquals(passing, failure instanceof TransientFailure, code);
+        assertEquals(passing, failure instanceof TransientStoreException, code);
         assertTrue(String.valueOf(failure.getMessage()).contains(advice), failure.toString());
     }
 
@@ -98,7 +98,7 @@ class S3BucketTest {
     @Test
     void shouldNotTakeABrokenDownloadForTheObject() throws IOException {
         answers.add(new Answer(200, "ha", 5));
-        assertThrows(TransientFailure.class, this::read);
+        assertThrows(TransientStoreException.class, this::read);
 
         answers.add(new Answer(200, "whole", 5));
         assertEquals(Optional.of("whole"), read());

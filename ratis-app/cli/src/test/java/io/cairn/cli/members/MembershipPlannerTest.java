@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /** n1 leads. */
 class MembershipPlannerTest {
-    private static MemberHealth voter(int n, boolean answers) {
+    private static MemberHealth voter(int n, boolean responsive) {
         return new MemberHealth(
-                new Member(n, "n" + n, List.of("http://h:" + n), List.of(), false), true, answers, n == 1);
+                new Member(n, "n" + n, List.of("http://h:" + n), List.of(), false), true, responsive, n == 1);
     }
 
     private static MemberHealth learner(int n) {
@@ -31,10 +31,10 @@ class MembershipPlannerTest {
         return new MembershipPlanner(new ClusterHealth(Arrays.asList(members)));
     }
 
-    private static MembershipPlanner voters(int count, int answering) {
+    private static MembershipPlanner voters(int count, int responding) {
         List<MemberHealth> members = new ArrayList<>();
         for (int n = 1; n <= count; n++) {
-            members.add(voter(n, n <= answering));
+            members.add(voter(n, n <= responding));
         }
         return new MembershipPlanner(new ClusterHealth(members));
     }

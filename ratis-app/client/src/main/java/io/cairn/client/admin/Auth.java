@@ -34,7 +34,11 @@ import java.util.concurrent.CompletableFuture;
 public final class Auth {
     private final Async async;
 
-    /** Internal; use {@link io.cairn.client.CairnClient#auth()}. */
+    /**
+     * Not part of the API; use {@link io.cairn.client.CairnClient#auth()}.
+     *
+     * @hidden
+     */
     public Auth(Calls calls) {
         this.async = new Async(calls);
     }

@@ -85,7 +85,7 @@ final class BackupWriter implements AutoCloseable {
                 missingBytes += file.getSize();
             }
         }
-        progress.at(0, missingBytes);
+        progress.update(0, missingBytes);
         next();
     }
 
@@ -117,7 +117,7 @@ final class BackupWriter implements AutoCloseable {
             channel.write(bytes);
         }
         received += data.size();
-        progress.at(received, missingBytes);
+        progress.update(received, missingBytes);
         if (channel.position() == file.getSize()) {
             complete(file);
             next();

@@ -36,7 +36,11 @@ public final class Backups {
     private final Calls calls;
     private final Connections connections;
 
-    /** Internal; use {@link io.cairn.client.CairnClient#backups()}. */
+    /**
+     * Not part of the API; use {@link io.cairn.client.CairnClient#backups()}.
+     *
+     * @hidden
+     */
     public Backups(Calls calls) {
         this.calls = calls;
         this.connections = calls.connections();
@@ -60,10 +64,12 @@ public final class Backups {
     @FunctionalInterface
     public interface Progress {
         /**
+         * Reports the amount received.
+         *
          * @param received bytes so far
          * @param toReceive total bytes, not counting files shared with earlier backups
          */
-        void at(long received, long toReceive);
+        void update(long received, long toReceive);
     }
 
     /**
@@ -76,12 +82,12 @@ public final class Backups {
      * @throws CairnException if the peer fails or exceeds the timeout
      */
     public BackupSaved save(String endpoint, Path root, Duration timeout, Progress progress) throws IOException {
-        BackupRoot folder = BackupRoot.open(root);
-        ReusableFiles earlier = ReusableFiles.in(folder.path());
+        BackupRoot backupRoot = BackupRoot.open(root);
+        ReusableFiles earlier = ReusableFiles.in(backupRoot.path());
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             try {
-                return save(Endpoint.parse(endpoint), folder, earlier, deadline, progress);
+                return save(Endpoint.parse(endpoint), backupRoot, earlier, deadline, progress);
             } catch (ReusableFiles.Damaged damaged) {
                 // Each retry offers fewer files, so the loop terminates.
                 damaged.files().forEach(earlier::forget);
@@ -102,13 +108,13 @@ public final class Backups {
      * Records the time of the latest good backup and the backup interval in the cluster, so that every peer can report
      * the backup's age. Blocks and fails like {@link io.cairn.client.Kv}.
      *
-     * @param good time of the latest good backup; empty keeps the previous value
-     * @param every the backup interval; zero if backups are no longer scheduled
+     * @param lastSuccess time of the latest good backup; empty keeps the previous value
+     * @param interval the backup interval; zero if backups are no longer scheduled
      */
-    public void note(Optional<Instant> good, Duration every) {
+    public void recordSchedule(Optional<Instant> lastSuccess, Duration interval) {
         NoteBackupRequest request = NoteBackupRequest.newBuilder()
-                .setGoodMs(good.map(Instant::toEpochMilli).orElse(0L))
-                .setIntervalMs(every.toMillis())
+                .setGoodMs(lastSuccess.map(Instant::toEpochMilli).orElse(0L))
+                .setIntervalMs(interval.toMillis())
                 .build();
         Calls.await(calls.write(AdminGrpc.getNoteBackupMethod(), request, Function.identity()));
     }

@@ -19,7 +19,11 @@ import java.util.function.Function;
 public final class Maintenance {
     private final Async async;
 
-    /** Internal; use {@link io.cairn.client.CairnClient#maintenance()}. */
+    /**
+     * Not part of the API; use {@link io.cairn.client.CairnClient#maintenance()}.
+     *
+     * @hidden
+     */
     public Maintenance(Calls calls) {
         this.async = new Async(calls);
     }

@@ -23,7 +23,11 @@ import java.util.concurrent.CompletableFuture;
 public final class Members {
     private final Async async;
 
-    /** Internal; use {@link io.cairn.client.CairnClient#members()}. */
+    /**
+     * Not part of the API; use {@link io.cairn.client.CairnClient#members()}.
+     *
+     * @hidden
+     */
     public Members(Calls calls) {
         this.async = new Async(calls);
     }
@@ -101,10 +105,10 @@ public final class Members {
      * One member's replication progress, as the leader sees it.
      *
      * @param voter whether it counts in majorities now
-     * @param answers false once it has been silent for two election timeouts
+     * @param responsive false once it has been silent for two election timeouts
      * @param commit index of the last entry that it reported as committed; 0 before its first report
      */
-    public record MemberProgress(long id, boolean voter, boolean answers, long commit) {}
+    public record MemberProgress(long id, boolean voter, boolean responsive, long commit) {}
 
     /** The same calls, returning futures. */
     public Async async() {
@@ -151,10 +155,10 @@ public final class Members {
      * voters never drops. Safe to repeat. Fails with UNIMPLEMENTED against etcd.
      *
      * @param id the member to remove; its peer stops by itself
-     * @param by the learner that takes its place
+     * @param learnerId the learner that takes its place
      */
-    public MemberList replace(long id, long by) {
-        return Calls.await(async.replace(id, by));
+    public MemberList replace(long id, long learnerId) {
+        return Calls.await(async.replace(id, learnerId));
     }
 
     /**
@@ -249,9 +253,9 @@ public final class Members {
         }
 
         /** See {@link Members#replace(long, long)}. Cancelling it does not stop a request that was already sent. */
-        public CompletableFuture<MemberList> replace(long id, long by) {
+        public CompletableFuture<MemberList> replace(long id, long learnerId) {
             ReplaceMemberRequest request =
-                    ReplaceMemberRequest.newBuilder().setId(id).setBy(by).build();
+                    ReplaceMemberRequest.newBuilder().setId(id).setBy(learnerId).build();
             return calls.write(AdminGrpc.getReplaceMemberMethod(), request, done -> done)
                     .thenCompose(done -> list());
         }

@@ -19,7 +19,11 @@ import java.util.concurrent.CompletableFuture;
 public final class Snapshots {
     private final Async async;
 
-    /** Internal; use {@link io.cairn.client.CairnClient#snapshots()}. */
+    /**
+     * Not part of the API; use {@link io.cairn.client.CairnClient#snapshots()}.
+     *
+     * @hidden
+     */
     public Snapshots(Calls calls) {
         this.async = new Async(calls);
     }
@@ -48,7 +52,7 @@ public final class Snapshots {
      * A snapshot taken on request, and what it cost.
      *
      * @param took time from the request until the log was purged
-     * @param applyHeldUp the longest that a committed entry waited to be applied meanwhile
+     * @param maxApplyDelay the longest that a committed entry waited to be applied meanwhile
      * @param applyGaps the gaps between entries applied meanwhile, shortest first; empty if the peer does not count them
      * @param logBefore the log on disk before
      * @param logAfter the log on disk after it was purged
@@ -56,7 +60,7 @@ public final class Snapshots {
     public record SnapshotTaken(
             Snapshot snapshot,
             Duration took,
-            Duration applyHeldUp,
+            Duration maxApplyDelay,
             List<GapCount> applyGaps,
             LogExtent logBefore,
             LogExtent logAfter) {

@@ -28,7 +28,11 @@ import java.util.concurrent.CompletableFuture;
 public final class Status {
     private final Async async;
 
-    /** Internal; use {@link io.cairn.client.CairnClient#status()}. */
+    /**
+     * Not part of the API; use {@link io.cairn.client.CairnClient#status()}.
+     *
+     * @hidden
+     */
     public Status(Calls calls) {
         this.async = new Async(calls);
     }
@@ -135,9 +139,9 @@ public final class Status {
      * Consecutive log files that are kept for the same reason.
      *
      * @param heldBy {@code snapshot}, {@code retained}, {@code transfer}, {@code purging} or {@code open}
-     * @param why a human-readable explanation
+     * @param reason a human-readable explanation
      */
-    public record LogPart(LogExtent extent, String heldBy, String why) {}
+    public record LogPart(LogExtent extent, String heldBy, String reason) {}
 
     /**
      * What a peer found when it called every member's peer port, its own included.

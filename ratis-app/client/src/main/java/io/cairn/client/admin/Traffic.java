@@ -31,7 +31,11 @@ import java.util.stream.Collectors;
 public final class Traffic {
     private final Calls calls;
 
-    /** Internal; use {@link io.cairn.client.CairnClient#traffic()}. */
+    /**
+     * Not part of the API; use {@link io.cairn.client.CairnClient#traffic()}.
+     *
+     * @hidden
+     */
     public Traffic(Calls calls) {
         this.calls = calls;
     }

@@ -11,7 +11,7 @@ import java.time.Duration;
  * jetcd and Go's {@code concurrency} package.
  *
  * <pre>{@code
- * LeaderCandidate candidate = client.elections().run("scheduler", "host-1", new ElectionListener() {
+ * LeaderCandidate candidate = LeaderElections.of(client).run("scheduler", "host-1", new ElectionListener() {
  *     public void elected(Leadership leadership) { scheduler.start(); }
  *     public void deposed(Leadership leadership) { scheduler.stop(); }
  *     public void ended(CairnException why) { log.error("no candidate any more", why); }
@@ -24,14 +24,14 @@ public final class LeaderElections {
     private final CairnClient client;
     private final Duration ttl;
 
-    /** The same as {@link CairnClient#elections()}. */
-    public LeaderElections(CairnClient client) {
-        this(client, Locks.DEFAULT_TTL);
-    }
-
     private LeaderElections(CairnClient client, Duration ttl) {
         this.client = client;
         this.ttl = ttl;
+    }
+
+    /** Returns the elections of this client's cluster, with a TTL of 10 s. The result is immutable and thread-safe. */
+    public static LeaderElections of(CairnClient client) {
+        return new LeaderElections(client, Locks.DEFAULT_TTL);
     }
 
     /**

@@ -52,7 +52,7 @@ final class LeasedKey implements AutoCloseable {
     static LeasedKey create(CairnClient client, String prefix, Bytes value, Duration ttl) throws InterruptedException {
         long asked = System.nanoTime();
         Lease lease = grant(client, ttl);
-        LeasedKey created = new LeasedKey(client, prefix, client.leases().keep(lease, asked));
+        LeasedKey created = new LeasedKey(client, prefix, client.leases().keepAlive(lease, asked));
         created.keeper.lost().thenAccept(created::lose);
         boolean written = false;
         try {
@@ -205,7 +205,7 @@ final class LeasedKey implements AutoCloseable {
         if (running != null) {
             running.close();
         }
-        return client.leases().async().end(keeper.id());
+        return client.leases().async().revokeWithRetries(keeper.id());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.cairn.client.concurrency;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.Errors;
+import io.cairn.common.concurrent.DaemonThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -44,8 +45,7 @@ final class ListenerThread<T> implements AutoCloseable {
         this.source = source;
         this.receiver = receiver;
         this.ended = ended;
-        this.thread = new Thread(this::run, name);
-        thread.setDaemon(true);
+        this.thread = DaemonThreads.of(name, this::run);
     }
 
     void start() {

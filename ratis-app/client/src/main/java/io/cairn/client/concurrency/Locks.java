@@ -10,7 +10,7 @@ import java.util.Optional;
  * {@code concurrency} package.
  *
  * <pre>{@code
- * try (HeldLock lock = client.locks().acquire("locks/orders")) {
+ * try (HeldLock lock = Locks.of(client).acquire("locks/orders")) {
  *     client.kv().commit(Txn.when(lock.guard()).then(Op.put("orders/next", "43")));
  * }
  * }</pre>
@@ -26,14 +26,14 @@ public final class Locks {
     private final CairnClient client;
     private final Duration ttl;
 
-    /** The same as {@link CairnClient#locks()}. */
-    public Locks(CairnClient client) {
-        this(client, DEFAULT_TTL);
-    }
-
     private Locks(CairnClient client, Duration ttl) {
         this.client = client;
         this.ttl = ttl;
+    }
+
+    /** Returns the locks of this client's cluster, with a TTL of 10 s. The result is immutable and thread-safe. */
+    public static Locks of(CairnClient client) {
+        return new Locks(client, DEFAULT_TTL);
     }
 
     /**

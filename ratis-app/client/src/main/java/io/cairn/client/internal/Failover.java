@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,7 @@ public final class Failover<Q, A> {
     private volatile @Nullable Attempt<Q, A> running;
     private volatile boolean reachedOne;
     private volatile boolean loggedInAnew;
-    private volatile int attempts;
+    private final AtomicInteger attempts = new AtomicInteger();
 
     /** Whether an attempt may have been, or may yet be, applied. A later rejection does not rule that out. */
     private volatile boolean inDoubt;
@@ -115,7 +116,7 @@ public final class Failover<Q, A> {
     private long attemptNanos() {
         long left = Math.max(1, deadlineNanos - System.nanoTime());
         int endpoints = connections.endpoints().size();
-        int untried = endpoints - attempts % endpoints;
+        int untried = endpoints - attempts.get() % endpoints;
         return switch (effect) {
             case NONE -> left / untried;
             // A retry also goes through the log, so on a slow cluster it is no faster than the first attempt.
@@ -135,7 +136,7 @@ public final class Failover<Q, A> {
             attempt();
             return;
         }
-        attempts++;
+        attempts.incrementAndGet();
         reachedOne |= attempt.sent();
         String endpoint = connections.endpoints().get(position).text();
         CairnException failure = Errors.of(Calls.lost(status), attempt.sent(), effect != Effect.NONE, endpoint);
@@ -146,7 +147,7 @@ public final class Failover<Q, A> {
         if (!mayTryAgain(failure)) {
             result.completeExceptionally(
                     inDoubt && failure.applied() == Applied.NO ? Errors.with(failure, Applied.UNKNOWN) : failure);
-        } else if (attempts % connections.endpoints().size() == 0) {
+        } else if (attempts.get() % connections.endpoints().size() == 0) {
             AFTER_PAUSE.execute(this::attempt);
         } else {
             attempt();
@@ -161,7 +162,7 @@ public final class Failover<Q, A> {
     /** Also true if no endpoint could be reached within the connect timeout. */
     private boolean outOfTime() {
         long now = System.nanoTime();
-        boolean roundDone = attempts % connections.endpoints().size() == 0;
+        boolean roundDone = attempts.get() % connections.endpoints().size() == 0;
         boolean nobody = !reachedOne && roundDone && now - reachableByNanos >= 0;
         return nobody || now + PAUSE.toNanos() - lastAttemptNanos >= 0;
     }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
 import io.cairn.client.concurrency.HeldLock;
+import io.cairn.client.concurrency.LeaderElections;
 import io.cairn.client.concurrency.Leadership;
+import io.cairn.client.concurrency.Locks;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.ChildProcess;
 import io.etcd.jetcd.ByteSequence;
@@ -73,10 +75,10 @@ class ClientSessionsIT {
         try (CairnClient client = client(server);
                 Client jetcd = jetcd(server)) {
             long lease = jetcd.getLeaseClient().grant(LEASE_SECONDS).get().getID();
-            HeldLock first = client.locks().acquire("door");
+            HeldLock first = Locks.of(client).acquire("door");
             CompletableFuture<LockResponse> theirs = jetcd.getLockClient().lock(bytes("door"), lease);
             awaitQueue(client, "door", 2);
-            FutureTask<HeldLock> last = new FutureTask<>(() -> client.locks().acquire("door"));
+            FutureTask<HeldLock> last = new FutureTask<>(() -> Locks.of(client).acquire("door"));
             new Thread(last).start();
             awaitQueue(client, "door", 3);
             assertFalse(theirs.isDone());
@@ -96,7 +98,7 @@ class ClientSessionsIT {
         try (CairnClient client = client(server);
                 Client jetcd = jetcd(server)) {
             long lease = jetcd.getLeaseClient().grant(LEASE_SECONDS).get().getID();
-            Leadership ours = client.elections().campaign("team", "ours");
+            Leadership ours = LeaderElections.of(client).campaign("team", "ours");
             ours.proclaim("still ours");
             ByteSequence seen = Await.result(jetcd.getElectionClient().leader(bytes("team")))
                     .getKv()
@@ -110,7 +112,7 @@ class ClientSessionsIT {
             Await.result(theirs);
             assertEquals(
                     "theirs",
-                    client.elections()
+                    LeaderElections.of(client)
                             .leader("team")
                             .first()
                             .orElseThrow()
@@ -137,7 +139,7 @@ class ClientSessionsIT {
                     "the other process has the lock",
                     () -> Files.readString(output).endsWith(PausedHolder.HOLDS));
             holder.pause();
-            try (HeldLock lock = client.locks().acquire("room")) {
+            try (HeldLock lock = Locks.of(client).acquire("room")) {
                 client.kv().put(PausedHolder.TAKEN, "yes");
                 holder.resume();
                 holder.exitCode(Await.LONG);

@@ -5,6 +5,7 @@ import io.cairn.client.Op;
 import io.cairn.client.Txn;
 import io.cairn.client.concurrency.HeldLock;
 import io.cairn.testkit.Await;
+import io.cairn.client.concurrency.Locks;
 import java.time.Duration;
 import java.util.List;
 
@@ -25,7 +26,7 @@ final class PausedHolder {
         try (CairnClient client = CairnClient.builder(List.of(args[0]))
                         .requestTimeout(LONGER_THAN_THE_PAUSE)
                         .build();
-                HeldLock lock = client.locks().acquire(args[1])) {
+                HeldLock lock = Locks.of(client).acquire(args[1])) {
             System.out.print(HOLDS);
             Await.until("the lock is taken over", () -> client.kv().get(TAKEN).isPresent());
             boolean held = lock.isHeld();

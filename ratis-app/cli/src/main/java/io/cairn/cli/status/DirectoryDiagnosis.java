@@ -1,7 +1,7 @@
 package io.cairn.cli.status;
 
 import io.cairn.cli.command.StoreProcess;
-import io.cairn.cli.status.Checkup.Finding;
+import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.Console;
 import java.io.File;
@@ -13,24 +13,24 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * As {@link Checkup}, for the data directories of stopped peers. Those that are not given may be on other machines, so
+ * As {@link ClusterDiagnosis}, for the data directories of stopped peers. Those that are not given may be on other machines, so
  * they do not count as lost.
  *
  * @param directories what {@code recover inspect} says of each
  * @param cluster what it says of all
  */
-record DirectoryCheckup(List<Map<String, String>> directories, Map<String, String> cluster) {
+record DirectoryDiagnosis(List<Map<String, String>> directories, Map<String, String> cluster) {
     /** The default of --disk-refuse-bytes; a data directory does not record its peer's flags. */
     private static final long FREE_BYTES_MIN = 512L << 20;
 
     /** Phases in which a directory does not count towards a majority yet. */
     private static final Set<String> JOINING = Set.of("joining", "listed");
 
-    static DirectoryCheckup of(Console console, List<String> paths) {
+    static DirectoryDiagnosis of(Console console, List<String> paths) {
         List<String> args = new ArrayList<>(List.of("inspect"));
         paths.forEach(path -> args.add("--dir=" + path));
         List<Map<String, String>> report = StoreProcess.recover(console, args);
-        return new DirectoryCheckup(report.subList(0, report.size() - 1), report.get(report.size() - 1));
+        return new DirectoryDiagnosis(report.subList(0, report.size() - 1), report.get(report.size() - 1));
     }
 
     /** @param freeBytes of the disk under a directory */
@@ -69,7 +69,7 @@ record DirectoryCheckup(List<Map<String, String>> directories, Map<String, Strin
         return hasMajority()
                 ? replace
                 : "if a majority of the peers is intact: " + replace + ". If not: `cairn recover inspect "
-                        + directories.stream().map(DirectoryCheckup::quoted).collect(Collectors.joining(" ")) + "`";
+                        + directories.stream().map(DirectoryDiagnosis::quoted).collect(Collectors.joining(" ")) + "`";
     }
 
     /** For directories without findings. */

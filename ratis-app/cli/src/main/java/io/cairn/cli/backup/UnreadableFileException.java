@@ -3,10 +3,10 @@ package io.cairn.cli.backup;
 import java.io.IOException;
 
 /** One file cannot be read, although the disk or store that holds it works. That is damage, not a failure. */
-final class UnreadableFile extends IOException {
+final class UnreadableFileException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    UnreadableFile(IOException cause) {
+    UnreadableFileException(IOException cause) {
         super("cannot be read: " + BackupStaging.reason(cause), cause);
     }
 }

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class KeepRuleTest {
+class RetentionRuleTest {
     private static final Instant START = Instant.parse("2026-01-01T00:30:00Z");
 
     /** One backup per step, with increasing revisions. */
@@ -25,7 +25,7 @@ class KeepRuleTest {
         return backups;
     }
 
-    private static Set<BackupName> kept(KeepRule rule, BackupName... backups) {
+    private static Set<BackupName> kept(RetentionRule rule, BackupName... backups) {
         return rule.kept(List.of(backups));
     }
 
@@ -33,7 +33,7 @@ class KeepRuleTest {
     void shouldKeepTheLastOfEachHour() {
         List<BackupName> backups = every(Duration.ofMinutes(20), 9);
         // At 0:30, 0:50, 1:10, 1:30, 1:50, 2:10, 2:30, 2:50, 3:10.
-        assertEquals(Set.of(backups.get(8), backups.get(7), backups.get(4)), new KeepRule(3, 0, 0).kept(backups));
+        assertEquals(Set.of(backups.get(8), backups.get(7), backups.get(4)), new RetentionRule(3, 0, 0).kept(backups));
     }
 
     @Test
@@ -41,7 +41,7 @@ class KeepRuleTest {
         BackupName first = BackupNames.of(1, "2026-01-01T23:59:59.999Z");
         BackupName morning = BackupNames.of(2, "2026-01-02T00:00:00Z");
         BackupName evening = BackupNames.of(3, "2026-01-02T22:00:00Z");
-        assertEquals(Set.of(first, evening), kept(new KeepRule(0, 2, 0), first, morning, evening));
+        assertEquals(Set.of(first, evening), kept(new RetentionRule(0, 2, 0), first, morning, evening));
     }
 
     /** The week of New Year's Day begins in the old year, and there are two weeks 1 in one calendar year. */
@@ -51,15 +51,15 @@ class KeepRuleTest {
         BackupName newYear = BackupNames.of(2, "2026-01-01T01:00:00Z");
         BackupName sunday = BackupNames.of(3, "2026-01-04T01:00:00Z");
         BackupName nextMonday = BackupNames.of(4, "2026-01-05T01:00:00Z");
-        assertEquals(Set.of(sunday, nextMonday), kept(new KeepRule(0, 0, 5), monday, newYear, sunday, nextMonday));
+        assertEquals(Set.of(sunday, nextMonday), kept(new RetentionRule(0, 0, 5), monday, newYear, sunday, nextMonday));
         BackupName firstWeek = BackupNames.of(1, "2025-01-01T01:00:00Z");
-        assertEquals(Set.of(firstWeek, monday), kept(new KeepRule(0, 0, 5), firstWeek, monday));
+        assertEquals(Set.of(firstWeek, monday), kept(new RetentionRule(0, 0, 5), firstWeek, monday));
     }
 
     @Test
     void shouldReachBackMonthsWithFewBackups() {
         List<BackupName> backups = every(Duration.ofHours(6), 4 * 60);
-        Set<BackupName> kept = new KeepRule(24, 7, 4).kept(backups);
+        Set<BackupName> kept = new RetentionRule(24, 7, 4).kept(backups);
         // Hourly: the last six days. Daily: the last backup of the seventh day. Weekly: three earlier weeks.
         assertEquals(24 + 1 + 3, kept.size());
         BackupName oldest = Collections.min(kept);
@@ -72,7 +72,7 @@ class KeepRuleTest {
     void shouldCountOnlyPeriodsThatHaveBackups() {
         BackupName old = BackupNames.of(1, "2020-05-05T01:00:00Z");
         BackupName recent = BackupNames.of(2, "2026-05-05T01:00:00Z");
-        assertEquals(Set.of(old, recent), kept(new KeepRule(2, 0, 0), old, recent));
+        assertEquals(Set.of(old, recent), kept(new RetentionRule(2, 0, 0), old, recent));
     }
 
     /** Those made after the clock was set back are the newest, although they look like the oldest. */
@@ -81,14 +81,14 @@ class KeepRuleTest {
         BackupName before = BackupNames.of(1, "2026-05-05T01:00:00Z");
         BackupName last = BackupNames.of(2, "2026-05-05T02:00:00Z");
         BackupName setBack = BackupNames.of(3, "2020-01-01T00:00:00Z");
-        assertEquals(Set.of(last, setBack), kept(new KeepRule(2, 0, 0), before, last, setBack));
+        assertEquals(Set.of(last, setBack), kept(new RetentionRule(2, 0, 0), before, last, setBack));
     }
 
     @Test
     void shouldAlwaysKeepTheNewestAndNeverMoreThanItSays() {
         Random random = new Random(7);
         for (int round = 0; round < 300; round++) {
-            KeepRule rule = new KeepRule(random.nextInt(4), random.nextInt(4), 1 + random.nextInt(3));
+            RetentionRule rule = new RetentionRule(random.nextInt(4), random.nextInt(4), 1 + random.nextInt(3));
             List<BackupName> backups = new ArrayList<>();
             for (int i = 1 + random.nextInt(30); i > 0; i--) {
                 backups.add(BackupNames.of(i, START.plusSeconds(random.nextInt(100 * 24 * 3600))));
@@ -102,8 +102,8 @@ class KeepRuleTest {
 
     @Test
     void shouldRefuseToKeepNothing() {
-        assertThrows(IllegalArgumentException.class, () -> new KeepRule(0, 0, 0));
-        assertThrows(IllegalArgumentException.class, () -> new KeepRule(3, -1, 0));
-        assertEquals(Set.of(), new KeepRule(1, 0, 0).kept(List.of()));
+        assertThrows(IllegalArgumentException.class, () -> new RetentionRule(0, 0, 0));
+        assertThrows(IllegalArgumentException.class, () -> new RetentionRule(3, -1, 0));
+        assertEquals(Set.of(), new RetentionRule(1, 0, 0).kept(List.of()));
     }
 }

@@ -16,9 +16,9 @@ import java.util.function.Function;
  * The retention rule: keeps the last backup in each of the given number of hours, days and weeks (UTC). Only periods
  * with backups count, in backup order, so neither an outage nor a clock jump expires all backups at once.
  */
-record KeepRule(int hourly, int daily, int weekly) {
+record RetentionRule(int hourly, int daily, int weekly) {
     /** @throws IllegalArgumentException if it would keep nothing */
-    KeepRule {
+    RetentionRule {
         if (hourly < 0 || daily < 0 || weekly < 0 || hourly + daily + weekly == 0) {
             throw new IllegalArgumentException(
                     "--keep-hourly, --keep-daily and --keep-weekly must not be negative, and not all of them 0");
@@ -31,8 +31,8 @@ record KeepRule(int hourly, int daily, int weekly) {
                 new TreeSet<>(backups).descendingSet().stream().toList();
         Set<BackupName> kept = new LinkedHashSet<>();
         keep(newestFirst, hourly, backup -> backup.time().truncatedTo(ChronoUnit.HOURS), kept);
-        keep(newestFirst, daily, KeepRule::day, kept);
-        keep(newestFirst, weekly, KeepRule::week, kept);
+        keep(newestFirst, daily, RetentionRule::day, kept);
+        keep(newestFirst, weekly, RetentionRule::week, kept);
         return Collections.unmodifiableSet(kept);
     }
 

@@ -9,8 +9,8 @@ import java.util.Set;
  * @param names the properties that were added, changed or removed
  * @param revision the store revision at which the values were read
  */
-public record CairnConfigChanged(Set<String> names, long revision) {
-    public CairnConfigChanged {
+public record CairnConfigChangedEvent(Set<String> names, long revision) {
+    public CairnConfigChangedEvent {
         names = Set.copyOf(names);
     }
 }

@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.cli.status.Checkup.Finding;
+import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The findings derived from a report. scripts/dev/test/secure.sh covers real directories. */
-class DirectoryCheckupTest {
+class DirectoryDiagnosisTest {
     private static Finding finding(Map<String, String> directory, long freeBytes) {
         List<Finding> findings =
-                new DirectoryCheckup(List.of(directory), Map.of("majority", "false")).findings(path -> freeBytes);
+                new DirectoryDiagnosis(List.of(directory), Map.of("majority", "false")).findings(path -> freeBytes);
         assertEquals(1, findings.size());
         return findings.get(0);
     }

@@ -28,6 +28,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status of all members and the resulting advice for operators. See Troubleshooting in docs/operations.md for
@@ -38,7 +39,7 @@ import java.util.stream.Stream;
  * @param stores the etcd statuses of those that answered
  * @param clusters the endpoints that answered, by cluster id
  */
-record Checkup(
+record ClusterDiagnosis(
         List<Peer> peers,
         List<Response<PeerStatus>> statuses,
         Map<Peer, Response<EtcdStatus>> stores,
@@ -67,7 +68,7 @@ record Checkup(
     record Finding(String member, String problem, String advice) {}
 
     /** @throws CliException if a reachable member rejects the request: it is not Cairn, or requires a login */
-    static Checkup of(CairnClient client) {
+    static ClusterDiagnosis of(CairnClient client) {
         List<Peer> listed = Peers.all(client);
         List<String> endpoints = Stream.concat(listed.stream().map(Peer::endpoint), client.endpoints().stream())
                 .toList();
@@ -86,7 +87,7 @@ record Checkup(
         List<Peer> peers = members.keySet().stream()
                 .sorted(Comparator.comparing(Peer::label))
                 .toList();
-        return new Checkup(
+        return new ClusterDiagnosis(
                 peers,
                 peers.stream().map(members::get).toList(),
                 stores(client, asked),
@@ -331,7 +332,7 @@ record Checkup(
         }
     }
 
-    private static void quota(Peer peer, Response<EtcdStatus> answer, List<Finding> findings) {
+    private static void quota(Peer peer, @Nullable Response<EtcdStatus> answer, List<Finding> findings) {
         if (answer instanceof Response.Success<EtcdStatus> given) {
             EtcdStatus store = given.value();
             if (store.dbSizeQuota() > 0 && store.dbSizeInUse() > ALMOST * store.dbSizeQuota()) {
