@@ -140,14 +140,14 @@ survives_damage() {
   rot "$objects/files/$shared"
   cairn put "$1" changed >/dev/null
   expect "a damaged shared file" "^repaired $target/files/$shared" "${round[@]}"
-  expect "the repaired backup" ' is good' cairn backup verify "$target/$old"
+  expect "the repaired backup" ' is intact' cairn backup verify "$target/$old"
 
   own=$(files_of "$objects/backups/$old" | grep MANIFEST)
   rot "$objects/files/$own"
   expect "a damaged file of an old backup" "^$old is corrupt" "${round[@]}"
   expect_failure "the list" "^$old .* CORRUPT MANIFEST" cairn backup list "$target"
-  expect "deleting it" "^deleted what was left of $target/$old: [1-9]" cairn backup delete "$target" "$old"
-  expect "the newest" ' is good' cairn backup verify "$target"
+  expect "deleting it" "^deleted the remains of $target/$old: [1-9]" cairn backup delete "$target" "$old"
+  expect "the newest" ' is intact' cairn backup verify "$target"
 
   rot "$objects/files/$shared"
   expect_failure "verify" 'the backup is corrupt' cairn backup verify "$target"
@@ -173,7 +173,7 @@ done
 [[ $(metric n1 cairn_backup_age_seconds) == +Inf ]] || die "there is no backup, but its age is $(metric n1 cairn_backup_age_seconds)"
 
 step "the next one uploads the rest, and one after it only what is new"
-expect "schedule" '^the next one is due in [1-6]h' cairn backup schedule "$TARGET" --once
+expect "schedule" '^the next backup is due in [1-6]h' cairn backup schedule "$TARGET" --once
 [[ $(metric n1 cairn_backup_age_seconds) =~ ^[0-9.]+$ ]] || die "the age of the backup is $(metric n1 cairn_backup_age_seconds)"
 cairn put after yes >/dev/null
 saved=$(cairn backup save "$TARGET" -w json)
@@ -181,7 +181,7 @@ saved=$(cairn backup save "$TARGET" -w json)
 (($(backups) == 2)) || die "there should be two backups"
 
 step "what goes wrong is one clear line"
-expect_failure "wrong credentials" '^Error: s3://backups/cairn/ refuses: HTTP 403 .*check AWS_ACCESS_KEY_ID' \
+expect_failure "wrong credentials" '^Error: s3://backups/cairn/ rejected the request: HTTP 403 .*check AWS_ACCESS_KEY_ID' \
   env AWS_SECRET_ACCESS_KEY=wrong "$SCRIPTS/cairn" backup save "$TARGET"
 expect_failure "no credentials" '^Error: no credentials for s3://backups/cairn/: set AWS_ACCESS_KEY_ID' \
   env -u AWS_ACCESS_KEY_ID HOME="$work" "$SCRIPTS/cairn" backup list "$TARGET"
@@ -230,5 +230,5 @@ output=$(cairn backup schedule "$TARGET" --once --keep-hourly=1 --keep-daily=0 -
 read -r -a advice < <(sed -n 's/.*any more: cairn //p' <<<"$output")
 expect "the advice" "^deleted $TARGET/" cairn "${advice[@]}"
 [[ $(cairn backup list "$TARGET" | grep -cE '^[0-9]{19}_') == 1 ]] || die "one backup should be left: $(cairn backup list "$TARGET")"
-expect "the backup that shared their files" ' is good' cairn backup verify "$TARGET"
+expect "the backup that shared their files" ' is intact' cairn backup verify "$TARGET"
 say "passed"

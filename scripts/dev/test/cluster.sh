@@ -101,7 +101,7 @@ cluster_runs=yes
 pids=$(cat "$CAIRN_DATA"/n?.pid)
 "$SCRIPTS/start-cluster.sh" >/dev/null
 [[ $(cat "$CAIRN_DATA"/n?.pid) == "$pids" ]] || die "a second start-cluster.sh must not restart anything"
-expect "doctor" '^nothing is wrong: 3 members, n[123] leads, 1 may fail; equal data on n1, n2, n3$' cairn doctor
+expect "doctor" '^no problems found: 3 members, leader n[123], 1 may fail; equal data on n1, n2, n3$' cairn doctor
 expect_failure "a fourth peer" 'member add n4 --peer-urls=http://127.0.0.1:12380 && scripts/start-cluster.sh n4$' "$SCRIPTS/start-cluster.sh" n4
 expect_failure "busy port" 'port 2379, which n1 needs, is taken by pid [0-9]+' env CAIRN_DATA="$CAIRN_DATA/other" "$SCRIPTS/start-cluster.sh" n1
 
@@ -159,7 +159,7 @@ CAIRN_DATA=$(realpath --relative-to=. "$CAIRN_DATA")/ three_stop
 
 step "two of three start well while the third is down, and what was written is there"
 expect "a start of two" '^Try:$' "$SCRIPTS/start-cluster.sh" n1 n2
-expect_failure "doctor" '^n3 does not answer: ' cairn doctor
+expect_failure "doctor" '^n3 does not respond: ' cairn doctor
 "$SCRIPTS/start-cluster.sh" >/dev/null
 expect "get after a restart" '^value of n2$' cairn get from-n2
 
@@ -183,10 +183,10 @@ calmly has_voter n4
 expect "get on the joined peer" '^yes$' cairn --endpoints="$(endpoint n4)" get after-backup
 
 expect "bounded staleness" '^yes$' cairn --endpoints="$(endpoint n4)" get after-backup --consistency=s --max-staleness=1s
-expect_failure "staleness of a linearizable read" 'is for --consistency=s' cairn get after-backup --max-staleness=1s
+expect_failure "staleness of a linearizable read" 'requires --consistency=s' cairn get after-backup --max-staleness=1s
 
 step "a fifth takes the place of another in one, and the other ends"
-expect "plan" 'joint step puts n5 in the place of n3' cairn member replace n3 --with n5=http://127.0.0.1:13380 --plan
+expect "plan" 'joint-consensus step replaces n3 with n5' cairn member replace n3 --with n5=http://127.0.0.1:13380 --plan
 cairn member replace n3 --with n5=http://127.0.0.1:13380 >"$CAIRN_DATA/replace.txt" 2>&1 &
 replacing=$!
 calmly announced 13380

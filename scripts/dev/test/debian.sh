@@ -67,7 +67,7 @@ chroot "$root" env -i PATH="$PATH" "${environment[@]}" NOTIFY_SOCKET=/run/notify
 peer=$!
 calmly grep -qx READY=1 "$work/notice.out"
 expect "put" '^OK$' inside cairn put installed yes
-expect "doctor" '^nothing is wrong: 1 members, n1 leads' inside cairn doctor
+expect "doctor" '^no problems found: 1 members, leader n1' inside cairn doctor
 
 step "it stops cleanly, and its data outlives the package"
 kill "$peer"

@@ -127,7 +127,7 @@ follow() {
   expect_failure "without a user" 'old cluster cannot be read.*--from-user' "$SCRIPTS/cairn" --user=root:secret migrate --from="$ETCD"
   start migrate "${migrate[@]}" --quiet=1s --hold-leases=1h
   calmly grep -q 'point its clients' "$folder/migrate.out"
-  expect "the end" "both clusters hold the same at revision $(revision "$ETCD") .* 2 leases" cat "$folder/migrate.out"
+  expect "the end" "both clusters hold the same data at revision $(revision "$ETCD") .* 2 leases" cat "$folder/migrate.out"
   [[ $1 == 3.4 ]] || expect "the new role" 'users or roles' cat "$folder/migrate.out"
 
   check_users_and_leases "$CAIRN"
@@ -163,7 +163,7 @@ move_back() {
   at "$CAIRN" put /app/later written-to-cairn >/dev/null
   "$CAIRN_ETCD_BIN/etcdutl" snapshot restore "$folder/cairn.db" --data-dir="$folder/etcd" >/dev/null 2>&1
   start_etcd "$CAIRN_ETCD_BIN/etcd"
-  expect "migrate" '1 revisions followed' "$SCRIPTS/cairn" --endpoints="$ETCD" --user=root:secret \
+  expect "migrate" '1 revisions copied' "$SCRIPTS/cairn" --endpoints="$ETCD" --user=root:secret \
     migrate --from="$CAIRN" --from-user=root:secret --quiet=1s --hold-leases=0s
   [[ $(contents "$ETCD") == "$(contents "$CAIRN")" ]] || die "the copy in etcd differs"
   check_users_and_leases "$ETCD"

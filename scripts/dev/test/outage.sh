@@ -96,7 +96,7 @@ diagnoses() {
   grep -qE -- "$1" said
 }
 
-is_well() { diagnoses '^nothing is wrong: 3 members, .*equal data on n1, n2, n3$'; }
+is_well() { diagnoses '^no problems found: 3 members, .*equal data on n1, n2, n3$'; }
 
 step "three peers with users; the data directory of n3 is a mount point"
 on_network 1
@@ -129,8 +129,8 @@ calmly is_well
 
 step "without a majority, the tools work for those who know the password"
 stop n1 n3
-calmly diagnoses '^nobody leads, so nothing can be written; 1 of 3 members answer'
-grep -q '^n1 does not answer' said || die "the doctor does not miss n1: $(<said)"
+calmly diagnoses '^there is no leader, so writes fail; 1 of 3 members respond'
+grep -q '^n1 does not respond' said || die "the doctor does not miss n1: $(<said)"
 calmly grep -q 'no leader; this peer cannot reach .*127.0.1.1:2380' n2.log
 expect_failure "status" '^n2 .* (follower|candidate) ' cairn status
 expect_failure "endpoint status" '^http://127.0.1.2:2379, .*no leader' cairn endpoint status --cluster
@@ -149,7 +149,7 @@ stop n2
 step "all addresses change"
 on_network 2
 start_all
-calmly diagnoses '3 of 3 members answer'
+calmly diagnoses '3 of 3 members respond'
 grep -q '^n1 runs at http://127.0.2.1:2380, but the cluster calls it at 127.0.1.1:2380' said || die "wrong cause: $(<said)"
 calmly grep -q 'Addresses have changed' n1.log
 stop n1 n2 n3

@@ -96,7 +96,7 @@ expect_failure "plain" . env CAIRN_CACERT= CAIRN_CERT= CAIRN_KEY= "$SCRIPTS/cair
 
 step "the doctor looks at the stopped cluster"
 "$SCRIPTS/stop-cluster.sh" >/dev/null
-expect "one directory" '^nothing is wrong: the data of n1 is intact, but not enough for a majority; not looked at: n[23], n[23]$' \
+expect "one directory" '^no problems found: the data of n1 is intact, but not enough for a majority; not checked: n[23], n[23]$' \
   cairn doctor "$CAIRN_DATA/n1"
 rm -r "$CAIRN_DATA/n2/raft"
 expect_failure "a lost log" '^    start the other peers, run .cairn member reset .*/n2' cairn doctor "$CAIRN_DATA"/n?

@@ -68,8 +68,9 @@ import picocli.CommandLine.TypeConversionException;
 /** The command {@code cairn}: lists all others and runs one. */
 @Command(
         name = "cairn",
-        description = "The command line of Cairn: keys and values, members, snapshots.",
+        description = "Command-line client and administration tool for Cairn.",
         mixinStandardHelpOptions = true,
+        abbreviateSynopsis = true,
         versionProvider = Cairn.Version.class,
         scope = CommandLine.ScopeType.INHERIT,
         subcommands = {
@@ -142,6 +143,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
                 .setAbbreviatedOptionsAllowed(false)
                 .setParameterExceptionHandler(errors)
                 .setExecutionExceptionHandler(errors);
+        HelpLayout.apply(command);
         try {
             int exitCode = command.execute(BooleanFlags.normalized(command, args));
             command.getOut().flush();
@@ -224,7 +226,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
 
     @Command(
             name = "completion",
-            description = {"Prints a script that completes this command: source <(cairn completion bash)"})
+            description = {"Prints a shell completion script: source <(cairn completion bash)"})
     static final class Completion implements Runnable {
         @Parameters(paramLabel = "bash|zsh", description = "the shell; the script works for both")
         private Shell shell = Shell.bash;

@@ -55,7 +55,7 @@ class CertCommandTest {
         assertFalse(client.equals(certificate("client.pem")), "a renewed one is another one");
         CommandLineRun again = cert("ca");
         assertEquals(ExitCode.ERROR, again.exitCode());
-        assertTrue(again.err().contains("exists already"), again.err());
+        assertTrue(again.err().contains("already exists"), again.err());
         assertEquals(authority, certificate("ca.pem"));
     }
 
@@ -76,7 +76,7 @@ class CertCommandTest {
 
     @Test
     void shouldSayWhatIsMissing() {
-        assertTrue(cert("client").err().contains("make one: cairn cert ca"));
+        assertTrue(cert("client").err().contains("create one: cairn cert ca"));
         assertEquals(ExitCode.OK, cert("ca").exitCode());
         assertEquals(ExitCode.BAD_ARGS, cert("client", "--for-user=cairn-peer").exitCode());
         assertEquals(ExitCode.BAD_ARGS, cert("client", "../x").exitCode());

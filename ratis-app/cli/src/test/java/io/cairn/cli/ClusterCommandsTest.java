@@ -36,8 +36,8 @@ class ClusterCommandsTest {
         assertEquals(1, run.exitCode(), run.err());
         List<String> lines = run.out().lines().toList();
         assertEquals("n2 has 30 MB left on its disk (level: refusing)", lines.get(0));
-        assertTrue(lines.get(1).startsWith("    free some space"), lines.get(1));
-        assertTrue(lines.get(2).startsWith("n3 does not answer: "), lines.get(2));
+        assertTrue(lines.get(1).startsWith("    free disk space"), lines.get(1));
+        assertTrue(lines.get(2).startsWith("n3 does not respond: "), lines.get(2));
         assertTrue(lines.get(3).contains("with an empty data directory"), lines.get(3));
         assertEquals(4, lines.size());
     }
@@ -47,7 +47,7 @@ class ClusterCommandsTest {
         cluster.noteBackup(Duration.ofHours(11), Duration.ofHours(6));
         assertFalse(at(0, "doctor").out().contains("backup"), "one may fail");
         cluster.noteBackup(Duration.ofHours(13), Duration.ofHours(6));
-        String line = "the last good backup is 13h0m0s old, and one is to be made every 6h0m0s";
+        String line = "the last good backup is 13h0m0s old, and one is scheduled every 6h0m0s";
         assertTrue(at(0, "doctor").out().contains("\n" + line + "\n"), line);
         assertEquals(0, at(0, "backup", "unschedule").exitCode());
         assertFalse(at(0, "doctor").out().contains("backup"));
@@ -220,7 +220,7 @@ class ClusterCommandsTest {
         cluster.stop(0);
         CommandLineRun run = at(1, "hash");
         assertEquals(1, run.exitCode());
-        assertEquals("Error: not every member gave its hash\n", run.err());
+        assertEquals("Error: not every member returned a hash\n", run.err());
     }
 
     @Test
@@ -229,8 +229,8 @@ class ClusterCommandsTest {
         assertEquals(0, run.exitCode(), run.err());
         assertEquals("""
                 remove n3
-                  1. one joint step from 3 voters to 2
-                  2. the peer of n3 ends by itself with exit code 4, as soon as it hears of it
+                  1. one joint-consensus step from 3 voters to 2
+                  2. the peer of n3 exits with code 4 as soon as it learns of its removal
                 STAGE   VOTERS   ANSWERING  TOLERATED FAILURES
                 before  3        3          1
                 during  3 and 2  3 and 2    0
@@ -252,7 +252,7 @@ class ClusterCommandsTest {
         assertEquals(1, run.exitCode());
         assertEquals("""
                 Error: etcdserver: unhealthy cluster
-                writes would stop: of the 2 voters left only 1 answer; bring back, replace or remove n3 first
+                writes would stop: of the 2 voters left only 1 respond; restart, replace or remove n3 first
                 """, run.err());
         assertEquals(1, at(0, "member", "remove", "n1", "--plan").exitCode());
     }
@@ -272,7 +272,9 @@ class ClusterCommandsTest {
         assertEquals(
                 "Leadership transferred from n2 to n3\n",
                 at(0, "leader", "transfer", "--away=n2").out());
-        assertEquals("n2 leads\n", at(0, "leader", "transfer", "--away", "n1").out());
+        assertEquals(
+                "n2 is the leader\n",
+                at(0, "leader", "transfer", "--away", "n1").out());
         assertEquals(
                 "Leadership transferred from f2 to f1\n",
                 at(0, "move-leader", "f1").out());

@@ -114,7 +114,7 @@ class MigrateIT {
 
         CommandLineRun done = run.get(Await.LONG.toSeconds(), TimeUnit.SECONDS);
         assertEquals(ExitCode.OK, done.exitCode(), done.err());
-        assertTrue(done.out().contains("both clusters hold the same at revision"), done.out());
+        assertTrue(done.out().contains("both clusters hold the same data at revision"), done.out());
         assertSame();
     }
 
@@ -222,7 +222,7 @@ class MigrateIT {
         source.kv().compact(2);
         CommandLineRun again = migrate();
         assertEquals(ExitCode.OK, again.exitCode(), again.err());
-        assertTrue(again.out().contains("(1 revisions followed"), again.out());
+        assertTrue(again.out().contains("(1 revisions copied"), again.out());
         assertSame();
     }
 
@@ -233,7 +233,7 @@ class MigrateIT {
         CommandLineRun refused = migrate();
         assertEquals(ExitCode.ERROR, refused.exitCode());
         assertTrue(refused.err().contains("the clusters differ at revision 2, first in the key a"), refused.err());
-        assertTrue(refused.err().contains("somebody wrote to the new cluster"), refused.err());
+        assertTrue(refused.err().contains("another client wrote to the new cluster"), refused.err());
 
         target.kv().compact(2);
         assertTrue(migrate().err().contains("was imported without the flags"));
@@ -256,7 +256,7 @@ class MigrateIT {
         source.kv().put("a", "2");
         CommandLineRun refused = run.get(Await.LONG.toSeconds(), TimeUnit.SECONDS);
         assertEquals(ExitCode.ERROR, refused.exitCode());
-        assertTrue(refused.err().contains("somebody else writes to the new cluster"), refused.err());
+        assertTrue(refused.err().contains("another client wrote to the new cluster"), refused.err());
     }
 
     @Test
@@ -267,6 +267,6 @@ class MigrateIT {
         source.kv().compact(4);
         CommandLineRun refused = migrate();
         assertEquals(ExitCode.ERROR, refused.exitCode());
-        assertTrue(refused.err().contains("has compacted what came after revision 1"), refused.err());
+        assertTrue(refused.err().contains("has compacted the history after revision 1"), refused.err());
     }
 }

@@ -44,10 +44,10 @@ class OutageCommandsTest {
         cluster.stop(2);
 
         String doctor = run(cluster.endpoints(), "doctor").out();
-        assertSays("nobody leads, so nothing can be written; 1 of 3 members answer", doctor);
-        assertSays("n3 does not answer", doctor);
+        assertSays("there is no leader, so writes fail; 1 of 3 members respond", doctor);
+        assertSays("n3 does not respond", doctor);
         assertSays("an empty one cannot join without a majority", doctor);
-        assertSays("nobody leads", run(cluster.endpoints(), "status").err());
+        assertSays("there is no leader", run(cluster.endpoints(), "status").err());
         assertSays(
                 ", f1, ", run(cluster.endpoints(), "endpoint status --cluster").out());
 
@@ -56,7 +56,7 @@ class OutageCommandsTest {
         assertSays("may be out of date", members.err());
         assertEquals(1, members.exitCode());
         assertSays(
-                "nothing was changed, because no majority",
+                "nothing was changed, because no quorum",
                 run(cluster.endpoints(), "member reset data --command-timeout=200ms")
                         .err());
     }
@@ -71,8 +71,8 @@ class OutageCommandsTest {
         List<String> living = cluster.endpoints().subList(0, 1);
 
         String doctor = run(living, "doctor").out();
-        assertSays("1 of 3 members answer", doctor);
-        assertSays("not reached by n1 at n3:2380 (Connection refused)", doctor);
+        assertSays("1 of 3 members respond", doctor);
+        assertSays("unreachable from n1 at n3:2380 (Connection refused)", doctor);
         assertSays("\nn1 ", run(living, "status").out());
     }
 
@@ -80,7 +80,7 @@ class OutageCommandsTest {
     void shouldNameTheMemberWithOtherData() throws IOException {
         assertFalse(run(withHashes(7, 7, 7).endpoints(), "doctor").out().contains(" data"));
         assertSays(
-                "n3 has other data than n1, n2, which agree\n    stop it, run `cairn member reset",
+                "n3 has different data from n1, n2, which agree\n    stop it, run `cairn member reset",
                 run(withHashes(7, 7, 8).endpoints(), "doctor").out());
     }
 
@@ -99,7 +99,7 @@ class OutageCommandsTest {
         FakeCairn cluster = cluster(new long[] {31, 31, 90}, 7, 7, 7);
         cluster.restAtOneEntry();
         assertSays(
-                "n3 has other data than n1, n2",
+                "n3 has different data from n1, n2",
                 run(cluster.endpoints(), "doctor").out());
     }
 
@@ -128,7 +128,7 @@ class OutageCommandsTest {
         cluster.loseLeader();
         cluster.move();
         String said = run(cluster.endpoints(), "doctor").out();
-        assertSays("3 of 3 members answer\n    addresses have changed", said);
+        assertSays("3 of 3 members respond\n    addresses have changed", said);
         assertSays("n2 runs at http://new-n2:2380, but the cluster calls it at n2:2380", said);
         assertFalse(said.contains("start its peer"), said);
     }

@@ -161,7 +161,7 @@ public final class CairnClient implements AutoCloseable {
 
         private Builder(List<String> endpoints) {
             if (endpoints.isEmpty()) {
-                throw new IllegalArgumentException("need at least one endpoint");
+                throw new IllegalArgumentException("at least one endpoint is required");
             }
             this.endpoints = List.copyOf(endpoints);
         }

@@ -39,7 +39,10 @@ public final class GetOptions {
         return with(template.toBuilder().setLimit(limit));
     }
 
-    /** Reads the store as of {@code revision}; 0 for the current one. Fails with COMPACTED or FUTURE_REVISION outside history. */
+    /**
+     * Reads the store as of {@code revision}; 0 for the current one. Fails with COMPACTED or FUTURE_REVISION outside
+     * history.
+     */
     public GetOptions revision(long revision) {
         return with(template.toBuilder().setRevision(revision));
     }

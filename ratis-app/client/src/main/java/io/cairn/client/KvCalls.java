@@ -19,7 +19,9 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the reads and writes of {@link Kv}: with back-pressure, and writes in a session if the cluster has sessions. */
+/**
+ * Sends the reads and writes of {@link Kv}: with back-pressure, and writes in a session if the cluster has sessions.
+ */
 final class KvCalls {
     private final Calls calls;
     private final boolean exactlyOnce;

@@ -25,7 +25,7 @@ final class Pages implements Iterator<KeyValue> {
 
     static Stream<KeyValue> of(Kv kv, KeyRange range, int pageSize) {
         if (pageSize < 1) {
-            throw new IllegalArgumentException("a page has at least one key, not " + pageSize);
+            throw new IllegalArgumentException("the page size must be at least 1: " + pageSize);
         }
         Pages pages = new Pages(kv, range, GetOptions.DEFAULTS.limit(pageSize));
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(pages, Spliterator.ORDERED), false);

@@ -13,9 +13,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes a range in one request or, if the cluster refuses that as too large, in ascending parts. One step runs at a time. */
+/**
+ * Deletes a range in one request or, if the cluster refuses that as too large, in ascending parts. One step runs at a
+ * time.
+ */
 final class RangeDelete {
-    /** The smallest peer deletes this many keys of up to 150 bytes in one revision. Halved whenever a part is too large. */
+    /**
+     * The smallest peer deletes this many keys of up to 150 bytes in one revision. Halved whenever a part is too large.
+     */
     static final int PART_KEYS = 32_768;
 
     private final BiFunction<KeyRange, GetOptions, CompletableFuture<GetResult>> read;

@@ -59,7 +59,7 @@ public final class TypedKv<V> {
                 return after;
             }
         }
-        throw new CairnException(Kind.OVERLOADED, Applied.NO, "others keep changing " + key, null);
+        throw new CairnException(Kind.OVERLOADED, Applied.NO, "too many concurrent updates of " + key, null);
     }
 
     private V decode(KeyValue found) {

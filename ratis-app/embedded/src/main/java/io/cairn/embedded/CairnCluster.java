@@ -89,7 +89,7 @@ public final class CairnCluster implements AutoCloseable {
     public synchronized CairnPeer peer(String name) {
         CairnPeer peer = running.get(name);
         if (peer == null) {
-            throw new IllegalArgumentException(name + " does not run; these do: " + running.keySet());
+            throw new IllegalArgumentException(name + " is not running; running peers: " + running.keySet());
         }
         return peer;
     }
@@ -105,7 +105,7 @@ public final class CairnCluster implements AutoCloseable {
             }
             Thread.sleep(1);
         }
-        throw new IllegalStateException("nobody leads; these run: " + running());
+        throw new IllegalStateException("no leader was elected; running peers: " + running());
     }
 
     private synchronized List<CairnPeer> peers() {
@@ -121,7 +121,7 @@ public final class CairnCluster implements AutoCloseable {
         return peers().stream()
                 .filter(this::isReachable)
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no peer runs that can be reached"))
+                .orElseThrow(() -> new IllegalStateException("no running peer is reachable"))
                 .submit(command);
     }
 
@@ -178,7 +178,7 @@ public final class CairnCluster implements AutoCloseable {
         long began = System.nanoTime();
         while (!faults.isDiskFull()) {
             if (System.nanoTime() - began > READY_TIMEOUT.toNanos()) {
-                throw new IllegalStateException(name + " does not look at its disk");
+                throw new IllegalStateException(name + " did not notice its full disk");
             }
             Thread.sleep(1);
         }
@@ -200,7 +200,7 @@ public final class CairnCluster implements AutoCloseable {
      */
     public void advanceClock(String name, Duration time) {
         if (time.isNegative()) {
-            throw new IllegalArgumentException("the clock of leases never goes back: " + time);
+            throw new IllegalArgumentException("the time must not be negative: " + time);
         }
         peer(name).faults().advanceClock(time);
     }
@@ -209,7 +209,7 @@ public final class CairnCluster implements AutoCloseable {
     public synchronized void wipe(String name) {
         addresses(name);
         if (running.containsKey(name)) {
-            throw new IllegalStateException(name + " runs: stop it first");
+            throw new IllegalStateException(name + " is running; stop it first");
         }
         delete(directory.resolve(name));
     }
@@ -222,7 +222,7 @@ public final class CairnCluster implements AutoCloseable {
     private Map<String, String> addresses(String name) {
         Map<String, String> own = addresses.get(name);
         if (own == null) {
-            throw new IllegalArgumentException(name + " is none of " + addresses.keySet());
+            throw new IllegalArgumentException(name + " is not one of " + addresses.keySet());
         }
         return own;
     }
@@ -230,7 +230,7 @@ public final class CairnCluster implements AutoCloseable {
     private synchronized CairnPeer begin(String name) {
         Map<String, String> own = addresses(name);
         if (running.containsKey(name)) {
-            throw new IllegalArgumentException(name + " runs");
+            throw new IllegalArgumentException(name + " is already running");
         }
         CairnPeer.Builder peer = CairnPeer.builder(name, directory.resolve(name));
         own.forEach(peer::setting);
@@ -289,7 +289,7 @@ public final class CairnCluster implements AutoCloseable {
         /** Sets the number of peers. Default: 1. With three, one can be stopped. */
         public Builder peers(int count) {
             if (count < 1) {
-                throw new IllegalArgumentException("a cluster has at least one peer, not " + count);
+                throw new IllegalArgumentException("a cluster needs at least one peer: " + count);
             }
             this.peers = count;
             return this;

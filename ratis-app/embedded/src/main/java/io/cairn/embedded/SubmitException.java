@@ -30,13 +30,13 @@ public final class SubmitException extends RuntimeException {
         if (outcome instanceof Outcome.ApplicationResult applied) {
             answer.complete(applied.result());
         } else if (outcome instanceof Outcome.Rejected rejected) {
-            answer.completeExceptionally(new SubmitException("refused: " + rejected.reason(), true, null));
+            answer.completeExceptionally(new SubmitException("rejected: " + rejected.reason(), true, null));
         } else if (outcome instanceof Outcome.Failed failed) {
             String message = "the command changed nothing, because the state machine threw " + failed.cause();
             answer.completeExceptionally(new SubmitException(message, true, failed.cause()));
         } else if (failure instanceof NoStateMachineException refused) {
             answer.completeExceptionally(
-                    new SubmitException(refused.getMessage() + "; the command did not run", true, null));
+                    new SubmitException(refused.getMessage() + "; the command was not applied", true, null));
         } else if (failure instanceof UnavailableException unavailable) {
             answer.completeExceptionally(of(unavailable));
         } else {
@@ -49,7 +49,7 @@ public final class SubmitException extends RuntimeException {
             case TIMED_OUT, OUTCOME_LOST, LEADER_CHANGED -> true;
             default -> false;
         };
-        String rest = unknown ? "; the command may run, or have run" : "; the command did not run";
+        String rest = unknown ? "; it is unknown whether the command was applied" : "; the command was not applied";
         return new SubmitException(unavailable.reason() + rest, !unknown, unavailable);
     }
 }

@@ -40,7 +40,7 @@ public final class CairnLockRegistry implements LockRegistry<Lock> {
     SharedLock used(String name) {
         SharedLock lock = inUse.get(name);
         if (lock == null) {
-            throw new IllegalMonitorStateException("nobody holds the lock " + name);
+            throw new IllegalMonitorStateException("the lock " + name + " is not held");
         }
         return lock;
     }

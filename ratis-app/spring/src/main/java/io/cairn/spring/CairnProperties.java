@@ -50,7 +50,7 @@ record CairnProperties(
             client.trust(tls.trustedCa);
         }
         if ((tls.certificate == null) != (tls.key == null)) {
-            throw new IllegalArgumentException("set both cairn.tls.certificate and cairn.tls.key, or none of them");
+            throw new IllegalArgumentException("set both cairn.tls.certificate and cairn.tls.key, or neither");
         }
         if (tls.certificate != null && tls.key != null) {
             client.certificate(tls.certificate, tls.key);

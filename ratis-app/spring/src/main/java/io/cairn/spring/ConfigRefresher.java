@@ -61,7 +61,7 @@ final class ConfigRefresher implements SmartLifecycle {
                     refreshAndWait(cluster, source);
                 } catch (RuntimeException e) {
                     if (isWanted()) {
-                        LOG.warn("refreshing {} failed; trying again", source.getName(), e);
+                        LOG.warn("refreshing {} failed; retrying", source.getName(), e);
                         Thread.sleep(PAUSE.toMillis());
                     }
                 }

@@ -83,12 +83,12 @@ final class RegistryLock implements Lock {
         registry.letGo(name, 1);
         if (!kept) {
             throw new ConcurrentModificationException(
-                    "the lock " + name + " was lost before it was released; others may have had it meanwhile");
+                    "the lock " + name + " was lost before it was released; another client may have held it since");
         }
     }
 
     @Override
     public Condition newCondition() {
-        throw new UnsupportedOperationException("locks of a cluster have no conditions");
+        throw new UnsupportedOperationException("distributed locks do not support conditions");
     }
 }

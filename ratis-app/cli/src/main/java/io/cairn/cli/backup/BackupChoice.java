@@ -34,11 +34,11 @@ final class BackupChoice {
         if (newest.problem().isPresent()) {
             throw new IOException("the newest backup, " + newest.name() + ", is corrupt ("
                     + newest.problem().get() + ")"
-                    + alternatives(". Name another one; the newest that are not known to be corrupt:"));
+                    + alternatives(". Specify another backup; the newest that are not known to be corrupt:"));
         }
         if (!backups.stream().filter(other -> other.problem().isEmpty()).allMatch(other -> supersedes(newest, other))) {
             throw new IOException(location + " has backups of clusters that are unrelated or ran at the same time"
-                    + alternatives(". Name a backup; the newest of each cluster:"));
+                    + alternatives(". Specify a backup; the newest of each cluster:"));
         }
         return newest;
     }

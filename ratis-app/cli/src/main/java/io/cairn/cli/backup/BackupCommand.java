@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "backup",
-        description = "Copies of the cluster's state in a directory or an S3-compatible store",
+        description = "Manages backups in a directory or an S3-compatible store",
         subcommands = {
             BackupCommand.Save.class,
             BackupListCommand.class,
@@ -38,18 +38,20 @@ public final class BackupCommand extends CommandGroup {
 
     @Command(
             name = "save",
-            description =
-                    "Saves the state of the connected peer as a new backup in TARGET, sharing files with earlier ones there,"
-                            + " after it has opened a scratch copy and compared its hash with the peer's")
+            description = {
+                "Saves the state of the connected peer as a verified backup.",
+                "Shares unchanged files with earlier backups in TARGET. Verifies the backup by opening a scratch"
+                        + " copy and comparing its hash with the peer's."
+            })
     static final class Save extends ClientCommand {
-        @Parameters(paramLabel = "TARGET", description = TARGET + "; a directory is made if need be")
+        @Parameters(paramLabel = "TARGET", description = TARGET + "; a missing directory is created")
         private String target = "";
 
         @Option(
                 names = "--timeout",
                 defaultValue = "1h",
-                paramLabel = "duration",
-                description = "how long the peer may take; default: 1h")
+                paramLabel = "DURATION",
+                description = "timeout for the transfer; default: 1h")
         private Duration timeout = Duration.ZERO;
 
         @Mixin
@@ -83,8 +85,7 @@ public final class BackupCommand extends CommandGroup {
 
     @Command(
             name = "unschedule",
-            description =
-                    "Tells the cluster that nobody runs cairn backup schedule any more, so that nobody is alerted")
+            description = "Records that backups are no longer scheduled, which stops alerts about their age")
     static final class Unschedule extends ClientCommand {
         @Override
         protected int run(CairnClient client) {
@@ -95,15 +96,15 @@ public final class BackupCommand extends CommandGroup {
 
     @Command(
             name = "verify",
-            description =
-                    "Reads all of a backup, opens a scratch copy of it and compares its hash with that of the peer it"
-                            + " was saved from")
+            description = {
+                "Verifies a backup.",
+                "Reads all files, opens a scratch copy and compares its hash with that of the source peer."
+            })
     static final class Verify extends CliCommand {
         @Parameters(
                 paramLabel = "BACKUP",
-                description =
-                        "a backup, a directory of backups or s3://BUCKET/PREFIX (the newest counts), or a snapshot file of"
-                                + " etcdctl snapshot save, of Cairn or of etcd")
+                description = "a backup, a directory of backups or s3://BUCKET/PREFIX (selects the newest), or a file"
+                        + " from etcdctl snapshot save")
         private String source = "";
 
         @Mixin
@@ -129,13 +130,13 @@ public final class BackupCommand extends CommandGroup {
                         .put("verified", StoreProcess.time(proof, "verified")));
             } else {
                 console()
-                        .line(path + " is good: revision " + proof.get("revision") + ", "
+                        .line(path + " is intact: revision " + proof.get("revision") + ", "
                                 + proof.get("files") + " files, "
                                 + ByteSize.format(Long.parseLong(proof.getOrDefault("bytes", "0"))) + ", hash "
                                 + proof.get("hash")
                                 + (compared
                                         ? " as on the peer"
-                                        : " (such a file does not say what it was on the peer)"));
+                                        : " (a snapshot file does not record the peer's hash)"));
             }
             return ExitCode.OK;
         }
@@ -143,15 +144,15 @@ public final class BackupCommand extends CommandGroup {
 
     @Command(
             name = "restore",
-            description =
-                    "Makes data directories of a new cluster: of one member with --name and --data-dir, of all with"
-                            + " --all")
+            description = {
+                "Creates the data directories of a new cluster from a backup.",
+                "For one member, use --name and --data-dir; for all members, --all."
+            })
     static final class Restore extends CliCommand {
         @Parameters(
                 paramLabel = "BACKUP",
-                description =
-                        "a backup, a directory of backups or s3://BUCKET/PREFIX (the newest counts), or a snapshot file of"
-                                + " etcdctl snapshot save, of Cairn or of etcd")
+                description = "a backup, a directory of backups or s3://BUCKET/PREFIX (selects the newest), or a file"
+                        + " from etcdctl snapshot save")
         private String source = "";
 
         @Mixin
@@ -162,8 +163,7 @@ public final class BackupCommand extends CommandGroup {
 
         @Option(
                 names = "--skip-hash-check",
-                description =
-                        "take a file without a SHA-256 at its end: a copy of the member/snap/db of a stopped etcd")
+                description = "accept a file without a trailing SHA-256, such as member/snap/db of a stopped etcd")
         private boolean skipHashCheck;
 
         @Override

@@ -14,22 +14,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(
-        name = "delete",
-        description = "Deletes the named backups, or all of one cluster, and the files that no other backup needs")
+@Command(name = "delete", description = "Deletes backups by name or cluster ID, and files that no other backup needs")
 final class BackupDeleteCommand extends CliCommand {
     private static final int HEX = 16;
 
     @Parameters(index = "0", paramLabel = "TARGET", description = BackupCommand.TARGET)
     private String target = "";
 
-    @Parameters(index = "1..*", paramLabel = "NAME", description = "a name that cairn backup list shows")
+    @Parameters(index = "1..*", paramLabel = "NAME", description = "as shown by cairn backup list")
     private List<String> names = new ArrayList<>();
 
     @Option(
             names = "--cluster-id",
             paramLabel = "ID",
-            description = "all backups of the cluster with this ID, except for renamed ones")
+            description = "delete all backups of this cluster, except renamed ones")
     private @Nullable String cluster;
 
     @Override

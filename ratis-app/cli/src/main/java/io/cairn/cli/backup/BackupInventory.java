@@ -64,7 +64,7 @@ record BackupInventory(String location, long clusterId, List<StoredBackup> all) 
 
     private String otherCluster(String id) {
         return location + " also holds backups of cluster " + id + ": another cluster, or this one before a restore."
-                + " This schedule neither counts nor deletes them. When nobody needs them any more: "
+                + " This schedule neither counts nor deletes them. To delete them: "
                 + deleteCommand("--cluster-id=" + id);
     }
 
@@ -72,7 +72,7 @@ record BackupInventory(String location, long clusterId, List<StoredBackup> all) 
         String line = backup.name() + " is corrupt and does not count as a backup (" + problem + ")";
         return backup.belongsTo(clusterId)
                 ? line
-                : line + ". This schedule never deletes it. If nobody needs it: " + deleteCommand(backup.name());
+                : line + ". This schedule never deletes it. To delete it: " + deleteCommand(backup.name());
     }
 
     private String deleteCommand(String argument) {

@@ -13,7 +13,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "list", description = "Lists the backups in TARGET, oldest first; without reading their contents")
+@Command(name = "list", description = "Lists the backups in TARGET, oldest first, without reading their data")
 final class BackupListCommand extends CliCommand {
     @Parameters(paramLabel = "TARGET", description = BackupCommand.TARGET)
     private String target = "";

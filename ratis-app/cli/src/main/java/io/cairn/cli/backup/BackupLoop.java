@@ -23,7 +23,10 @@ final class BackupLoop {
 
     static final Duration RETRY_MAX = Duration.ofMinutes(10);
 
-    /** The first backoff of a single run. With {@link #ONCE_ATTEMPTS} it waits a minute in all, and so outlasts a restart. */
+    /**
+     * The first backoff of a single run. With {@link #ONCE_ATTEMPTS} it waits a minute in all, and so outlasts a
+     * restart.
+     */
     private static final Duration ONCE_RETRY_MIN = Duration.ofSeconds(2);
 
     static final int ONCE_ATTEMPTS = 6;
@@ -108,7 +111,7 @@ final class BackupLoop {
 
     private void backOff(Exception failure, Duration pause) throws InterruptedException {
         String reason = failure instanceof IOException e ? BackupStaging.reason(e) : failure.getMessage();
-        steps.accept("failed: " + reason + "; trying again in " + GoDuration.format(pause));
+        steps.accept("failed: " + reason + "; retrying in " + GoDuration.format(pause));
         time.sleep(pause);
     }
 
@@ -130,7 +133,7 @@ final class BackupLoop {
         }
         recordLatest(backups.good());
         Duration left = schedule.untilNext(backups.good(), time.now());
-        steps.accept("the next one is due in " + GoDuration.format(left.truncatedTo(ChronoUnit.SECONDS)));
+        steps.accept("the next backup is due in " + GoDuration.format(left.truncatedTo(ChronoUnit.SECONDS)));
         return backups;
     }
 

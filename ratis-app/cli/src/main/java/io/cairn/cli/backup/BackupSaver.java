@@ -49,7 +49,7 @@ final class BackupSaver {
                     + amount(saved.files(), saved.bytes()) + ", of which "
                     + amount(saved.receivedFiles(), saved.receivedBytes()) + " were new"
                     + (added.isRemote() ? "; uploaded " + amount(added.uploadedFiles(), added.uploadedBytes()) : ""));
-            lines.accept("verified: opened, and its hash " + proof.get("hash") + " is that of " + saved.peer()
+            lines.accept("verified: opened, and its hash " + proof.get("hash") + " matches that of " + saved.peer()
                     + (added.isRemote() ? "; all its files were read back from the store" : ""));
         }
 

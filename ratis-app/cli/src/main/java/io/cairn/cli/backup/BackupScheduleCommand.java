@@ -24,9 +24,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schedule",
         description = {
-            "Makes a verified backup whenever one is due, and deletes old ones once a newer one is there. Runs until it is"
-                    + " stopped, and tries again what fails.",
-            "All peers know how old the last good backup is: see cairn doctor, and the metric cairn_backup_age_seconds."
+            "Saves verified backups periodically and deletes old ones.",
+            "Runs until it is stopped, and retries after failures. Deletes a backup only once a newer one exists.",
+            "Every peer reports the age of the last good backup: see cairn doctor and the metric"
+                    + " cairn_backup_age_seconds."
         })
 final class BackupScheduleCommand extends ClientCommand {
     @Parameters(
@@ -37,38 +38,38 @@ final class BackupScheduleCommand extends ClientCommand {
     @Option(
             names = "--every",
             defaultValue = "6h",
-            paramLabel = "duration",
-            description = "how often to make one; default: 6h")
+            paramLabel = "DURATION",
+            description = "backup interval; default: 6h")
     private Duration every = Duration.ZERO;
 
     @Option(
             names = "--keep-hourly",
             defaultValue = "24",
             paramLabel = "N",
-            description = "keep the last backup of each of the last N hours that have any; default: 24")
+            description = "keep the last backup of each of the last N hours that have one; default: 24")
     private int hourly;
 
-    @Option(names = "--keep-daily", defaultValue = "7", paramLabel = "N", description = "the same for days; default: 7")
+    @Option(names = "--keep-daily", defaultValue = "7", paramLabel = "N", description = "likewise for days; default: 7")
     private int daily;
 
     @Option(
             names = "--keep-weekly",
             defaultValue = "4",
             paramLabel = "N",
-            description = "the same for weeks; default: 4")
+            description = "likewise for weeks; default: 4")
     private int weekly;
 
     @Option(
             names = "--once",
             description =
-                    "make one if it is due, and end: for cron, or a CronJob that runs at least as often as --every says")
+                    "save a backup if one is due, then exit; for a cron job that runs at least as often as --every")
     private boolean once;
 
     @Option(
             names = "--timeout",
             defaultValue = "1h",
-            paramLabel = "duration",
-            description = "how long the peer may take to send a backup; default: 1h")
+            paramLabel = "DURATION",
+            description = "timeout for each transfer; default: 1h")
     private Duration timeout = Duration.ZERO;
 
     @Mixin
@@ -131,7 +132,9 @@ final class BackupScheduleCommand extends ClientCommand {
             return client.status().peer(healthyEndpoint()).clusterId();
         }
 
-        /** The first that serves a linearizable read: a partitioned peer would save stale data under a new timestamp. */
+        /**
+         * The first that serves a linearizable read: a partitioned peer would save stale data under a new timestamp.
+         */
         private String healthyEndpoint() {
             List<String> endpoints = client.endpoints();
             for (int i = 0; ; i++) {

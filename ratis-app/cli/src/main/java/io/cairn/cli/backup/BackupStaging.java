@@ -26,8 +26,9 @@ final class BackupStaging {
     @Option(
             names = "--staging",
             paramLabel = "DIR",
-            description = "for s3://: where backups are verified before they are uploaded, and fetched to. Keeps the"
-                    + " last, and needs room for two; default: $XDG_CACHE_HOME/cairn or ~/.cache/cairn")
+            description =
+                    "for s3://: local directory for verifying uploads and for downloads. Keeps the last backup and"
+                            + " needs space for two; default: $XDG_CACHE_HOME/cairn or ~/.cache/cairn")
     private @Nullable Path staging;
 
     private Path directory() {
@@ -96,7 +97,9 @@ final class BackupStaging {
         }
     }
 
-    /** Records that the backup that was downloaded to this path is intact. In a directory, its verification has done so. */
+    /**
+     * Records that the backup that was downloaded to this path is intact. In a directory, its verification has done so.
+     */
     static void recordIntact(String source, Path path) {
         if (S3Address.is(source)) {
             try (BackupStore store = BackupStore.open(source)) {

@@ -141,7 +141,7 @@ final class BucketObjects {
             }
         }
         throw new IOException(url(key) + " was uploaded " + WRITES_MAX + " times and never read back intact;"
-                + " check the store and any proxy before it");
+                + " check the store and any proxy in front of it");
     }
 
     void download(DataFile file, Path target) throws IOException {

@@ -83,7 +83,7 @@ final class BucketSweep {
         for (String text : List.of(BackupText.VERIFIED, BackupText.STATE, BucketObjects.INTENT)) {
             objects.delete(objects.key(name, text));
         }
-        steps.accept("deleted what was left of " + objects.address() + name + ": " + files + " files, "
+        steps.accept("deleted the remains of " + objects.address() + name + ": " + files + " files, "
                 + ByteSize.format(bytes) + ", that no other backup needs");
         return true;
     }

@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** An object store. Backups are made and verified in a local directory, then uploaded: a slow store never holds up a peer. */
+/**
+ * An object store. Backups are made and verified in a local directory, then uploaded: a slow store never holds up a
+ * peer.
+ */
 final class BucketTarget implements BackupTarget {
     private final BucketBackups store;
     private final StagingDirectory staging;

@@ -168,9 +168,9 @@ final class DirectoryBackups implements BackupStore {
     public boolean delete(StoredBackup backup, Consumer<String> steps) throws IOException {
         Path directory = root.resolve(backup.name());
         Optional<String> obstacle = Files.isSymbolicLink(directory)
-                ? Optional.of("it is a symbolic link, which Cairn did not make")
+                ? Optional.of("it is a symbolic link, which Cairn did not create")
                 : foreignFile(backup)
-                        .map(file -> "it holds " + file + ", which Cairn did not put there; move that away");
+                        .map(file -> "it holds " + file + ", which Cairn did not create; move it elsewhere");
         if (obstacle.isPresent()) {
             steps.accept("did not delete " + directory + ": " + obstacle.get());
             return false;

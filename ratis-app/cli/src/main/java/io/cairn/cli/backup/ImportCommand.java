@@ -14,22 +14,20 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "import",
-        description = "Makes a new cluster from the data of another system",
+        description = "Creates a new cluster from the data of another system",
         subcommands = ImportCommand.Etcd.class)
 public final class ImportCommand extends CommandGroup {
-    @Command(
-            name = "etcd",
-            description = "Makes data directories with the keys, leases and users of an etcd 3.4 to 3.7")
+    @Command(name = "etcd", description = "Creates data directories with the keys, leases and users of etcd 3.4 to 3.7")
     static final class Etcd extends CliCommand {
         @Parameters(
                 paramLabel = "SOURCE",
-                description =
-                        "a file of etcdctl snapshot save, also as zip or gzip, or the data directory of a stopped member")
+                description = "a file from etcdctl snapshot save (plain, zip or gzip), or the data directory of a"
+                        + " stopped member")
         private Path source = Path.of("");
 
         @Option(
                 names = "--skip-hash-check",
-                description = "take a copy of member/snap/db, which has no SHA-256 and may lack the last writes")
+                description = "accept a copy of member/snap/db, which has no SHA-256 and may lack the last writes")
         private boolean skipHashCheck;
 
         @Mixin

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** Options for creating the data directories of a new cluster, of one member or of all. */
 final class NewClusterOptions {
-    @Option(names = "--all", paramLabel = "DATA-ROOT", description = "make DATA-ROOT/NAME for every member")
+    @Option(names = "--all", paramLabel = "DATA-ROOT", description = "create DATA-ROOT/NAME for every member")
     private @Nullable Path all;
 
     @Option(
@@ -23,34 +23,34 @@ final class NewClusterOptions {
             description = "an empty or missing directory; may be a mount point")
     private @Nullable Path dataDir;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "the member it is for")
+    @Option(names = "--name", paramLabel = "NAME", description = "name of the member that --data-dir is for")
     private @Nullable String name;
 
     @Option(
             names = "--initial-cluster",
             required = true,
             paramLabel = "n1=http://…",
-            description = "all members of the new cluster with their peer URLs")
+            description = "names and peer URLs of all members of the new cluster (required)")
     private String cluster = "";
 
     @Option(
             names = "--initial-advertise-peer-urls",
-            paramLabel = "url",
-            description = "must be the member's in --initial-cluster; default: that one")
+            paramLabel = "URL",
+            description = "must match the member's URL in --initial-cluster, which is the default")
     private @Nullable String advertise;
 
     @Option(
             names = "--initial-cluster-token",
             defaultValue = "cairn",
-            paramLabel = "token",
-            description = "start the peers with the same; default: cairn")
+            paramLabel = "TOKEN",
+            description = "cluster token; start the peers with the same value; default: cairn")
     private String token = "";
 
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            description = "raise the revision by exactly N, although revisions may then be used twice; default: to a"
-                    + " revision that no earlier cluster has reached")
+            description = "raise the revision by exactly N, which may reuse revisions; default: above every revision of"
+                    + " earlier clusters")
     private @Nullable Long bump;
 
     @Option(
@@ -58,13 +58,13 @@ final class NewClusterOptions {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "whether watches of earlier revisions are told that these are compacted; default: true")
+            description = "mark earlier revisions as compacted, so that watchers resynchronize; default: true")
     private boolean compact;
 
     /** Validates the options and translates them for {@code StoreProcess}. */
     List<String> args() {
         if (bump != null && bump < 0) {
-            throw badArguments("--bump-revision: revisions never go down");
+            throw badArguments("--bump-revision: must not be negative");
         }
         Map<String, String> peers = peers();
         List<String> args = new ArrayList<>(List.of("--token=" + token, "--compact=" + compact));
@@ -81,7 +81,7 @@ final class NewClusterOptions {
         Path root = all;
         if (root != null) {
             if (dataDir != null || name != null) {
-                throw badArguments("--all makes every directory: leave out --name and --data-dir");
+                throw badArguments("--all cannot be combined with --name or --data-dir");
             }
             peers.keySet().forEach(member -> directories.put(member, root.resolve(member)));
             return directories;
@@ -94,7 +94,7 @@ final class NewClusterOptions {
             throw badArguments("--initial-cluster has no member named " + name);
         }
         if (advertise != null && !hostPort(advertise).equals(address)) {
-            throw badArguments("--initial-advertise-peer-urls is not what --initial-cluster has for " + name);
+            throw badArguments("--initial-advertise-peer-urls does not match the URL in --initial-cluster for " + name);
         }
         directories.put(name, dataDir);
         return directories;
@@ -110,7 +110,7 @@ final class NewClusterOptions {
             String address = hostPort(pair.substring(equals + 1).strip());
             if (peers.containsValue(address)
                     || peers.put(pair.substring(0, equals).strip(), address) != null) {
-                throw badArguments("--initial-cluster: '" + pair + "' is there twice");
+                throw badArguments("--initial-cluster: '" + pair + "' repeats a name or an address");
             }
         }
         return peers;

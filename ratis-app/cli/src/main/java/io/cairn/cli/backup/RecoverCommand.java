@@ -20,14 +20,15 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "recover",
-        description = "A new cluster out of the data directories that are left when the majority is lost for good",
+        description = "Rebuilds a cluster from surviving data directories after permanent quorum loss",
         subcommands = {RecoverCommand.Inspect.class, RecoverCommand.Commit.class})
 public final class RecoverCommand extends CommandGroup {
     @Command(
             name = "inspect",
-            description =
-                    "Reads all of the data directories of stopped peers, changes nothing, and says which is the most"
-                            + " advanced and what a recovery from it would lose")
+            description = {
+                "Checks the data directories of stopped peers, without changing them.",
+                "Reports which is the most advanced, and what a recovery from it would lose."
+            })
     static final class Inspect extends CliCommand {
         private static final List<String> IDS = List.of("member_id", "cluster_id");
         private static final List<String> NUMBERS = List.of(
@@ -41,7 +42,10 @@ public final class RecoverCommand extends CommandGroup {
                 "unsettled",
                 "lacks");
 
-        @Parameters(arity = "1..*", paramLabel = "DIR", description = "data directories of peers of one cluster")
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "DIR",
+                description = "data directories of stopped peers of one cluster")
         private List<Path> directories = List.of();
 
         @Override
@@ -114,9 +118,9 @@ public final class RecoverCommand extends CommandGroup {
                             + summary.get("settled_index") + " are known to be committed.");
             if (Boolean.parseBoolean(summary.get("majority"))) {
                 console()
-                        .line(
-                                "these are a majority of the " + summary.get("voters")
-                                        + " voters: start their peers at their former addresses, and nothing needs to be recovered");
+                        .line("these are a majority of the " + summary.get("voters")
+                                + " voters: start their peers at their former addresses, and nothing needs"
+                                + " to be recovered");
             } else {
                 console().line("next: cairn recover commit DIR... --all DATA-ROOT --initial-cluster n1=URL,...");
             }
@@ -161,14 +165,16 @@ public final class RecoverCommand extends CommandGroup {
 
     @Command(
             name = "commit",
-            description =
-                    "Makes data directories of a new cluster from the most advanced of the directories that are left,"
-                            + " with all of its log; these stay as they are, and peers on them cannot join the new cluster")
+            description = {
+                "Creates a new cluster from the most advanced surviving directory.",
+                "Keeps its entire log. The old directories are not modified, and peers that run on them cannot"
+                        + " join the new cluster."
+            })
     static final class Commit extends CliCommand {
         @Parameters(
                 arity = "1..*",
                 paramLabel = "DIR",
-                description = "data directories of peers of one cluster, stopped")
+                description = "data directories of stopped peers of one cluster")
         private List<Path> directories = List.of();
 
         @Mixin
@@ -177,22 +183,22 @@ public final class RecoverCommand extends CommandGroup {
         @Option(
                 names = "--from",
                 paramLabel = "DIR",
-                description = "go on from this one although another is more advanced")
+                description = "recover from this directory even if another is more advanced")
         private @Nullable Path from;
 
         @Option(
                 names = "--lose-entries",
                 paramLabel = "N",
-                description = "how many entries --from costs, as the refusal without it says")
+                description = "confirm the number of entries that --from discards, as reported without this option")
         private long loseEntries;
 
-        @Option(names = "--plan", description = "say what would be done and what would be lost; make nothing")
+        @Option(names = "--plan", description = "dry run: print what would be done and what would be lost")
         private boolean plan;
 
         @Override
         protected int run() {
             if (loseEntries != 0 && from == null) {
-                throw badArguments("--lose-entries goes with --from");
+                throw badArguments("--lose-entries requires --from");
             }
             List<String> args = new ArrayList<>(List.of("commit", "--plan=" + plan));
             directories.forEach(directory -> args.add("--dir=" + directory));
@@ -214,22 +220,22 @@ public final class RecoverCommand extends CommandGroup {
 
         private void show(Map<String, String> chosen, List<Map<String, String>> members) {
             console()
-                    .line((plan ? "would go on from " : "went on from ") + chosen.get("from") + ": entries up to "
+                    .line((plan ? "would recover from " : "recovered from ") + chosen.get("from") + ": entries up to "
                             + chosen.get("last_index") + " of term " + chosen.get("last_term") + ", of which "
                             + chosen.get("unsettled") + " may or may not have been acknowledged");
             console().line((plan ? "would be lost: " : "lost: ") + chosen.get("lost"));
             if (Boolean.parseBoolean(chosen.get("majority"))) {
                 console()
-                        .line(
-                                "these directories are a majority of the old voters: starting their peers at their former addresses would be enough,"
-                                        + " and must not be done beside the new cluster");
+                        .line("these directories are a majority of the old voters: starting their peers at their"
+                                + " former addresses would be enough,"
+                                + " and must not be done while the new cluster runs");
             }
             if (plan) {
-                console().line("nothing was made: this is the plan");
+                console().line("dry run: nothing was created");
                 return;
             }
             printColumns(NewClusterOptions.table(members));
-            console().line("start a peer on each; keep the old directories until you have looked at the data");
+            console().line("start a peer on each; keep the old directories until you have checked the data");
         }
 
         private Json json(Map<String, String> chosen, List<Map<String, String>> members) {

@@ -280,7 +280,7 @@ final class S3Bucket implements Bucket {
                 || root instanceof CertPathValidatorException
                 || root instanceof SignatureException) {
             String advice = CaBundle.configured()
-                    .map(bundle -> "no authority in " + bundle + " vouches for it")
+                    .map(bundle -> "no CA in " + bundle + " issued it")
                     .orElse("if a private CA issued it, set " + CaBundle.VARIABLE + " to the PEM file of that CA");
             return new IOException("the certificate of " + endpoint() + " is not trusted: " + advice, failure);
         }
@@ -314,8 +314,8 @@ final class S3Bucket implements Bucket {
         String message = e.awsErrorDetails() == null
                 ? ""
                 : Objects.toString(e.awsErrorDetails().errorMessage(), "");
-        String line =
-                (address + " refuses: HTTP " + e.statusCode() + " " + code(e) + " " + message).replaceAll("[. ]+$", "");
+        String line = (address + " rejected the request: HTTP " + e.statusCode() + " " + code(e) + " " + message)
+                .replaceAll("[. ]+$", "");
         return line
                 + switch (code(e)) {
                     case "RequestTimeTooSkewed" -> "; check the clocks of this machine and of the store";

@@ -65,13 +65,13 @@ final class StagingDirectory implements AutoCloseable {
             channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (FileSystemException e) {
             throw new IOException(
-                    "cannot stage backups in " + BackupStaging.reason(e) + "; name another directory with --staging",
+                    "cannot stage backups in " + BackupStaging.reason(e) + "; choose another directory with --staging",
                     e);
         }
         if (!isFree(channel)) {
             channel.close();
             throw new IOException("another cairn backup command uses " + path
-                    + ", perhaps a schedule; name another directory with --staging");
+                    + ", perhaps a schedule; choose another directory with --staging");
         }
         return new StagingDirectory(path, channel);
     }

@@ -124,7 +124,7 @@ final class Bench {
     /** An endpoint's explicit scheme overrides the run's TLS options. */
     private boolean isSecure(String endpoint) {
         if (endpoint.startsWith("https://") && plan.tls() == null) {
-            throw badArguments("endpoint " + endpoint + ": say whom to trust with --cacert");
+            throw badArguments("endpoint " + endpoint + ": https requires --cacert");
         }
         return plan.tls() != null && !endpoint.startsWith("http://");
     }

@@ -13,76 +13,76 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "bench",
         description = {
-            "Measures requests of closed-loop clients over the plain etcd API; works against etcd too.",
+            "Benchmarks Cairn or etcd with closed-loop clients over the etcd API.",
             "mixed is four gets for each put; range reads 1000 keys; list puts a key, then reads all in pages of 500.",
             "watch counts a put once 100 watchers have received it; renew renews leases; login logs in as --user.",
-            "fill writes every key of --key-space once, 128 in a transaction, and says how long that took.",
+            "fill writes every key of --key-space once, 128 in a transaction, and reports the elapsed time.",
             "Writes keys under --key-prefix and leaves them there."
         })
 public final class BenchCommand extends CliCommand {
     @Parameters(
             index = "0",
             paramLabel = "put|get|txn|mixed|range|list|watch|renew|login|fill",
-            description = "what to measure")
+            description = "the workload")
     private BenchPlan.Kind kind = BenchPlan.Kind.put;
 
-    @Option(names = "--clients", defaultValue = "1", paramLabel = "n", description = "requests in flight; default: 1")
+    @Option(names = "--clients", defaultValue = "1", paramLabel = "N", description = "requests in flight; default: 1")
     private int clients;
 
     @Option(
             names = "--conns",
             defaultValue = "0",
-            paramLabel = "n",
+            paramLabel = "N",
             description = "connections, spread over the endpoints; default: as many as clients, at most 16")
     private int conns;
 
     @Option(
             names = "--duration",
             defaultValue = "10s",
-            paramLabel = "duration",
-            description = "how long to measure; default: 10s")
+            paramLabel = "DURATION",
+            description = "length of the measurement; default: 10s")
     private Duration duration = Duration.ZERO;
 
     @Option(
             names = "--warmup",
             defaultValue = "2s",
-            paramLabel = "duration",
-            description = "how long to run before; default: 2s")
+            paramLabel = "DURATION",
+            description = "warm-up before the measurement; default: 2s")
     private Duration warmup = Duration.ZERO;
 
     @Option(
             names = "--val-size",
             defaultValue = "256",
-            paramLabel = "bytes",
+            paramLabel = "BYTES",
             description = "size of values; default: 256")
     private int valueSize;
 
     @Option(
             names = "--key-space",
             defaultValue = "10000",
-            paramLabel = "n",
-            description = "how many keys, chosen at random; default: 10000")
+            paramLabel = "N",
+            description = "number of keys, accessed at random; default: 10000")
     private int keySpace;
 
     @Option(
             names = "--key-prefix",
             defaultValue = "bench/",
-            paramLabel = "text",
-            description = "what keys begin with; default: bench/")
+            paramLabel = "TEXT",
+            description = "prefix of all keys; default: bench/")
     private String keyPrefix = "";
 
     @Option(
             names = "--rate",
             defaultValue = "0",
-            paramLabel = "n",
-            description = "requests per second in all; 0 for as many as possible")
+            paramLabel = "N",
+            description = "total requests per second; 0 for no limit")
     private int rate;
 
     @Option(
             names = "--consistency",
             defaultValue = "l",
             paramLabel = "l|s",
-            description = "of gets: linearizable or serializable; default: l")
+            description = "consistency of reads: linearizable or serializable; default: l")
     private String consistency = "l";
 
     @Override

@@ -113,7 +113,7 @@ final class BenchFill {
         if (tries >= TRIES_MAX) {
             String why = String.valueOf(status.getDescription());
             String line = why.lines().findFirst().orElse("");
-            done.completeExceptionally(new CliException(ExitCode.ERROR, "cannot make the keys: " + line));
+            done.completeExceptionally(new CliException(ExitCode.ERROR, "cannot write the keys: " + line));
             return;
         }
         CompletableFuture.delayedExecutor(TRY_AGAIN_MILLIS, TimeUnit.MILLISECONDS)

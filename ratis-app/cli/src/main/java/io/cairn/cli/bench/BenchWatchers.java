@@ -49,7 +49,10 @@ final class BenchWatchers {
         return created;
     }
 
-    /** Called once by the writer of a revision. Completes when every watch has received it; never if one of them has ended. */
+    /**
+     * Called once by the writer of a revision. Completes when every watch has received it; never if one of them has
+     * ended.
+     */
     CompletableFuture<Void> arrive(long revision) {
         Delivery delivery = deliveries.computeIfAbsent(revision, first -> new Delivery());
         if (delivery.missing().decrementAndGet() == 0) {

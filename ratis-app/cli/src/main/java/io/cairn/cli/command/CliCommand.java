@@ -12,6 +12,9 @@ import picocli.CommandLine.Spec;
 
 /** A command with the global options. Extend {@link ClientCommand} instead if it talks to a cluster. */
 public abstract class CliCommand implements Callable<Integer> {
+    /** Begins the synopsis of a command that counts its own arguments, in order to fail with etcdctl's messages. */
+    public static final String SYNOPSIS = "${COMMAND-FULL-NAME} [OPTIONS] ";
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before it calls anything
     private CommandSpec spec;

@@ -31,7 +31,7 @@ public record ClusterAccess(
         boolean insecureSkipVerify) {
     public ClusterAccess {
         if (certificate.isEmpty() != key.isEmpty()) {
-            throw badArguments("--cert and --key belong together");
+            throw badArguments("--cert and --key must be given together");
         }
     }
 

@@ -28,7 +28,7 @@ public final class GlobalOptions {
             names = "--endpoints",
             scope = ScopeType.INHERIT,
             split = ",",
-            paramLabel = "host:port",
+            paramLabel = "HOST:PORT",
             description = "client endpoints; default: $CAIRN_ENDPOINTS, otherwise " + DEFAULT_ENDPOINT)
     private List<String> endpoints = new ArrayList<>();
 
@@ -36,8 +36,8 @@ public final class GlobalOptions {
             names = {"-w", "--write-out"},
             scope = ScopeType.INHERIT,
             defaultValue = "simple",
-            paramLabel = "format",
-            description = "simple, table or json; default: simple")
+            paramLabel = "FORMAT",
+            description = "output format: simple, table or json; default: simple")
     private String writeOut = "simple";
 
     @Option(names = "--hex", scope = ScopeType.INHERIT, description = "print keys and values as hexadecimal")
@@ -46,57 +46,56 @@ public final class GlobalOptions {
     @Option(
             names = "--command-timeout",
             scope = ScopeType.INHERIT,
-            paramLabel = "duration",
-            description = "how long a request may take; default: 5s, but 30s for saving backups")
+            paramLabel = "DURATION",
+            description = "timeout of a request; default: 5s (30s when saving backups)")
     private @Nullable Duration commandTimeout;
 
     @Option(
             names = "--dial-timeout",
             scope = ScopeType.INHERIT,
-            paramLabel = "duration",
-            description =
-                    "how long to look for an endpoint that can be reached; default: 2s, but 10s for saving backups")
+            paramLabel = "DURATION",
+            description = "timeout for connecting to an endpoint; default: 2s (10s when saving backups)")
     private @Nullable Duration dialTimeout;
 
     @Option(
             names = "--user",
             scope = ScopeType.INHERIT,
-            paramLabel = "name[:password]",
-            description = "user to log in as; default: $CAIRN_USER")
+            paramLabel = "NAME[:PASSWORD]",
+            description = "user to authenticate as; default: $CAIRN_USER")
     private @Nullable String user;
 
     @Option(
             names = "--password",
             scope = ScopeType.INHERIT,
-            paramLabel = "password",
-            description = "password of --user, which is then only the name. If no password is given, cairn asks for it")
+            paramLabel = "PASSWORD",
+            description = "password for --user, which is then not split at a colon; default: prompt")
     private @Nullable String password;
 
     @Option(
             names = "--cacert",
             scope = ScopeType.INHERIT,
-            paramLabel = "file",
-            description = "speak TLS with servers whom these authorities (PEM) vouch for; default: $CAIRN_CACERT")
+            paramLabel = "FILE",
+            description = "CA bundle (PEM) for verifying servers; enables TLS; default: $CAIRN_CACERT")
     private @Nullable String authorities;
 
     @Option(
             names = "--cert",
             scope = ScopeType.INHERIT,
-            paramLabel = "file",
-            description = "certificate (PEM) to show to servers; default: $CAIRN_CERT")
+            paramLabel = "FILE",
+            description = "client certificate (PEM); default: $CAIRN_CERT")
     private @Nullable String certificate;
 
     @Option(
             names = "--key",
             scope = ScopeType.INHERIT,
-            paramLabel = "file",
+            paramLabel = "FILE",
             description = "private key (PEM) of --cert; default: $CAIRN_KEY")
     private @Nullable String key;
 
     @Option(
             names = "--insecure-skip-tls-verify",
             scope = ScopeType.INHERIT,
-            description = "speak TLS with whoever answers; for experiments only")
+            description = "use TLS without verifying the server; for testing only")
     private boolean insecureSkipVerify;
 
     public List<String> endpoints() {

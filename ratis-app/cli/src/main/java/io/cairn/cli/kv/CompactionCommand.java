@@ -14,10 +14,14 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "compaction", aliases = "compact", description = "Compacts the event history")
 public final class CompactionCommand extends ClientCommand {
-    @Parameters(paramLabel = "revision", arity = "0..*", description = "the oldest revision to keep")
+    @Parameters(
+            paramLabel = "REVISION",
+            hideParamSyntax = true,
+            arity = "0..*",
+            description = "the oldest revision to keep")
     private List<String> args = new ArrayList<>();
 
-    @Option(names = "--physical", description = "wait until the space is freed")
+    @Option(names = "--physical", description = "wait until disk space is freed")
     private boolean physical;
 
     @Override

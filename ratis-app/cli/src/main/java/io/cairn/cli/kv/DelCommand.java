@@ -17,18 +17,19 @@ import picocli.CommandLine.Parameters;
 @Command(name = "del", description = "Removes the specified key or range of keys [key, range_end)")
 public final class DelCommand extends ClientCommand implements TxnCommand.Operation {
     @Parameters(
-            paramLabel = "key [range_end]",
+            paramLabel = "KEY [RANGE_END]",
+            hideParamSyntax = true,
             arity = "0..*",
-            description = "one key, or the first and the one after the last")
+            description = "a key, or the range [KEY, RANGE_END)")
     private List<String> args = new ArrayList<>();
 
-    @Option(names = "--prefix", description = "delete keys with that prefix")
+    @Option(names = "--prefix", description = "delete keys with this prefix")
     private boolean prefix;
 
-    @Option(names = "--from-key", description = "delete keys from that one on")
+    @Option(names = "--from-key", description = "delete keys greater than or equal to KEY")
     private boolean fromKey;
 
-    @Option(names = "--prev-kv", description = "print what was deleted")
+    @Option(names = "--prev-kv", description = "print the deleted key-value pairs")
     private boolean prevKv;
 
     @Override

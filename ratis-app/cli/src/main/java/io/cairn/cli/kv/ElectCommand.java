@@ -1,5 +1,6 @@
 package io.cairn.cli.kv;
 
+import static io.cairn.cli.command.CliCommand.SYNOPSIS;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.text.CliException;
@@ -16,9 +17,10 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "elect",
+        customSynopsis = SYNOPSIS + "NAME [PROPOSAL]",
         description = {
             "Observes and participates in leader election",
-            "With a proposal: waits until it leads, and leads until it is interrupted"
+            "With a proposal, campaigns and then stays leader until interrupted"
         })
 public final class ElectCommand extends SessionCommand {
     /** How long a dead leader keeps its place, as in etcd's clients. */
@@ -28,7 +30,7 @@ public final class ElectCommand extends SessionCommand {
 
     @Option(
             names = {"-l", "--listen"},
-            description = "print who leads, now and whenever that changes")
+            description = "print the current leader and every change")
     private boolean listen;
 
     @Override

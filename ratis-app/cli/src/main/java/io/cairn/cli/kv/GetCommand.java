@@ -25,9 +25,10 @@ import picocli.CommandLine.Parameters;
 @Command(name = "get", description = "Gets the key or a range of keys")
 public final class GetCommand extends ClientCommand implements TxnCommand.Operation {
     @Parameters(
-            paramLabel = "key [range_end]",
+            paramLabel = "KEY [RANGE_END]",
+            hideParamSyntax = true,
             arity = "0..*",
-            description = "one key, or the first and the one after the last")
+            description = "a key, or the range [KEY, RANGE_END)")
     private List<String> args = new ArrayList<>();
 
     @Option(
@@ -38,33 +39,32 @@ public final class GetCommand extends ClientCommand implements TxnCommand.Operat
 
     @Option(
             names = "--max-staleness",
-            paramLabel = "duration",
-            description =
-                    "with --consistency=s: only from a peer that was up to date so shortly ago; default: whenever")
+            paramLabel = "DURATION",
+            description = "with --consistency=s: read only from a peer that is at most this stale; default: no bound")
     private @Nullable Duration maxStaleness;
 
-    @Option(names = "--order", paramLabel = "order", description = "ASCEND or DESCEND; default: ASCEND")
+    @Option(names = "--order", paramLabel = "ORDER", description = "ASCEND or DESCEND; default: ASCEND")
     private String order = "";
 
-    @Option(names = "--sort-by", paramLabel = "target", description = "CREATE, KEY, MODIFY, VALUE or VERSION")
+    @Option(names = "--sort-by", paramLabel = "TARGET", description = "CREATE, KEY, MODIFY, VALUE or VERSION")
     private String sortBy = "";
 
-    @Option(names = "--limit", paramLabel = "n", description = "at most this many keys; 0 for all")
+    @Option(names = "--limit", paramLabel = "N", description = "maximum number of keys; 0 for no limit")
     private long limit;
 
-    @Option(names = "--prefix", description = "get keys with that prefix")
+    @Option(names = "--prefix", description = "get keys with this prefix")
     private boolean prefix;
 
-    @Option(names = "--from-key", description = "get keys from that one on")
+    @Option(names = "--from-key", description = "get keys greater than or equal to KEY")
     private boolean fromKey;
 
-    @Option(names = "--rev", paramLabel = "revision", description = "as the store was then; 0 for now")
+    @Option(names = "--rev", paramLabel = "REVISION", description = "read at this revision; 0 for the current one")
     private long revision;
 
-    @Option(names = "--keys-only", description = "without values")
+    @Option(names = "--keys-only", description = "get only the keys")
     private boolean keysOnly;
 
-    @Option(names = "--count-only", description = "only how many keys there are")
+    @Option(names = "--count-only", description = "get only the number of keys")
     private boolean countOnly;
 
     @Option(names = "--print-value-only", description = "print only values")
@@ -73,7 +73,7 @@ public final class GetCommand extends ClientCommand implements TxnCommand.Operat
     @Override
     public Op op() {
         if (maxStaleness != null) {
-            throw new CliException(ExitCode.INVALID_INPUT, "--max-staleness is not for transactions");
+            throw new CliException(ExitCode.INVALID_INPUT, "--max-staleness is not supported in transactions");
         }
         return Op.get(range(), options());
     }
@@ -111,7 +111,7 @@ public final class GetCommand extends ClientCommand implements TxnCommand.Operat
         options = countOnly ? options.countOnly() : options;
         Duration bound = maxStaleness;
         if (bound != null && (bound.isNegative() || !consistency.equals("s"))) {
-            throw badArguments("--max-staleness is for --consistency=s, and not negative");
+            throw badArguments("--max-staleness requires --consistency=s and must not be negative");
         }
         return switch (consistency) {
             case "l" -> options;

@@ -43,7 +43,11 @@ public final class LeaseCommand extends CommandGroup {
 
     /** A command about a given lease. */
     abstract static class OneLease extends ClientCommand {
-        @Parameters(paramLabel = "leaseID", arity = "0..*", description = "hexadecimal")
+        @Parameters(
+                paramLabel = "LEASE-ID",
+                hideParamSyntax = true,
+                arity = "0..*",
+                description = "lease ID in hexadecimal")
         private List<String> args = new ArrayList<>();
 
         private final String whenMissing;
@@ -83,7 +87,7 @@ public final class LeaseCommand extends CommandGroup {
 
     @Command(name = "grant", description = "Creates leases")
     static final class Grant extends ClientCommand {
-        @Parameters(paramLabel = "ttl", arity = "0..*", description = "seconds that it lives without being renewed")
+        @Parameters(paramLabel = "TTL", hideParamSyntax = true, arity = "0..*", description = "time to live in seconds")
         private List<String> args = new ArrayList<>();
 
         @Override
@@ -215,7 +219,7 @@ public final class LeaseCommand extends CommandGroup {
         /** Between retries while the cluster is unavailable. */
         private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-        @Option(names = "--once", description = "renew once and end")
+        @Option(names = "--once", description = "renew once and exit")
         private boolean once;
 
         KeepAlive() {

@@ -1,5 +1,6 @@
 package io.cairn.cli.kv;
 
+import static io.cairn.cli.command.CliCommand.SYNOPSIS;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.text.CliException;
@@ -24,16 +25,17 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "lock",
+        customSynopsis = SYNOPSIS + "NAME [COMMAND [ARG...]]",
         description = {
-            "Acquires a named lock, and holds it until it is interrupted",
-            "With a command: runs that while it has the lock, and ends as that ends"
+            "Acquires a named lock, and holds it until interrupted",
+            "With a command, runs it while holding the lock and exits with its exit code"
         })
 public final class LockCommand extends SessionCommand {
     @Option(
             names = "--ttl",
             defaultValue = "10",
-            paramLabel = "seconds",
-            description = "how long a lock outlives its holder; default: 10")
+            paramLabel = "SECONDS",
+            description = "TTL of the lock's lease; default: 10")
     private long ttl;
 
     private final ChildProcess command = new ChildProcess();

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         name = "put",
         description = {
             "Puts the given key into the store.",
-            "Reads the value from standard input when it is not given. Before a value that begins with '-' write --."
+            "Reads the value from standard input when it is not given. Put -- before a value that begins with '-'."
         })
 public final class PutCommand extends ClientCommand implements TxnCommand.Operation {
     private static final String USE = "put command needs 1 argument and input from stdin or 2 arguments";
@@ -35,19 +35,26 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
     private static final int HEX = 16;
     private static final Path STANDARD_INPUT = Path.of("/proc/self/fd/0");
 
-    @Parameters(paramLabel = "key [value]", arity = "0..*", description = "what to put")
+    @Parameters(
+            paramLabel = "KEY [VALUE]",
+            hideParamSyntax = true,
+            arity = "0..*",
+            description = "the key and its value")
     private List<String> args = new ArrayList<>();
 
-    @Option(names = "--lease", paramLabel = "hex", description = "id of the lease to attach the key to; default: 0")
+    @Option(
+            names = "--lease",
+            paramLabel = "LEASE-ID",
+            description = "hexadecimal ID of the lease to attach the key to; default: none")
     private String lease = "0";
 
-    @Option(names = "--prev-kv", description = "print what the key was before")
+    @Option(names = "--prev-kv", description = "print the previous key-value pair")
     private boolean prevKv;
 
-    @Option(names = "--ignore-value", description = "keep the value")
+    @Option(names = "--ignore-value", description = "keep the key's current value")
     private boolean ignoreValue;
 
-    @Option(names = "--ignore-lease", description = "keep the lease")
+    @Option(names = "--ignore-lease", description = "keep the key's current lease")
     private boolean ignoreLease;
 
     private @Nullable Bytes fromInput;

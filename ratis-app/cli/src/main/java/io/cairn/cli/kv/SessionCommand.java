@@ -22,7 +22,7 @@ abstract class SessionCommand extends ClientCommand {
     /** A responsive cluster releases the lock sooner. Otherwise the lock expires with its lease. */
     private static final Duration RELEASED_TIMEOUT = Duration.ofSeconds(10);
 
-    @Parameters(paramLabel = "name", arity = "0..*", description = "of the lock or the election, and what follows it")
+    @Parameters(arity = "0..*", hidden = true)
     private List<String> args = new ArrayList<>();
 
     private volatile boolean acquired;
@@ -35,7 +35,9 @@ abstract class SessionCommand extends ClientCommand {
         return args.get(0);
     }
 
-    /** Waits for the lock, then does {@code work}. Releases the lock afterwards, also when the process is terminated. */
+    /**
+     * Waits for the lock, then does {@code work}. Releases the lock afterwards, also when the process is terminated.
+     */
     final int whileHolding(Acquisition acquisition, Work work) {
         Thread holder = Thread.currentThread();
         CountDownLatch released = new CountDownLatch(1);

@@ -25,8 +25,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "txn",
         description = {
-            "Runs one transaction, read from standard input: conditions, operations if they hold,",
-            "operations if they do not. One a line, each of the three ended by an empty line:",
+            "Runs one transaction, read from standard input.",
+            "The input has three sections, each ended by an empty line: conditions, success operations and failure"
+                    + " operations, one per line:",
             "  mod(\"key\") > \"3\"    (also ver, create, val, lease; =, !=, <)",
             "  put key value        (also get, del; their flags work)"
         })

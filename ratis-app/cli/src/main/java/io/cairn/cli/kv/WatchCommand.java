@@ -26,16 +26,20 @@ import picocli.CommandLine.Parameters;
 public final class WatchCommand extends ClientCommand {
     private static final int KEY_AND_END = 2;
 
-    @Parameters(paramLabel = "key [range_end]", arity = "0..*", description = "one key, or an interval")
+    @Parameters(
+            paramLabel = "KEY [RANGE_END]",
+            hideParamSyntax = true,
+            arity = "0..*",
+            description = "a key, or the range [KEY, RANGE_END)")
     private List<String> args = new ArrayList<>();
 
     @Option(names = "--prefix", description = "watch on a prefix")
     private boolean prefix;
 
-    @Option(names = "--prev-kv", description = "print what keys were before")
+    @Option(names = "--prev-kv", description = "print the previous key-value pair of each event")
     private boolean prevKv;
 
-    @Option(names = "--rev", defaultValue = "0", paramLabel = "revision", description = "revision to begin with")
+    @Option(names = "--rev", defaultValue = "0", paramLabel = "REVISION", description = "revision to start from")
     private long revision;
 
     @Override

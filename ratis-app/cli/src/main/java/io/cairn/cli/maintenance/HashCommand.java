@@ -20,8 +20,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "hash",
         description = {
-            "Compares the hash of all key-values on every member, at the newest revision that all of them have.",
-            "Exits with 0 only when every member answered and all are equal."
+            "Compares the key-value hashes of all members at their newest common revision.",
+            "Exits with 0 only if every member responds and all hashes are equal."
         })
 public final class HashCommand extends ClientCommand {
     @Override
@@ -69,7 +69,9 @@ public final class HashCommand extends ClientCommand {
     }
 
     private static String why(List<Response<KvHash>> answers) {
-        return answers.stream().allMatch(Response::isSuccess) ? "the hashes differ" : "not every member gave its hash";
+        return answers.stream().allMatch(Response::isSuccess)
+                ? "the hashes differ"
+                : "not every member returned a hash";
     }
 
     private static Json json(Peer peer, Response<KvHash> answer) {

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 
-@Command(name = "log", description = "The log of peers", subcommands = LogCommand.Explain.class)
+@Command(name = "log", description = "Inspects the Raft log of peers", subcommands = LogCommand.Explain.class)
 public final class LogCommand extends CommandGroup {
-    @Command(name = "explain", description = "Says what holds each part of the connected peer's log, and why")
+    @Command(name = "explain", description = "Explains why each part of the connected peer's log is retained")
     static final class Explain extends PeerQueryCommand<LogExplanation> {
         Explain() {
             super("name", "entries", "size", "held by", "why");

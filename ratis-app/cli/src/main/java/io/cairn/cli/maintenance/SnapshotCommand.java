@@ -28,22 +28,19 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "snapshot",
-        description = "Snapshots of peers",
+        description = "Creates and lists the Raft snapshots of peers",
         subcommands = {SnapshotCommand.Create.class, SnapshotCommand.ListSnapshots.class})
 public final class SnapshotCommand extends CommandGroup {
-    @Command(
-            name = "create",
-            description =
-                    "Takes a snapshot on the connected peer and purges its log; --cluster: on all, one after the other")
+    @Command(name = "create", description = "Takes a snapshot on the connected peer and purges its log")
     static final class Create extends ClientCommand {
-        @Option(names = "--cluster", description = "on every member, one after the other, the leader last")
+        @Option(names = "--cluster", description = "snapshot every member in turn, the leader last")
         private boolean cluster;
 
         @Option(
                 names = "--timeout",
                 defaultValue = "60s",
-                paramLabel = "duration",
-                description = "how long one peer may take; default: 60s")
+                paramLabel = "DURATION",
+                description = "timeout per peer; default: 60s")
         private Duration timeout = Duration.ZERO;
 
         private final Table table = new Table(
@@ -118,7 +115,7 @@ public final class SnapshotCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "list", description = "Lists the snapshots of the connected peer, newest first; --cluster: of all")
+    @Command(name = "list", description = "Lists the snapshots of the connected peer, newest first")
     static final class ListSnapshots extends PeerQueryCommand<List<Snapshot>> {
         ListSnapshots() {
             super("name", "index", "term", "revision", "size", "created");

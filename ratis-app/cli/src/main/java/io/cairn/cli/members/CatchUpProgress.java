@@ -49,7 +49,7 @@ final class CatchUpProgress {
                 throw new CliException(
                         ExitCode.ERROR,
                         name + " did not catch up within " + GoDuration.format(timeout)
-                                + "; it goes on, and this command may be given again");
+                                + "; it continues in the background, and this command can be rerun");
             }
             poll(id, name);
             pause();
@@ -82,7 +82,7 @@ final class CatchUpProgress {
                     .orElse("waiting for the peer of " + name + " to be started");
         } catch (CairnException | CliException e) {
             state = "unknown";
-            line = "no leader to ask: " + e.getMessage();
+            line = "cannot query the leader: " + e.getMessage();
         }
         print(state, line);
     }

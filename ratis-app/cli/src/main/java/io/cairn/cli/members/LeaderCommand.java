@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "leader",
-        description = "Prints the name of the leader; exits with 1 when no peer knows one",
+        description = "Prints the name of the leader; exits with 1 if there is none",
         subcommands = LeaderCommand.Transfer.class)
 public final class LeaderCommand extends ClientCommand {
     @Override
@@ -41,12 +41,19 @@ public final class LeaderCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    @Command(name = "transfer", description = "Hands leadership to a member, or away from one to any other")
+    @Command(name = "transfer", description = "Transfers leadership to a member, or away from one")
     static final class Transfer extends ClientCommand {
-        @Parameters(paramLabel = "member", arity = "0..*", description = "name or ID of the one that shall lead")
+        @Parameters(
+                paramLabel = "MEMBER",
+                hideParamSyntax = true,
+                arity = "0..*",
+                description = "name or ID of the new leader")
         private List<String> args = new ArrayList<>();
 
-        @Option(names = "--away", paramLabel = "member", description = "name or ID of the one that shall not lead")
+        @Option(
+                names = "--away",
+                paramLabel = "MEMBER",
+                description = "transfer leadership away from this member (name or ID), if it is the leader")
         private String away = "";
 
         @Override
@@ -75,7 +82,7 @@ public final class LeaderCommand extends ClientCommand {
                         .put("to", now.name())
                         .put("to_id", Long.toHexString(target)));
             } else if (target == leader.id()) {
-                console().line(leader.label() + " leads");
+                console().line(leader.label() + " is the leader");
             } else {
                 console().line("Leadership transferred from " + leader.label() + " to " + now.label());
             }
@@ -96,15 +103,19 @@ public final class LeaderCommand extends ClientCommand {
                     .max(Comparator.comparingLong(MemberProgress::commit))
                     .map(MemberProgress::id)
                     .orElseThrow(() -> new CliException(
-                            ExitCode.ERROR, "no other voter answers, so " + leader.label() + " goes on leading"));
+                            ExitCode.ERROR, "no other voter responds, so " + leader.label() + " remains the leader"));
         }
     }
 
-    @Command(name = "move-leader", description = "Transfers leadership to another etcd cluster member.")
+    @Command(name = "move-leader", description = "Transfers leadership to another member")
     public static final class MoveLeader extends ClientCommand {
         private static final int HEX = 16;
 
-        @Parameters(paramLabel = "transferee-member-id", arity = "0..*", description = "ID of the one that shall lead")
+        @Parameters(
+                paramLabel = "MEMBER-ID",
+                hideParamSyntax = true,
+                arity = "0..*",
+                description = "ID of the new leader")
         private List<String> args = new ArrayList<>();
 
         @Override

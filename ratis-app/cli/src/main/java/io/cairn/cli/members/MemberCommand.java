@@ -88,10 +88,15 @@ public final class MemberCommand extends CommandGroup {
     abstract static class Change extends ClientCommand {
         @Option(
                 names = "--plan",
-                description = "say what would happen, and change nothing; exits with 1 if it is refused")
+                description = "dry run: print the steps and the quorum at each stage; exits with 1 if the change would"
+                        + " be rejected")
         private boolean plan;
 
-        @Parameters(paramLabel = "member", arity = "0..*", description = "name or ID")
+        @Parameters(
+                paramLabel = "MEMBER",
+                hideParamSyntax = true,
+                arity = "0..*",
+                description = "member name or, for an existing member, its ID")
         private List<String> args = new ArrayList<>();
 
         abstract Plan plan(CairnClient client);
@@ -123,7 +128,7 @@ public final class MemberCommand extends CommandGroup {
                 shown.print(console());
             }
             if (!shown.refusal().isEmpty()) {
-                console().error("Error: it would be refused: " + shown.refusal());
+                console().error("Error: the change would be rejected: " + shown.refusal());
                 return ExitCode.ERROR;
             }
             return ExitCode.OK;
@@ -239,13 +244,9 @@ public final class MemberCommand extends CommandGroup {
 
     @Command(
             name = "update",
-            description = {"Updates a member in the cluster", "Start its peer again where it shall be reached"})
+            description = {"Updates a member in the cluster", "Afterwards, restart its peer at the new URL"})
     static final class Update extends ChangeOne {
-        @Option(
-                names = "--peer-urls",
-                split = ",",
-                paramLabel = "url",
-                description = "where the others shall reach its peer")
+        @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "new peer URLs of the member")
         private List<String> peerUrls = new ArrayList<>();
 
         Update() {
@@ -275,24 +276,29 @@ public final class MemberCommand extends CommandGroup {
     @Command(
             name = "add",
             description = {
-                "Adds a member into the cluster. Its peer is started afterwards, catches up without a vote,",
-                "and gets its vote by itself; with --learner it stays without until it is promoted."
+                "Adds a member into the cluster.",
+                "Start its peer afterwards. It catches up as a learner and is then promoted automatically, unless"
+                        + " --learner is given."
             })
     static final class Add extends Change {
-        @Option(names = "--peer-urls", split = ",", paramLabel = "url", description = "where the others reach its peer")
+        @Option(
+                names = "--peer-urls",
+                split = ",",
+                paramLabel = "URL",
+                description = "peer URLs of the new member (required)")
         private List<String> peerUrls = new ArrayList<>();
 
-        @Option(names = "--learner", description = "no vote until it is promoted")
+        @Option(names = "--learner", description = "keep it a learner until cairn member promote")
         private boolean learner;
 
-        @Option(names = "--wait", description = "show how it catches up, until it has")
+        @Option(names = "--wait", description = "show progress until it has caught up")
         private boolean wait;
 
         @Option(
                 names = "--timeout",
                 defaultValue = "1h",
-                paramLabel = "duration",
-                description = "how long to wait; default: 1h")
+                paramLabel = "DURATION",
+                description = "timeout for --wait; default: 1h")
         private Duration timeout = Duration.ZERO;
 
         @Override
@@ -357,21 +363,24 @@ public final class MemberCommand extends CommandGroup {
     @Command(
             name = "replace",
             description = {
-                "Puts a new member in the place of another, dead or alive, in one joint step.",
-                "Waits until the peer of the new one was started and has caught up. May be stopped and given again."
+                "Replaces a member, running or not, in one joint-consensus step.",
+                "Waits until the new member's peer has started and caught up. Safe to interrupt and rerun."
             })
     static final class Replace extends Change {
         private static final String NOT_IN_SYNC =
                 "etcdserver: can only promote a learner member which is in sync with leader";
 
-        @Option(names = "--with", paramLabel = "NAME=PEER-URL", description = "the new member")
+        @Option(
+                names = "--with",
+                paramLabel = "NAME=PEER-URL",
+                description = "name and peer URL of the new member (required)")
         private String with = "";
 
         @Option(
                 names = "--timeout",
                 defaultValue = "1h",
-                paramLabel = "duration",
-                description = "how long to wait until it has caught up; default: 1h")
+                paramLabel = "DURATION",
+                description = "timeout for catching up; default: 1h")
         private Duration timeout = Duration.ZERO;
 
         @Override
@@ -407,7 +416,7 @@ public final class MemberCommand extends CommandGroup {
                             || Long.toHexString(m.id()).equals(onlyArg()));
             if (known.isPresent() && !known.get().learner()) {
                 refuseUnless(gone);
-                print(list, newName() + " is a member and " + onlyArg() + " is none: nothing to do");
+                print(list, newName() + " is a member and " + onlyArg() + " is not: nothing to do");
                 return;
             }
             long leaving = Peers.memberId(client, onlyArg());
@@ -429,7 +438,7 @@ public final class MemberCommand extends CommandGroup {
         private void refuseUnless(boolean done) {
             if (!done) {
                 throw new CliException(
-                        ExitCode.ERROR, newName() + " at " + String.join(",", newUrls()) + " is a voter already");
+                        ExitCode.ERROR, newName() + " at " + String.join(",", newUrls()) + " is already a voter");
             }
         }
 

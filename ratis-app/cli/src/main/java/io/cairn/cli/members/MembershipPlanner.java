@@ -23,7 +23,7 @@ final class MembershipPlanner {
     }
 
     Plan add(String name, String urls, boolean learner) {
-        String announced = "the place of " + name + " at " + urls + " is announced; it counts in no majority yet";
+        String announced = name + " is added at " + urls + "; it does not count towards the quorum yet";
         if (learner) {
             return new Plan(
                     "add " + name + " as a learner",
@@ -39,7 +39,7 @@ final class MembershipPlanner {
         Quorum then = now.with(true);
         return new Plan(
                 "add " + name,
-                List.of(announced, START, "once caught up it gets its vote by itself, in one joint step"),
+                List.of(announced, START, "once caught up, it is promoted automatically in one joint-consensus step"),
                 now,
                 List.of(now, then),
                 then,
@@ -53,8 +53,8 @@ final class MembershipPlanner {
         }
         int needed = now.with(false).majority();
         if (now.voters() > 1 && now.responding() < needed) {
-            return "only " + now.responding() + " of " + now.voters() + " voters answer, and " + needed + " of "
-                    + (now.voters() + 1) + " would be needed; bring back or replace " + String.join(", ", health.down())
+            return "only " + now.responding() + " of " + now.voters() + " voters respond, and " + needed + " of "
+                    + (now.voters() + 1) + " would be needed; restart or replace " + String.join(", ", health.down())
                     + " first";
         }
         return "";
@@ -67,28 +67,29 @@ final class MembershipPlanner {
         return second || then.tolerates() >= 0
                 ? ""
                 : "of " + health.futureVoters(0) + " members only " + started
-                        + " have started; start or remove the announced ones first";
+                        + " have started; start or remove the unstarted members first";
     }
 
     Plan remove(MemberHealth leaving) {
         String what = "remove " + leaving.label();
         if (!leaving.voter()) {
-            String end =
-                    leaving.started() ? ends(leaving) : "its place is taken back; a peer started for it is refused";
+            String end = leaving.started()
+                    ? ends(leaving)
+                    : "the unstarted member is removed; a peer started for it is rejected";
             return new Plan(what, List.of(end), now, List.of(now), now, "");
         }
         Quorum then = now.without(leaving.responsive());
         List<String> steps = new ArrayList<>();
         if (leaving.isLeader()) {
-            steps.add("it leads: another voter takes over first");
+            steps.add("it is the leader: leadership moves to another voter first");
         }
-        steps.add("one joint step from " + now.voters() + " voters to " + then.voters());
+        steps.add("one joint-consensus step from " + now.voters() + " voters to " + then.voters());
         steps.add(ends(leaving));
         return new Plan(what, steps, now, List.of(now, then), then, refuseToRemove(leaving, then));
     }
 
     private static String ends(MemberHealth leaving) {
-        return "the peer of " + leaving.label() + " ends by itself with exit code 4, as soon as it hears of it";
+        return "the peer of " + leaving.label() + " exits with code 4 as soon as it learns of its removal";
     }
 
     private String refuseToRemove(MemberHealth leaving, Quorum then) {
@@ -98,11 +99,11 @@ final class MembershipPlanner {
         }
         if (started.tolerates() < 0) {
             return "of the " + started.voters() + " members left only " + started.responding()
-                    + " have started; start or remove the announced ones first";
+                    + " have started; start or remove the unstarted members first";
         }
         if (leaving.responsive() && then.tolerates() < 0) {
             return "writes would stop: of the " + then.voters() + " voters left only " + then.responding()
-                    + " answer; bring back, replace or remove " + String.join(", ", health.down()) + " first";
+                    + " respond; restart, replace or remove " + String.join(", ", health.down()) + " first";
         }
         return "";
     }
@@ -110,11 +111,11 @@ final class MembershipPlanner {
     Plan promote(MemberHealth learner) {
         Quorum then = now.with(learner.responsive());
         String refusal = learner.voter()
-                ? learner.label() + " votes already"
+                ? learner.label() + " is already a voter"
                 : !learner.started() ? learner.label() + " has not joined yet" : refuseUnstarted();
         return new Plan(
                 "promote " + learner.label(),
-                List.of("if it has nearly all of the log, it gets its vote in one joint step; else nothing happens"),
+                List.of("if it has caught up, it is promoted in one joint-consensus step; otherwise nothing changes"),
                 now,
                 List.of(now, then),
                 then,
@@ -124,7 +125,7 @@ final class MembershipPlanner {
     /** @param urls the others will reach the peer at the first one */
     Plan update(MemberHealth member, List<String> urls) {
         String what = "update " + member.label();
-        String listed = "the member list says " + String.join(",", urls);
+        String listed = "its peer URLs become " + String.join(",", urls);
         boolean stays = !member.member().peerUrls().isEmpty()
                 && member.member().peerUrls().get(0).equals(urls.get(0));
         if (stays || !member.started()) {
@@ -132,11 +133,11 @@ final class MembershipPlanner {
         }
         List<String> steps = new ArrayList<>();
         if (member.isLeader() && now.voters() > 1) {
-            steps.add("it leads: another voter takes over first");
+            steps.add("it is the leader: leadership moves to another voter first");
         }
         steps.add(listed + ", and the others reach the peer there from then on");
-        steps.add("you start it again with its data directory and --listen-peer-urls there; until then the others do"
-                + " without it");
+        steps.add(
+                "you restart it with its data directory and the new --listen-peer-urls; until then it counts as down");
         Quorum moving = member.voter() ? now.without(member.responsive()).with(false) : now;
         return new Plan(what, steps, now, List.of(moving), now, refuseToMove(member, moving));
     }
@@ -145,21 +146,21 @@ final class MembershipPlanner {
         return !member.voter() || now.voters() == 1 || moving.tolerates() >= 0
                 ? ""
                 : "writes would stop until the peer is started there: of " + moving.voters() + " voters only "
-                        + moving.responding() + " would answer; "
+                        + moving.responding() + " would respond; "
                         + (health.down().isEmpty()
                                 ? "add a voter first"
-                                : "bring back or replace " + String.join(", ", health.down()) + " first");
+                                : "restart or replace " + String.join(", ", health.down()) + " first");
     }
 
     Plan replace(MemberHealth leaving, String name, String urls) {
         Quorum then = leaving.voter() ? now.without(leaving.responsive()).with(true) : now;
         List<String> steps = new ArrayList<>();
-        steps.add("the place of " + name + " at " + urls + " is announced as a learner, unless it is there already");
+        steps.add(name + " is added as a learner at " + urls + ", unless it is already a member");
         steps.add(START);
         if (leaving.isLeader()) {
             steps.add("another voter takes over from " + leaving.label());
         }
-        steps.add("one joint step puts " + name + " in the place of " + leaving.label());
+        steps.add("one joint-consensus step replaces " + leaving.label() + " with " + name);
         steps.add(ends(leaving));
         return new Plan("replace " + leaving.label() + " with " + name, steps, now, List.of(now, then), then, "");
     }

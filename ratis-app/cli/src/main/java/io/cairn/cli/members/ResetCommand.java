@@ -18,11 +18,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reset",
         description = {
-            "Sets the files of a stopped peer aside, so that it fetches all data from the others at its next start.",
-            "Deletes nothing, and refuses unless the cluster at --endpoints has a majority without that peer."
+            "Moves a stopped peer's files aside, so that it resynchronizes at its next start.",
+            "Deletes nothing, and fails unless the cluster at --endpoints has a quorum without that peer."
         })
 final class ResetCommand extends ClientCommand {
-    @Parameters(paramLabel = "DATA-DIR", description = "of the stopped peer")
+    @Parameters(paramLabel = "DATA-DIR", description = "data directory of the stopped peer")
     private Path directory = Path.of("");
 
     @Override
@@ -61,7 +61,7 @@ final class ResetCommand extends ClientCommand {
         } catch (CairnException failure) {
             throw new CliException(
                     ExitCode.ERROR,
-                    "nothing was changed, because no majority confirmed that it can do without this directory ("
+                    "nothing was changed, because no quorum is available without this peer ("
                             + failure.getMessage() + "). Check --endpoints and --user, and start the other members."
                             + " If there are none, or a majority is lost: cairn recover inspect --help");
         }

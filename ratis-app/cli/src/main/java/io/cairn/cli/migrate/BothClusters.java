@@ -37,7 +37,7 @@ record BothClusters(CairnClient source, CairnClient target, Retry retry) {
             throw new CliException(
                     ExitCode.ERROR,
                     "the " + which + " cluster cannot be read: " + failure.getMessage() + "; check " + flags
-                            + ". If it has users, migrate needs the role root");
+                            + ". With authentication enabled, migrate needs the root role");
         }
     }
 

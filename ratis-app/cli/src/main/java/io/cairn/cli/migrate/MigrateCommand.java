@@ -20,45 +20,55 @@ import picocli.CommandLine.Option;
 @Command(
         name = "migrate",
         description = {
-            "Follows another cluster, of etcd or of Cairn, in this one, which was restored from a snapshot of it with"
-                    + " --bump-revision=0 --no-mark-compacted. Ends when nothing is written to the old cluster any more"
-                    + " and both hold the same: then clients may move over.",
-            "Can be interrupted and started again. Until it ends nobody else may write to the new cluster."
+            "Replicates changes from an etcd or Cairn cluster to this one until cutover.",
+            "This cluster must have been restored from a snapshot of the old one with --bump-revision=0"
+                    + " --no-mark-compacted. Exits once writes to the old cluster have stopped and both hold the"
+                    + " same data; clients can then switch.",
+            "Safe to interrupt and rerun. No other client may write to the new cluster until it exits."
         })
 public final class MigrateCommand extends ClientCommand {
     private static final Duration UPDATE_INTERVAL = Duration.ofMillis(200);
 
-    @Option(names = "--from", required = true, split = ",", paramLabel = "host:port", description = "the old cluster")
+    @Option(
+            names = "--from",
+            required = true,
+            split = ",",
+            paramLabel = "HOST:PORT",
+            description = "endpoints of the old cluster (required)")
     private List<String> from = new ArrayList<>();
 
-    @Option(names = "--from-user", paramLabel = "name[:password]", description = "user of the old cluster")
+    @Option(names = "--from-user", paramLabel = "NAME[:PASSWORD]", description = "user of the old cluster")
     private @Nullable String user;
 
     @Option(
             names = "--from-cacert",
             defaultValue = "",
-            paramLabel = "file",
-            description = "as --cacert, for the old one")
+            paramLabel = "FILE",
+            description = "as --cacert, for the old cluster")
     private String authorities = "";
 
-    @Option(names = "--from-cert", defaultValue = "", paramLabel = "file", description = "as --cert, for the old one")
+    @Option(
+            names = "--from-cert",
+            defaultValue = "",
+            paramLabel = "FILE",
+            description = "as --cert, for the old cluster")
     private String certificate = "";
 
-    @Option(names = "--from-key", defaultValue = "", paramLabel = "file", description = "as --key, for the old one")
+    @Option(names = "--from-key", defaultValue = "", paramLabel = "FILE", description = "as --key, for the old cluster")
     private String key = "";
 
     @Option(
             names = "--quiet",
             defaultValue = "10s",
-            paramLabel = "duration",
-            description = "how long nothing must have been written to the old cluster; default: 10s")
+            paramLabel = "DURATION",
+            description = "exit once the old cluster has had no writes for this long; default: 10s")
     private Duration quiet = Duration.ZERO;
 
     @Option(
             names = "--hold-leases",
             defaultValue = "1m",
-            paramLabel = "duration",
-            description = "how long leases live on here before their holders have to renew them; default: 1m")
+            paramLabel = "DURATION",
+            description = "keep renewing leases for this long at the end, while their holders switch; default: 1m")
     private Duration holdLeases = Duration.ZERO;
 
     @Override
@@ -106,8 +116,8 @@ public final class MigrateCommand extends ClientCommand {
             line.end();
             if (outcome.usersChanged()) {
                 console()
-                        .error("users or roles of the old cluster were changed after the snapshot; change them here as"
-                                + " well");
+                        .error("users or roles of the old cluster were changed after the snapshot; repeat those"
+                                + " changes in the new cluster");
             }
             if (wantsJson()) {
                 print(new Json()
@@ -123,14 +133,14 @@ public final class MigrateCommand extends ClientCommand {
 
         private void show(Outcome outcome) {
             console()
-                    .line("both clusters hold the same at revision " + outcome.revision() + " (" + outcome.followed()
-                            + " revisions followed, " + outcome.leases() + " leases)");
+                    .line("both clusters hold the same data at revision " + outcome.revision() + " ("
+                            + outcome.followed() + " revisions copied, " + outcome.leases() + " leases)");
             console()
                     .line("nothing was written to the old one for " + GoDuration.format(quiet)
                             + "; point its clients to the new one now"
                             + (outcome.leases() == 0 || holdLeases.isZero()
                                     ? ""
-                                    : ", within " + GoDuration.format(holdLeases) + " those that hold leases"));
+                                    : "; lease holders must switch within " + GoDuration.format(holdLeases)));
         }
     }
 }

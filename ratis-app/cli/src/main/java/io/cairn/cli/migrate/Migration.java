@@ -99,8 +99,8 @@ final class Migration {
     private String whyNoCopy(long revision) throws InterruptedException {
         String name = "the new cluster (" + String.join(",", clusters.target().endpoints()) + ")";
         return clusters.targetHasHistory(revision)
-                ? "somebody wrote to " + name + ", a lease expired there, or it is no copy of the old one; "
-                : name + " was imported without the flags below, or is no copy of the old one; ";
+                ? "another client wrote to " + name + ", a lease expired there, or it is not a copy of the old one; "
+                : name + " was imported without the flags below, or is not a copy of the old one; ";
     }
 
     private void follow(SourceChanges changes, Replay replay, CopiedLeases leases) throws InterruptedException {
@@ -170,7 +170,7 @@ final class Migration {
     private static CliException dropped(long revision) {
         return new CliException(
                 ExitCode.ERROR,
-                "the old cluster has compacted what came after revision " + revision
+                "the old cluster has compacted the history after revision " + revision
                         + "; let it keep more history (for Kubernetes: --etcd-compaction-interval), and "
                         + Replay.START_OVER);
     }

@@ -195,16 +195,16 @@ final class Replay {
                 .sum();
         return new CliException(
                 ExitCode.ERROR,
-                "the new cluster refuses revision " + change.revision() + ", which changes "
+                "the new cluster rejects revision " + change.revision() + ", which changes "
                         + change.events().size()
                         + " keys with " + bytes + " bytes: " + failure.getMessage()
                         + ". Restart its peers with a higher"
-                        + " --max-request-bytes or --max-txn-ops, and run migrate again; it goes on from here");
+                        + " --max-request-bytes or --max-txn-ops, and run migrate again; it resumes from here");
     }
 
     private void reached(Change change, long now) {
         if (now != change.revision()) {
-            throw apart("somebody else writes to the new cluster, or a lease ended there: it is at revision " + now
+            throw apart("another client wrote to the new cluster, or a lease expired there: it is at revision " + now
                     + " instead of " + change.revision());
         }
         revision = now;

@@ -18,7 +18,7 @@ abstract class AuthSubcommand extends ClientCommand {
     private final int argsMax;
     private final String whenWrong;
 
-    @Parameters(paramLabel = "name", arity = "0..*", description = "of the user or the role, and what follows it")
+    @Parameters(arity = "0..*", hidden = true)
     private List<String> args = new ArrayList<>();
 
     /** @param whenWrong etcdctl's message for a wrong number of arguments */

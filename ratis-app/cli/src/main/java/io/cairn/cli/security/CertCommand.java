@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "cert",
-        description = "Makes certificates for those who have no authority of their own",
+        description = "Creates a CA, and issues and revokes certificates",
         subcommands = {
             CertCommand.MakeAuthority.class,
             CertCommand.Peer.class,
@@ -49,9 +49,9 @@ public final class CertCommand extends CommandGroup {
     abstract static class Make extends CliCommand {
         @Option(
                 names = "--dir",
-                paramLabel = "folder",
+                paramLabel = "DIR",
                 defaultValue = "tls",
-                description = "where the certificates are; default: tls")
+                description = "certificate directory; default: tls")
         private Path directory = Path.of("tls");
 
         abstract int days();
@@ -87,13 +87,13 @@ public final class CertCommand extends CommandGroup {
             replace(file(name + ".key"), Pem.text(issued.key()), OWNER_ONLY);
             replace(file(name + ".pem"), Pem.text(List.of(issued.certificate())));
             console()
-                    .line("wrote " + file(name + ".pem") + " and " + file(name + ".key") + ", good until "
+                    .line("wrote " + file(name + ".pem") + " and " + file(name + ".key") + ", valid until "
                             + issued.certificate().getNotAfter().toInstant());
         }
 
         final Authority authority() throws IOException {
             if (!Files.exists(file("ca.key"))) {
-                throw new IOException("there is no " + file("ca.key") + "; make one: cairn cert ca --dir="
+                throw new IOException("there is no " + file("ca.key") + "; create one: cairn cert ca --dir="
                         + file("ca.key").getParent());
             }
             X509Certificate certificate =
@@ -111,9 +111,9 @@ public final class CertCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "ca", description = "Makes an authority: ca.pem for everybody, and ca.key, which stays where it is")
+    @Command(name = "ca", description = "Creates a CA: distribute ca.pem, and keep ca.key private")
     static final class MakeAuthority extends Make {
-        @Option(names = "--days", defaultValue = "3650", description = "how long it is good; default: 3650")
+        @Option(names = "--days", defaultValue = "3650", description = "validity in days; default: 3650")
         private int days;
 
         @Override
@@ -126,7 +126,7 @@ public final class CertCommand extends CommandGroup {
             // Overwriting the CA would invalidate every certificate it has issued.
             for (String name : List.of("ca.pem", "ca.key")) {
                 if (Files.exists(file(name))) {
-                    throw new FileAlreadyExistsException(file(name) + " exists already; move it away first");
+                    throw new FileAlreadyExistsException(file(name) + " already exists; move it elsewhere first");
                 }
             }
             write("ca", Authority.create("Cairn CA", validity()).own());
@@ -135,7 +135,7 @@ public final class CertCommand extends CommandGroup {
 
     /** Issues a certificate from the CA in the same directory, replacing any previous one. */
     abstract static class Issue extends Make {
-        @Option(names = "--days", defaultValue = "365", description = "how long it is good; default: 365")
+        @Option(names = "--days", defaultValue = "365", description = "validity in days; default: 365")
         private int days;
 
         abstract String fileName();
@@ -150,27 +150,27 @@ public final class CertCommand extends CommandGroup {
         @Override
         final void make() throws IOException {
             if (!fileName().matches("[A-Za-z0-9._-]+") || fileName().equals("ca")) {
-                throw badArguments("'" + fileName() + "' cannot be the name of its files");
+                throw badArguments("'" + fileName() + "' is not a valid certificate name");
             }
             write(fileName(), authority().issue(profile()));
         }
     }
 
-    @Command(name = "peer", description = "Makes a certificate for a peer, good for all of its ports")
+    @Command(name = "peer", description = "Issues a peer certificate, valid for all of its ports")
     static final class Peer extends Issue {
         @Parameters(
-                paramLabel = "name",
+                paramLabel = "NAME",
                 arity = "0..1",
                 defaultValue = "peer",
-                description = "of its files; default: peer")
+                description = "base name of its files; default: peer")
         private String name = "peer";
 
         @Option(
                 names = "--hosts",
                 split = ",",
-                paramLabel = "host",
+                paramLabel = "HOST",
                 required = true,
-                description = "names and addresses in the URLs of the peer")
+                description = "host names and IP addresses in the peer's URLs (required)")
         private List<String> hosts = new ArrayList<>();
 
         @Override
@@ -186,13 +186,13 @@ public final class CertCommand extends CommandGroup {
 
     @Command(
             name = "revoke",
-            description =
-                    "Adds a certificate to crl.pem, for --client-crl-file and --peer-crl-file; do so before you renew it")
+            description = "Adds a certificate to crl.pem, for --client-crl-file and --peer-crl-file; do so before"
+                    + " you renew it")
     static final class Revoke extends Make {
-        @Parameters(paramLabel = "name", description = "of its files")
+        @Parameters(paramLabel = "NAME", description = "base name of its files")
         private String name = "";
 
-        @Option(names = "--days", defaultValue = "365", description = "how long the list is good; default: 365")
+        @Option(names = "--days", defaultValue = "365", description = "validity of the list in days; default: 365")
         private int days;
 
         @Override
@@ -214,21 +214,21 @@ public final class CertCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "client", description = "Makes a certificate for a client")
+    @Command(name = "client", description = "Issues a client certificate")
     static final class Client extends Issue {
         @Parameters(
-                paramLabel = "name",
+                paramLabel = "NAME",
                 arity = "0..1",
                 defaultValue = "client",
-                description = "of its files; default: client")
+                description = "base name of its files; default: client")
         private String name = "client";
 
         @Option(
                 names = "--for-user",
-                paramLabel = "user",
+                paramLabel = "USER",
                 defaultValue = "",
-                description =
-                        "whom peers with --client-cert-auth take the client for; default: nobody, who has to log in")
+                description = "user that the certificate authenticates with --client-cert-auth; default: none, so the"
+                        + " client must log in")
         private String user = "";
 
         @Override
@@ -239,7 +239,7 @@ public final class CertCommand extends CommandGroup {
         @Override
         Profile profile() {
             if (user.equals(PEER_NAME)) {
-                throw badArguments(PEER_NAME + " is what peers are called");
+                throw badArguments(PEER_NAME + " is reserved for peer certificates");
             }
             return Profile.ofClient(user, validity());
         }

@@ -1,5 +1,6 @@
 package io.cairn.cli.security;
 
+import static io.cairn.cli.command.CliCommand.SYNOPSIS;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.CommandGroup;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Option;
             RoleCommand.Revoke.class
         })
 public final class RoleCommand extends CommandGroup {
-    @Command(name = "add", description = "Adds a new role")
+    @Command(name = "add", customSynopsis = SYNOPSIS + "ROLE", description = "Adds a new role")
     static final class Add extends AuthSubcommand {
         Add() {
             super(1, 1, "role add command requires role name as its argument");
@@ -40,7 +41,7 @@ public final class RoleCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Deletes a role")
+    @Command(name = "delete", customSynopsis = SYNOPSIS + "ROLE", description = "Deletes a role")
     static final class Delete extends AuthSubcommand {
         Delete() {
             super(1, 1, "role delete command requires role name as its argument");
@@ -52,7 +53,7 @@ public final class RoleCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "get", description = "Gets detailed information of a role")
+    @Command(name = "get", customSynopsis = SYNOPSIS + "ROLE", description = "Gets detailed information of a role")
     static final class Get extends AuthSubcommand {
         Get() {
             super(1, 1, "role get command requires role name as its argument");
@@ -84,10 +85,10 @@ public final class RoleCommand extends CommandGroup {
 
     /** A command about the permissions of a role. */
     abstract static class OfKeys extends AuthSubcommand {
-        @Option(names = "--prefix", description = "every key with that prefix")
+        @Option(names = "--prefix", description = "all keys with this prefix")
         private boolean prefix;
 
-        @Option(names = "--from-key", description = "every key from that one on")
+        @Option(names = "--from-key", description = "all keys greater than or equal to KEY")
         private boolean fromKey;
 
         OfKeys(int argsMin, int argsMax, String whenWrong) {
@@ -114,7 +115,10 @@ public final class RoleCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "grant-permission", description = "Grants a key to a role")
+    @Command(
+            name = "grant-permission",
+            customSynopsis = SYNOPSIS + "ROLE read|write|readwrite KEY [RANGE_END]",
+            description = "Grants a key to a role")
     static final class Grant extends OfKeys {
         private static final int KEYS_FROM = 2;
 
@@ -141,7 +145,10 @@ public final class RoleCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "revoke-permission", description = "Revokes a key from a role")
+    @Command(
+            name = "revoke-permission",
+            customSynopsis = SYNOPSIS + "ROLE KEY [RANGE_END]",
+            description = "Revokes a key from a role")
     static final class Revoke extends OfKeys {
         private static final int KEYS_FROM = 1;
 

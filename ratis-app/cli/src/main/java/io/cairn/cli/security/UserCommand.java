@@ -1,5 +1,6 @@
 package io.cairn.cli.security;
 
+import static io.cairn.cli.command.CliCommand.SYNOPSIS;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.CommandGroup;
@@ -27,14 +28,17 @@ import picocli.CommandLine.Option;
             UserCommand.RevokeRole.class
         })
 public final class UserCommand extends CommandGroup {
-    @Command(name = "add", description = "Adds a new user")
+    @Command(name = "add", customSynopsis = SYNOPSIS + "USER[:PASSWORD]", description = "Adds a new user")
     static final class Add extends AuthSubcommand {
         @Option(
                 names = "--no-password",
                 description = "create the user without a password; only a certificate can log it in")
         private boolean noPassword;
 
-        @Option(names = "--new-user-password", paramLabel = "password", description = "instead of being asked for it")
+        @Option(
+                names = "--new-user-password",
+                paramLabel = "PASSWORD",
+                description = "the password, instead of a prompt")
         private String given = "";
 
         @Option(
@@ -42,7 +46,7 @@ public final class UserCommand extends CommandGroup {
                 negatable = true,
                 defaultValue = "true",
                 fallbackValue = "true",
-                description = "ask at the terminal; otherwise one line of standard input; default: true")
+                description = "prompt on the terminal; otherwise read one line of standard input; default: true")
         private boolean interactive;
 
         Add() {
@@ -71,7 +75,7 @@ public final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Deletes a user")
+    @Command(name = "delete", customSynopsis = SYNOPSIS + "USER", description = "Deletes a user")
     static final class Delete extends AuthSubcommand {
         Delete() {
             super(1, 1, "user delete command requires user name as its argument");
@@ -83,9 +87,9 @@ public final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "get", description = "Gets detailed information of a user")
+    @Command(name = "get", customSynopsis = SYNOPSIS + "USER", description = "Gets detailed information of a user")
     static final class Get extends AuthSubcommand {
-        @Option(names = "--detail", description = "also what the roles allow")
+        @Option(names = "--detail", description = "also show the permissions of the roles")
         private boolean detail;
 
         Get() {
@@ -123,14 +127,14 @@ public final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "passwd", description = "Changes password of user")
+    @Command(name = "passwd", customSynopsis = SYNOPSIS + "USER", description = "Changes password of user")
     static final class Passwd extends AuthSubcommand {
         @Option(
                 names = "--interactive",
                 negatable = true,
                 defaultValue = "true",
                 fallbackValue = "true",
-                description = "ask at the terminal; otherwise one line of standard input; default: true")
+                description = "prompt on the terminal; otherwise read one line of standard input; default: true")
         private boolean interactive;
 
         Passwd() {
@@ -144,7 +148,7 @@ public final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "grant-role", description = "Grants a role to a user")
+    @Command(name = "grant-role", customSynopsis = SYNOPSIS + "USER ROLE", description = "Grants a role to a user")
     static final class GrantRole extends AuthSubcommand {
         GrantRole() {
             super(2, 2, "user grant command requires user name and role name as its argument");
@@ -156,7 +160,7 @@ public final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "revoke-role", description = "Revokes a role from a user")
+    @Command(name = "revoke-role", customSynopsis = SYNOPSIS + "USER ROLE", description = "Revokes a role from a user")
     static final class RevokeRole extends AuthSubcommand {
         RevokeRole() {
             super(2, 2, "user revoke-role requires user name and role name as its argument");

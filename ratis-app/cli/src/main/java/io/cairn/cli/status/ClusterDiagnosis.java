@@ -207,16 +207,19 @@ record ClusterDiagnosis(
                         + clusters.entrySet().stream()
                                 .map(cluster -> cluster.getValue() + " to " + Long.toHexString(cluster.getKey()))
                                 .collect(Collectors.joining(", ")),
-                "correct --endpoints, also that of your clients. If they should be one cluster, save a backup of each,"
-                        + " then move the peers of one to the other, one at a time: run `cairn member add` there unless it lists"
-                        + " the peer, and start it on an empty data directory with --initial-cluster-state=existing and that"
+                "correct --endpoints, and the endpoints of your clients. If they should be one cluster, save a"
+                        + " backup of each,"
+                        + " then move the peers of one to the other, one at a time: run `cairn member add` there"
+                        + " unless it lists"
+                        + " the peer, and start it on an empty data directory with"
+                        + " --initial-cluster-state=existing and that"
                         + " cluster's members and token");
     }
 
     /** For a cluster without findings. */
     String summary() {
-        String leader = leading().map(PeerStatus::name).orElse("somebody");
-        return peers.size() + " members, " + leader + " leads, " + tolerated().orElse(0) + " may fail"
+        String leader = leading().map(PeerStatus::name).orElse("unknown");
+        return peers.size() + " members, leader " + leader + ", " + tolerated().orElse(0) + " may fail"
                 + (data.equal().isEmpty() ? "" : "; equal data on " + String.join(", ", data.equal()));
     }
 
@@ -249,13 +252,14 @@ record ClusterDiagnosis(
                     answering == 0
                             ? new Finding(
                                     "",
-                                    "no member answers",
-                                    "check --endpoints and the TLS flags. A peer opens its client port only after it has"
+                                    "no member responds",
+                                    "check --endpoints and the TLS flags. A peer opens its client port only"
+                                            + " after it has"
                                             + " joined its cluster; until then its log says what it waits for")
                             : new Finding(
                                     "",
-                                    "nobody leads, so nothing can be written; " + answering + " of " + peers.size()
-                                            + " members answer",
+                                    "there is no leader, so writes fail; " + answering + " of " + peers.size()
+                                            + " members respond",
                                     withoutLeader()));
         } else if (peers.size() > 1 && tolerated().orElse(1) == 0) {
             findings.add(new Finding(
@@ -263,19 +267,20 @@ record ClusterDiagnosis(
                     "writes stop when one more member fails",
                     peers.size() == 2
                             ? "if both run, add a third member: cairn member add NAME --peer-urls=URL"
-                            : "start those that are missing, or connect those again that the leader cannot reach"));
+                            : "start the missing members, or reconnect those that the leader cannot reach"));
         }
     }
 
     private String withoutLeader() {
         if (connectivity.hasMovedMembers()) {
-            return "addresses have changed. Start a majority at its former addresses; or stop all peers and make a"
-                    + " cluster at the new ones from all their data directories: `cairn recover commit DATA-DIR... --all"
+            return "addresses have changed. Start a majority at its former addresses; or stop all peers and create"
+                    + " a cluster at the new ones from all their data directories: `cairn recover commit"
+                    + " DATA-DIR... --all"
                     + " NEW-ROOT --initial-cluster=NAME=PEER-URL,...`";
         }
         return answered().size() == peers.size()
-                ? "all members run: connect those named below, or else wait for the election"
-                : "bring back the members named below. If a majority is lost for good: cairn recover inspect --help";
+                ? "all members are running: reconnect those listed below, or wait for the election"
+                : "restart the members listed below. If a majority is permanently lost: cairn recover inspect --help";
     }
 
     private Finding missing(Peer peer, String why) {
@@ -283,17 +288,17 @@ record ClusterDiagnosis(
             return new Finding(
                     peer.label(),
                     "has never started in this cluster" + connectivity.failureToReach(peer),
-                    "start its peer, or read its log if it runs; or take it back: cairn member remove " + peer.label());
+                    "start its peer, or read its log if it runs; or remove it: cairn member remove " + peer.label());
         }
         if (connectivity.isReached(peer)) {
             return new Finding(
                     peer.label(),
-                    "runs, but does not answer clients: " + why,
+                    "is running, but does not respond to clients: " + why,
                     "its log says whether it is still catching up; otherwise check its --advertise-client-urls");
         }
         return new Finding(
                 peer.label(),
-                "does not answer: " + why + connectivity.failureToReach(peer),
+                "does not respond: " + why + connectivity.failureToReach(peer),
                 isLed()
                         ? "start its peer; if its disk is lost, with an empty data directory and"
                                 + " --initial-cluster-state=existing. If it runs at a new address: cairn member update "
@@ -308,27 +313,27 @@ record ClusterDiagnosis(
             findings.add(new Finding(
                     status.name(),
                     "is not ready: " + status.reason(),
-                    "wait; if it lasts, its log says what it waits for"));
+                    "wait; if this persists, its log says what it waits for"));
         }
         if (status.lag() > LAG_MAX) {
             findings.add(new Finding(
                     status.name(),
                     "is " + status.lag() + " entries behind",
-                    "wait; if it lasts, its disk or its CPU is too slow: look for 'slow:' in its log"));
+                    "wait; if this persists, its disk or its CPU is too slow: look for 'slow:' in its log"));
         }
         if (!List.of("", "ok").contains(status.disk().level())) {
             findings.add(new Finding(
                     status.name(),
                     "has " + ByteSize.format(status.disk().freeBytes()) + " left on its disk (level: "
                             + status.disk().level() + ")",
-                    "free some space; the rest happens by itself"));
+                    "free disk space; the peer then recovers automatically"));
         }
         if (status.log().bytes() > ALMOST * status.logMaxBytes() && status.logMaxBytes() > 0) {
             findings.add(new Finding(
                     status.name(),
-                    "has a log of " + ByteSize.format(status.log().bytes()) + ", at most "
-                            + ByteSize.format(status.logMaxBytes()) + " are allowed",
-                    "see what keeps it: cairn log explain"));
+                    "has a log of " + ByteSize.format(status.log().bytes()) + "; the limit is "
+                            + ByteSize.format(status.logMaxBytes()),
+                    "see why it is retained: cairn log explain"));
         }
     }
 
@@ -336,12 +341,12 @@ record ClusterDiagnosis(
         if (answer instanceof Response.Success<EtcdStatus> given) {
             EtcdStatus store = given.value();
             if (store.dbSizeQuota() > 0 && store.dbSizeInUse() > ALMOST * store.dbSizeQuota()) {
-                findings.add(
-                        new Finding(
-                                peer.label(),
-                                "has " + ByteSize.format(store.dbSizeInUse()) + " of data, its quota is "
-                                        + ByteSize.format(store.dbSizeQuota()),
-                                "delete keys and compact, or restart the peers one at a time with a larger --quota-backend-bytes"));
+                findings.add(new Finding(
+                        peer.label(),
+                        "has " + ByteSize.format(store.dbSizeInUse()) + " of data, its quota is "
+                                + ByteSize.format(store.dbSizeQuota()),
+                        "delete keys and compact, or restart the peers one at a time with a larger"
+                                + " --quota-backend-bytes"));
             }
         }
     }
@@ -352,10 +357,11 @@ record ClusterDiagnosis(
                 ? new Finding(
                         "",
                         "the alarm CORRUPT is raised" + (member.isEmpty() ? "" : " for " + member),
-                        "repair each member that is reported to have other data. Once all are compared and none is: `cairn alarm disarm`")
+                        "repair each member that is reported to have different data. Once all members have equal"
+                                + " data: `cairn alarm disarm`")
                 : new Finding(
                         member,
-                        "has raised the alarm " + alarm.type() + ": writes are refused",
+                        "has raised the alarm " + alarm.type() + ": writes are rejected",
                         "delete keys and compact, raise the quota, or free disk space; the alarm then clears itself");
     }
 
@@ -373,8 +379,8 @@ record ClusterDiagnosis(
                         status.backupAge()
                                         .map(age -> "the last good backup is " + seconds(age) + " old")
                                         .orElse("there is no good backup yet")
-                                + ", and one is to be made every " + seconds(status.backupInterval()),
-                        "see what 'cairn backup schedule' says where it runs; if it is not to run any more:"
+                                + ", and one is scheduled every " + seconds(status.backupInterval()),
+                        "check the output of 'cairn backup schedule'; if it was stopped on purpose:"
                                 + " cairn backup unschedule")));
     }
 

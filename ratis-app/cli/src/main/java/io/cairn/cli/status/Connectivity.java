@@ -54,7 +54,7 @@ record Connectivity(Map<Peer, Probes> probes) {
     String failureToReach(Peer member) {
         return failures(member).stream()
                 .findFirst()
-                .map(failure -> "; not reached by " + failure)
+                .map(failure -> "; unreachable from " + failure)
                 .orElse("");
     }
 
@@ -97,9 +97,11 @@ record Connectivity(Map<Peer, Probes> probes) {
         return new Finding(
                 member.label(),
                 "runs at " + url + ", but the cluster calls it at " + formerAddress,
-                (led ? "run" : "once a member leads, run") + " `cairn member update " + member.label() + " --peer-urls="
+                (led ? "run" : "once there is a leader, run") + " `cairn member update " + member.label()
+                        + " --peer-urls="
                         + url
-                        + "` against the leader; if several have moved, update the leader last. That hands leadership over and may time out: repeat it against the new leader");
+                        + "` against the leader; if several have moved, update the leader last. That transfers"
+                        + " leadership and may time out: repeat it against the new leader");
     }
 
     private List<String> failures(Peer member) {
@@ -116,10 +118,11 @@ record Connectivity(Map<Peer, Probes> probes) {
         List<String> failures = failures(member);
         return failures.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        new Finding(
-                                member.label(),
-                                "runs, but is not reached by " + String.join(", ", failures),
-                                "check its --listen-peer-urls, firewalls, and the peers' certificates. If that is no longer its address, see \"Addresses have changed\" in docs/operations.md"));
+                : Optional.of(new Finding(
+                        member.label(),
+                        "is running, but unreachable from " + String.join(", ", failures),
+                        "check its --listen-peer-urls, firewalls, and the peers' certificates. If that is"
+                                + " no longer its address, see \"Addresses have changed\" in"
+                                + " docs/operations.md"));
     }
 }

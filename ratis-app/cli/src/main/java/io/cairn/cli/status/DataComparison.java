@@ -122,8 +122,9 @@ record DataComparison(Collection<List<String>> groups, List<String> notCompared)
                 .flatMap(List::stream)
                 .map(name -> new Finding(
                         name,
-                        "has other data than " + String.join(", ", majority) + ", which agree",
-                        "stop it, run `cairn member reset DATA-DIR` on its machine, and start it: it fetches their data,"
+                        "has different data from " + String.join(", ", majority) + ", which agree",
+                        "stop it, run `cairn member reset DATA-DIR` on its machine, and start it: it fetches"
+                                + " their data,"
                                 + " and its own files are kept"))
                 .toList();
     }

@@ -49,12 +49,14 @@ record DirectoryDiagnosis(List<Map<String, String>> directories, Map<String, Str
                 findings.add(new Finding(name, "is damaged: " + String.join("; ", problems), repair(directory)));
             } else if (JOINING.contains(directory.getOrDefault("phase", ""))) {
                 findings.add(new Finding(
-                        name, "was stopped before it had joined", "start it with the others: it goes on by itself"));
+                        name,
+                        "was stopped before it had joined",
+                        "start it with the others: it resumes joining automatically"));
             }
             long free = freeBytes.applyAsLong(new File(path(directory)));
             if (free < FREE_BYTES_MIN) {
                 findings.add(
-                        new Finding(name, "has " + ByteSize.format(free) + " left on its disk", "free some space"));
+                        new Finding(name, "has " + ByteSize.format(free) + " left on its disk", "free disk space"));
             }
         }
         return findings;
@@ -62,7 +64,8 @@ record DirectoryDiagnosis(List<Map<String, String>> directories, Map<String, Str
 
     private String repair(Map<String, String> directory) {
         if (!hasMajority() && !Boolean.parseBoolean(directory.get("log_lost"))) {
-            return "check its disk, then start it: if it meets the damage it stops, and the next start rebuilds its store";
+            return "check its disk, then start it: if it reads the damaged data it stops, and the next start"
+                    + " rebuilds its store";
         }
         String replace = "start the other peers, run `cairn member reset " + quoted(directory)
                 + "`, then start it: it fetches the data from them";
@@ -78,7 +81,7 @@ record DirectoryDiagnosis(List<Map<String, String>> directories, Map<String, Str
         return "the data of "
                 + directories.stream().map(directory -> directory.get("name")).collect(Collectors.joining(", "))
                 + " is intact, " + (hasMajority() ? "and" : "but not") + " enough for a majority"
-                + (missing.isEmpty() ? "" : "; not looked at: " + String.join(", ", missing));
+                + (missing.isEmpty() ? "" : "; not checked: " + String.join(", ", missing));
     }
 
     private boolean hasMajority() {

@@ -14,15 +14,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "doctor",
         description = {
-            "Says what is wrong with the cluster, and what to do about it.",
-            "Asks every member for its own state, so it works without a majority. Exits with 1 when it found something.",
+            "Diagnoses problems in the cluster and suggests remedies.",
+            "Queries each member directly, so it works without a quorum. Exits with 1 if it finds a problem.",
             "Also compares the members' data, which needs the root role and reads all of it within --command-timeout."
         })
 public final class DoctorCommand extends CliCommand {
     @Parameters(
             paramLabel = "DATA-DIR",
             arity = "0..*",
-            description = "of stopped peers: read and check all data in them instead; changes nothing")
+            description = "check these data directories of stopped peers instead, without changing them")
     private List<String> directories = new ArrayList<>();
 
     @Override
@@ -47,7 +47,7 @@ public final class DoctorCommand extends CliCommand {
                             .put("advice", finding.advice()))
                     .toList());
         } else if (findings.isEmpty()) {
-            console().line("nothing is wrong: " + summary);
+            console().line("no problems found: " + summary);
         } else {
             findings.forEach(this::show);
         }

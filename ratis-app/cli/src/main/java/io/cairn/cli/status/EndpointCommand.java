@@ -202,7 +202,10 @@ public final class EndpointCommand extends CommandGroup {
 
     @Command(name = "hashkv", description = "Prints the KV history hash for each endpoint in --endpoints")
     static final class HashKv extends EachEndpoint {
-        @Option(names = "--rev", paramLabel = "revision", description = "hash up to that revision; 0 for all")
+        @Option(
+                names = "--rev",
+                paramLabel = "REVISION",
+                description = "hash up to this revision; 0 for the current one")
         private long revision;
 
         @Override

@@ -55,7 +55,7 @@ public final class StatusCommand extends ClientCommand {
         if (answers.stream().anyMatch(Response::isSuccess)
                 && answers.stream()
                         .noneMatch(answer -> answer.either(status -> status.leaderId() != 0, error -> false))) {
-            console().error("nobody leads; cairn doctor says what to do");
+            console().error("there is no leader; run cairn doctor");
         }
         if (wantsJson()) {
             print(list);

@@ -25,17 +25,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Lists the changes of a key that are not compacted, newest first: revision, time, user and client.",
-            "Only the peer that took a write knows when and from whom, and only until it restarts."
+            "Lists the uncompacted changes of a key, newest first.",
+            "Time, user and client are known only to the peer that received the write, until it restarts."
         })
 public final class HistoryCommand extends ClientCommand {
-    @Parameters(paramLabel = "key", description = "the key; it may be deleted")
+    @Parameters(paramLabel = "KEY", description = "the key; it may be deleted")
     private String key = "";
 
     @Option(names = "--limit", paramLabel = "N", description = "changes to show, at most 1000; default: 100")
     private int limit = 100;
 
-    @Option(names = "--rev", paramLabel = "revision", description = "leave out changes after this revision")
+    @Option(names = "--rev", paramLabel = "REVISION", description = "omit changes after this revision")
     private long revision;
 
     @Override

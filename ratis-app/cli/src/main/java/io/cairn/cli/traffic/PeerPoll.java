@@ -46,7 +46,7 @@ final class PeerPoll {
                 answers.put(peer, given.value());
                 failing.remove(peer);
             } else if (failing.add(peer)) {
-                console.error("Warning: the clients of " + peer.label() + " are missing: "
+                console.error("Warning: no data from " + peer.label() + ": "
                         + responses.get(i).error());
             }
         }

@@ -28,26 +28,26 @@ import picocli.CommandLine.Option;
 @Command(
         name = "requests",
         description = {
-            "Prints the requests that all members answer from now on, one a line, without their values.",
+            "Prints the requests that all members serve from now on, without values.",
             "Peers keep this log only while the command runs."
         })
 public final class RequestsCommand extends ClientCommand {
     /** Feels live, and empties the buffers of the peers before most loads fill them. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    @Option(names = "--prefix", paramLabel = "prefix", description = "only requests that touch keys with this prefix")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "only requests that touch keys with this prefix")
     private String prefix = "";
 
-    @Option(names = "--from-client", paramLabel = "IP[:port]", description = "only requests from this address")
+    @Option(names = "--from-client", paramLabel = "IP[:PORT]", description = "only requests from this address")
     private String address = "";
 
-    @Option(names = "--from-user", paramLabel = "name", description = "only requests of this user")
+    @Option(names = "--from-user", paramLabel = "NAME", description = "only requests of this user")
     private String user = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "end after so many requests; default: 1000")
+    @Option(names = "--limit", paramLabel = "N", description = "exit after this many requests; default: 1000")
     private long limit = 1000;
 
-    @Option(names = "--duration", paramLabel = "duration", description = "end after so long; default: 10m")
+    @Option(names = "--duration", paramLabel = "DURATION", description = "exit after this time; default: 10m")
     private Duration duration = Duration.ofMinutes(10);
 
     private record Line(Peer peer, Request request) {}
@@ -56,7 +56,7 @@ public final class RequestsCommand extends ClientCommand {
     protected void check() {
         refuseTable();
         if (limit < 1 || duration.isNegative() || duration.isZero()) {
-            throw badArguments("--limit and --duration must be more than 0");
+            throw badArguments("--limit and --duration must be positive");
         }
     }
 
@@ -82,7 +82,7 @@ public final class RequestsCommand extends ClientCommand {
             log.requests().forEach(request -> lines.add(new Line(peer, request)));
             if (log.dropped() > 0) {
                 console()
-                        .error("Warning: " + peer.label() + " left out " + log.dropped()
+                        .error("Warning: " + peer.label() + " dropped " + log.dropped()
                                 + " requests; narrow the filter");
             }
         });

@@ -31,9 +31,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(
-        name = "top",
-        description = "Shows who causes the load on all members, live: prefixes, keys, users, clients or methods")
+@Command(name = "top", description = "Shows live load on all members by prefix, key, user, client or method")
 public final class TopCommand extends ClientCommand {
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
 
@@ -42,7 +40,10 @@ public final class TopCommand extends ClientCommand {
 
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[J";
 
-    @Option(names = "--by", paramLabel = "what", description = "prefix (default), key, user, client or method")
+    @Option(
+            names = "--by",
+            paramLabel = "FIELD",
+            description = "group by prefix (default), key, user, client or method")
     private String by = "prefix";
 
     @Option(
@@ -51,16 +52,16 @@ public final class TopCommand extends ClientCommand {
             description = "segments of a prefix; default: 2, as in /registry/pods/")
     private int depth = 2;
 
-    @Option(names = "--sort-by", paramLabel = "what", description = "requests (default), bytes or latency")
+    @Option(names = "--sort-by", paramLabel = "FIELD", description = "sort by requests (default), bytes or latency")
     private String sortBy = "requests";
 
     @Option(names = "--limit", paramLabel = "N", description = "rows to show; default: 20")
     private int limit = 20;
 
-    @Option(names = "--interval", paramLabel = "duration", description = "100ms to 20s; default: 2s")
+    @Option(names = "--interval", paramLabel = "DURATION", description = "refresh interval, 100ms to 20s; default: 2s")
     private Duration interval = Duration.ofSeconds(2);
 
-    @Option(names = "--once", description = "measure for one interval, print and end")
+    @Option(names = "--once", description = "measure for one interval, print and exit")
     private boolean once;
 
     @Override
@@ -116,7 +117,8 @@ public final class TopCommand extends ClientCommand {
             console().out().print(Terminal.isStandardOutput() ? CLEAR_SCREEN : "\n");
         }
         String names = loads.keySet().stream().map(Peer::label).collect(Collectors.joining(", "));
-        console().line(decimal(all.stream().mapToDouble(LoadRate::requests).sum()) + " requests a second at " + names);
+        console()
+                .line(decimal(all.stream().mapToDouble(LoadRate::requests).sum()) + " requests per second on " + names);
         printColumns(table(top));
     }
 

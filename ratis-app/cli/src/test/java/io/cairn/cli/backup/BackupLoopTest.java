@@ -196,8 +196,8 @@ class BackupLoopTest {
         assertEquals(before, good());
         List<String> failures =
                 steps.stream().filter(step -> step.startsWith("failed: ")).toList();
-        assertEquals("failed: No space left on device; trying again in 15s", failures.get(0));
-        assertEquals("failed: No space left on device; trying again in 10m0s", failures.get(failures.size() - 1));
+        assertEquals("failed: No space left on device; retrying in 15s", failures.get(0));
+        assertEquals("failed: No space left on device; retrying in 10m0s", failures.get(failures.size() - 1));
         cluster.fails = "";
         int made = cluster.made.size();
         run(Duration.ofMinutes(1));

@@ -82,7 +82,7 @@ class BackupTargetTest {
                 store.list().get(0).problem());
 
         assertFalse(store.delete(store.list().get(0), steps::add));
-        assertTrue(steps.get(0).endsWith("move that away"), steps.get(0));
+        assertTrue(steps.get(0).endsWith("move it elsewhere"), steps.get(0));
 
         Files.move(notes, directory.resolve("notes.txt"));
         assertTrue(store.delete(store.list().get(0), steps::add));

@@ -65,7 +65,7 @@ class MembershipPlannerTest {
     @Test
     void shouldRefuseToRemoveWhoIsNeeded() {
         assertEquals(
-                "writes would stop: of the 2 voters left only 1 answer; bring back, replace or remove n3 first",
+                "writes would stop: of the 2 voters left only 1 respond; restart, replace or remove n3 first",
                 voters(3, 2).remove(voter(2, true)).refusal());
         assertEquals("", voters(3, 2).remove(voter(3, false)).refusal());
         assertEquals("n1 is the only voter", voters(1, 1).remove(voter(1, true)).refusal());
@@ -74,11 +74,11 @@ class MembershipPlannerTest {
     @Test
     void shouldRefuseToMoveWhoIsNeeded() {
         assertEquals(
-                "writes would stop until the peer is started there: of 3 voters only 1 would answer; bring back or"
+                "writes would stop until the peer is started there: of 3 voters only 1 would respond; restart or"
                         + " replace n3 first",
                 voters(3, 2).update(voter(2, true), List.of("u")).refusal());
         assertEquals(
-                "writes would stop until the peer is started there: of 2 voters only 1 would answer; add a voter first",
+                "writes would stop until the peer is started there: of 2 voters only 1 would respond; add a voter first",
                 voters(2, 2).update(voter(2, true), List.of("u")).refusal());
         assertEquals("", voters(3, 2).update(voter(3, false), List.of("u")).refusal());
         assertEquals("", voters(1, 1).update(voter(1, true), List.of("u")).refusal());
@@ -95,7 +95,7 @@ class MembershipPlannerTest {
     @Test
     void shouldRefuseAVoterMoreThanAnswersAllow() {
         assertEquals(
-                "only 2 of 3 voters answer, and 3 of 4 would be needed; bring back or replace n3 first",
+                "only 2 of 3 voters respond, and 3 of 4 would be needed; restart or replace n3 first",
                 voters(3, 2).add("n4", "u", false).refusal());
         assertEquals("", voters(3, 2).add("n4", "u", true).refusal());
         assertEquals("", voters(1, 1).add("n2", "u", false).refusal());
@@ -105,7 +105,7 @@ class MembershipPlannerTest {
     void shouldRefuseMorePlacesThanPeersHaveStarted() {
         MembershipPlanner planner = of(voter(1, true), announced(2));
         assertEquals(
-                "of 2 members only 1 have started; start or remove the announced ones first",
+                "of 2 members only 1 have started; start or remove the unstarted members first",
                 planner.add("n3", "u", false).refusal());
         assertEquals("", planner.remove(announced(2)).refusal());
         assertTrue(planner.remove(voter(1, true)).refusal().contains("the only voter"));
@@ -113,7 +113,8 @@ class MembershipPlannerTest {
 
     @Test
     void shouldRefuseToPromoteWhoVotesOrIsNotThere() {
-        assertEquals("n2 votes already", voters(3, 3).promote(voter(2, true)).refusal());
+        assertEquals(
+                "n2 is already a voter", voters(3, 3).promote(voter(2, true)).refusal());
         MemberHealth absent = new MemberHealth(new Member(0xaa, "", List.of(), List.of(), true), false, false, false);
         assertEquals("aa has not joined yet", voters(3, 3).promote(absent).refusal());
     }
@@ -121,7 +122,9 @@ class MembershipPlannerTest {
     @Test
     void shouldSayThatLeadershipMovesFirst() {
         Plan plan = voters(3, 3).remove(voter(1, true));
-        assertEquals("it leads: another voter takes over first", plan.steps().get(0));
+        assertEquals(
+                "it is the leader: leadership moves to another voter first",
+                plan.steps().get(0));
         assertEquals(3, plan.steps().size());
         assertEquals(2, voters(3, 3).remove(voter(2, true)).steps().size());
     }

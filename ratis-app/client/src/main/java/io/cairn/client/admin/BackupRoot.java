@@ -59,7 +59,10 @@ record BackupRoot(Path path) {
                 : new FileAttribute<?>[0];
     }
 
-    /** The directory of an unfinished backup. It is deleted on close and on process exit, unless it was published before. */
+    /**
+     * The directory of an unfinished backup. It is deleted on close and on process exit, unless it was published
+     * before.
+     */
     static final class Partial implements AutoCloseable {
         private final Path folder;
         private final Thread whenEnding = new Thread(this::abandon, "abandon-backup");
@@ -77,7 +80,7 @@ record BackupRoot(Path path) {
                 return partial;
             } catch (IllegalStateException ending) {
                 Files.delete(partial.folder);
-                throw new IOException("the process is ending", ending);
+                throw new IOException("the process is shutting down", ending);
             }
         }
 
@@ -85,7 +88,9 @@ record BackupRoot(Path path) {
             return folder;
         }
 
-        /** Renames it first, so that a thread that still writes cannot add files to a directory that is being deleted. */
+        /**
+         * Renames it first, so that a thread that still writes cannot add files to a directory that is being deleted.
+         */
         private void abandon() {
             Path abandoned = folder.resolveSibling(folder.getFileName() + "-abandoned");
             try {

@@ -64,18 +64,18 @@ final class BackupWriter implements AutoCloseable {
             case HEAD -> begin(part.getHead());
             case DATA -> write(part.getData());
             case PROOF -> proof = part.getProof();
-            case PART_NOT_SET -> throw new Broken("the peer sent a part that this build does not know");
+            case PART_NOT_SET -> throw new Broken("the peer sent an unknown message type");
         }
     }
 
     private void begin(BackupHead first) throws IOException, ReusableFiles.Damaged {
         if (head != null) {
-            throw new Broken("the peer began twice");
+            throw new Broken("the peer sent a second header");
         }
         head = first;
         for (BackupFile file : first.getFilesList()) {
             if (!NAME.matcher(file.getName()).matches()) {
-                throw new Broken("the peer sent a file name that is none");
+                throw new Broken("the peer sent an invalid file name");
             }
             if (earlier.has(file)) {
                 earlier.link(file, path(file));
@@ -109,7 +109,7 @@ final class BackupWriter implements AutoCloseable {
         BackupFile file = missing.peek();
         FileChannel channel = open;
         if (file == null || channel == null || channel.position() + data.size() > file.getSize()) {
-            throw new Broken("the peer sent more than its files have");
+            throw new Broken("the peer sent more data than it announced");
         }
         sum.update(data.asReadOnlyByteBuffer());
         ByteBuffer bytes = data.asReadOnlyByteBuffer();
@@ -133,7 +133,7 @@ final class BackupWriter implements AutoCloseable {
         open = null;
         missing.remove();
         if ((int) sum.getValue() != file.getCrc32C()) {
-            throw new Broken(file.getName() + " did not arrive as the peer has it");
+            throw new Broken(file.getName() + " was corrupted in transit (checksum mismatch)");
         }
     }
 
@@ -141,7 +141,7 @@ final class BackupWriter implements AutoCloseable {
         BackupHead begun = head;
         ByteString state = proof;
         if (begun == null || state == null || !missing.isEmpty()) {
-            throw new Broken("the peer ended before the backup was complete");
+            throw new Broken("the peer closed the stream before the backup was complete");
         }
         ReusableFiles.check(
                 folder.resolve(FILES),

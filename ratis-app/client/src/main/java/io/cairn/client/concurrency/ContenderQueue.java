@@ -36,7 +36,7 @@ final class ContenderQueue {
 
     ContenderQueue(CairnClient client, String name) {
         if (name.isEmpty()) {
-            throw new IllegalArgumentException("a lock or an election needs a name");
+            throw new IllegalArgumentException("the name of a lock or election must not be empty");
         }
         this.client = client;
         this.name = name;
@@ -44,7 +44,7 @@ final class ContenderQueue {
 
     static Duration checkTtl(Duration ttl) {
         if (ttl.compareTo(SHORTEST_TTL) < 0) {
-            throw new IllegalArgumentException("a lease lives for at least a second, not " + ttl);
+            throw new IllegalArgumentException("the TTL must be at least 1 s: " + ttl);
         }
         return ttl;
     }
@@ -126,8 +126,8 @@ final class ContenderQueue {
             throw new CairnException(
                     Kind.FAILED_PRECONDITION,
                     Applied.NO,
-                    "the key " + before.key() + " is in the way of the lock or election " + name
-                            + ", which needs all keys below its name for itself: choose another name",
+                    "the key " + before.key() + " conflicts with the lock or election " + name
+                            + ", which reserves all keys under its name; choose another name",
                     null);
         }
     }

@@ -44,7 +44,7 @@ public final class Leadership implements AutoCloseable {
         Kv.TxnResult result = client.kv().commit(Txn.when(lock.guard()).then(put));
         if (!result.succeeded()) {
             throw new CairnException(
-                    Kind.FAILED_PRECONDITION, Applied.NO, lock.key() + " does not lead any more", null);
+                    Kind.FAILED_PRECONDITION, Applied.NO, lock.key() + " is no longer the leader", null);
         }
         return result.header();
     }

@@ -96,7 +96,7 @@ final class LeasedKey implements AutoCloseable {
         } catch (CairnException e) {
             // The lease is gone because this process stalled for longer than its TTL. Report a transient failure.
             throw e.kind() == Kind.NOT_FOUND
-                    ? new CairnException(Kind.TIMEOUT, Applied.NO, "the lease ended before it was used", e)
+                    ? new CairnException(Kind.TIMEOUT, Applied.NO, "the lease expired before it was used", e)
                     : e;
         }
     }
@@ -188,7 +188,7 @@ final class LeasedKey implements AutoCloseable {
     }
 
     private CairnException deleted() {
-        return new CairnException(Kind.NOT_FOUND, Applied.NO, "somebody deleted the key " + key, null);
+        return new CairnException(Kind.NOT_FOUND, Applied.NO, "the key " + key + " was deleted", null);
     }
 
     private void lose(CairnException why) {

@@ -115,9 +115,6 @@ public final class CallQueue {
 
     private static CairnException overloaded() {
         return new CairnException(
-                Kind.OVERLOADED,
-                Applied.NO,
-                "too many calls of this client wait for the cluster; let some end before you start more",
-                null);
+                Kind.OVERLOADED, Applied.NO, "too many pending calls in this client; wait for some to complete", null);
     }
 }

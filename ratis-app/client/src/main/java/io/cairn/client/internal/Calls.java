@@ -165,6 +165,6 @@ public final class Calls {
 
     /** A call that succeeded without a response means a broken server. */
     public static Status lost(Status status) {
-        return status.isOk() ? Status.INTERNAL.withDescription("the server ended the call without an answer") : status;
+        return status.isOk() ? Status.INTERNAL.withDescription("the server ended the call without a response") : status;
     }
 }

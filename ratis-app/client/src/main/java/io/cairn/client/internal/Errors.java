@@ -36,7 +36,8 @@ public final class Errors {
             entry("etcdserver: request timed out, waiting for the applied index took too long", Kind.TIMEOUT),
             entry("etcdserver: request is too large", Kind.TOO_LARGE),
             entry(
-                    "etcdserver: request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers",
+                    "etcdserver: request deletes or returns too much for one revision; split it, or raise"
+                            + " --memory-limit on all peers",
                     Kind.TOO_LARGE),
             entry(SESSION_EXPIRED_TEXT, Kind.RESPONSE_LOST),
             entry("etcdserver: corrupt cluster", Kind.CORRUPT),
@@ -128,7 +129,7 @@ public final class Errors {
         }
         String why = sent || status.getCause() == null ? text : rootCause(status.getCause());
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            return sent ? endpoint + " did not answer in time" : "cannot reach " + endpoint + " in time";
+            return sent ? endpoint + " did not respond in time" : "cannot reach " + endpoint + " in time";
         }
         if (status.getCode() == Status.Code.UNAVAILABLE) {
             return (sent ? "lost the connection to " : "cannot reach ") + endpoint + ": " + why;
@@ -142,7 +143,7 @@ public final class Errors {
             root = root.getCause();
         }
         if (root instanceof NotSslRecordException) {
-            return "it does not speak TLS; connect with http://";
+            return "it does not use TLS; connect with http://";
         }
         return firstLine(root.getMessage() == null ? root.toString() : root.getMessage());
     }

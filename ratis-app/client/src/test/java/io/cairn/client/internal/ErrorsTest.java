@@ -72,7 +72,7 @@ class ErrorsTest {
     void shouldSayThatAPortHasNoTls() {
         Status plain = Status.UNAVAILABLE.withCause(new NotSslRecordException("4854"));
         assertEquals(
-                "cannot reach a:1: it does not speak TLS; connect with http://",
+                "cannot reach a:1: it does not use TLS; connect with http://",
                 Errors.of(plain, false, true, "a:1").getMessage());
     }
 }

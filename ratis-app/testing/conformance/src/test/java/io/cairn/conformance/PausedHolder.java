@@ -4,8 +4,8 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.Op;
 import io.cairn.client.Txn;
 import io.cairn.client.concurrency.HeldLock;
-import io.cairn.testkit.Await;
 import io.cairn.client.concurrency.Locks;
+import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 
