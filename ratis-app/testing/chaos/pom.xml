@@ -13,7 +13,7 @@
 
   <artifactId>cairn-chaos</artifactId>
   <name>Cairn chaos</name>
-  <description>Breaks peers on purpose and checks what their clients were told; not part of the distribution</description>
+  <description>Injects faults into peers and checks the responses that their clients received; not part of the distribution</description>
 
   <properties>
     <java.module.name>io.cairn.chaos</java.module.name>

@@ -2,7 +2,7 @@ package io.cairn.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.chaos.fault.CrashWay;
+import io.cairn.chaos.fault.CrashTrigger;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -43,7 +43,7 @@ class CrashPointIT {
     /** Crash points of either a running cluster or cluster bootstrap. */
     private List<CrashPoint> points(boolean bootstrapping, int sample) {
         List<CrashPoint> all = new ArrayList<>(Arrays.stream(CrashPoint.values())
-                .filter(p -> p != CrashPoint.JOINED && (CrashWay.of(p) == CrashWay.FOUNDING) == bootstrapping)
+                .filter(p -> p != CrashPoint.JOINED && (CrashTrigger.of(p) == CrashTrigger.BOOTSTRAP) == bootstrapping)
                 .toList());
         String named = System.getProperty("cairn.crash.points", "");
         if (named.isEmpty()) {

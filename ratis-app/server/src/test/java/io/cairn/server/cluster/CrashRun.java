@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.api.admin.Role;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.etcd.MoveLeaderRequest;
-import io.cairn.chaos.fault.CrashWay;
+import io.cairn.chaos.fault.CrashTrigger;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
@@ -75,7 +75,7 @@ final class CrashRun {
         List<PeerProcess> others = cluster.others(victim);
         long applied = victim.status().getApplied();
         victim.kill();
-        if (CrashWay.of(point) == CrashWay.INSTALL) {
+        if (CrashTrigger.of(point) == CrashTrigger.INSTALL) {
             leaveBehind(applied, others);
         }
         long revision = Await.response(
@@ -129,8 +129,8 @@ final class CrashRun {
     }
 
     private void provoke(PeerProcess victim) {
-        switch (CrashWay.of(point)) {
-            case BY_ITSELF, SNAPSHOT, INSTALL, FOUNDING -> {}
+        switch (CrashTrigger.of(point)) {
+            case NONE, SNAPSHOT, INSTALL, BOOTSTRAP -> {}
             case LEADING, ELECTION -> moveLeader(victim);
             case BACKUP -> {
                 awaitReadyOrGone(victim);
@@ -162,7 +162,7 @@ final class CrashRun {
     }
 
     private void moveLeader(PeerProcess from, PeerProcess victim) {
-        PeerProcess to = CrashWay.of(point) == CrashWay.LEADING
+        PeerProcess to = CrashTrigger.of(point) == CrashTrigger.LEADING
                 ? victim
                 : cluster.others(from, victim).get(0);
         if (to != from) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.chaos.fault.CrashWay;
+import io.cairn.chaos.fault.CrashTrigger;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
@@ -151,7 +151,7 @@ class PowerLossIT {
     void shouldRecoverFromPowerLossAtAnyCrashPoint() {
         Cluster cluster = cluster();
         List<CrashPoint> others = Arrays.stream(CrashPoint.values())
-                .filter(p -> CrashWay.of(p) != CrashWay.FOUNDING)
+                .filter(p -> CrashTrigger.of(p) != CrashTrigger.BOOTSTRAP)
                 .toList();
         String named = System.getProperty("cairn.crash.points", "");
         List<CrashPoint> points = named.isEmpty()

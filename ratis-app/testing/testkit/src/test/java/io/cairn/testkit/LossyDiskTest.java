@@ -20,7 +20,7 @@ class LossyDiskTest {
 
     /** The disk must not stay full when power is cut before the fill file's deletion is synced. */
     @Test
-    void shouldHaveRoomAgainAfterAPowerLoss() throws IOException {
+    void shouldHaveFreeSpaceAgainAfterAPowerLoss() throws IOException {
         LossyDisk disk = disks.on(directory.resolve("disk"));
         disk.fill();
         disk.sync();

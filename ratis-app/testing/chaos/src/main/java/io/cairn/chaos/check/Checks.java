@@ -1,15 +1,15 @@
 package io.cairn.chaos.check;
 
 import com.google.protobuf.ByteString;
-import io.cairn.chaos.check.AnswerChecks.ReadCheck;
-import io.cairn.chaos.check.AnswerChecks.WatchCheck;
-import io.cairn.chaos.check.AnswerChecks.WriteCheck;
 import io.cairn.chaos.check.OrderChecks.ConnectionCheck;
 import io.cairn.chaos.check.OrderChecks.RealTimeCheck;
 import io.cairn.chaos.check.OrderChecks.StartCheck;
 import io.cairn.chaos.check.ReplicationChecks.AgreementCheck;
 import io.cairn.chaos.check.ReplicationChecks.HashCheck;
 import io.cairn.chaos.check.ReplicationChecks.LogCheck;
+import io.cairn.chaos.check.ResponseChecks.ReadCheck;
+import io.cairn.chaos.check.ResponseChecks.WatchCheck;
+import io.cairn.chaos.check.ResponseChecks.WriteCheck;
 import io.cairn.chaos.history.History;
 import java.time.Duration;
 import java.util.ArrayList;

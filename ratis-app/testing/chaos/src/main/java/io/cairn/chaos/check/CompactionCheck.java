@@ -2,7 +2,7 @@ package io.cairn.chaos.check;
 
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.RangeRequest;
-import io.cairn.chaos.history.Fact.WatchTold;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.util.List;
@@ -30,21 +30,23 @@ final class CompactionCheck implements Check {
                 }
             }
         }
-        evidence.history().all(WatchTold.class).forEach(told -> ended(told, evidence, findings));
+        evidence.history().all(WatchReceived.class).forEach(received -> ended(received, evidence, findings));
         return findings.all();
     }
 
     /** A watch that resumes at the reported revision skips earlier ones, so they must really be compacted. */
-    private static void ended(WatchTold told, Evidence evidence, Findings findings) {
-        long said = told.response().getCompactRevision();
-        if (said > evidence.compacted(told.at()) && said > 0) {
-            findings.add("a watch ended as compacted at " + said + ", but nobody had compacted that", told);
+    private static void ended(WatchReceived received, Evidence evidence, Findings findings) {
+        long output = received.response().getCompactRevision();
+        if (output > evidence.compacted(received.at()) && output > 0) {
+            findings.add(
+                    "a watch ended as compacted at " + output + ", but no client had compacted that revision",
+                    received);
         }
     }
 
     private static void read(Invocation operation, long revision, List<Invocation> compactions, Findings findings) {
         compactions.stream()
-                .filter(c -> Answers.of(c).isPresent())
+                .filter(c -> Responses.of(c).isPresent())
                 .filter(c -> c.returned() < operation.called() && revision(c) > revision)
                 .findFirst()
                 .ifPresent(c -> findings.add("read after it was compacted", c, operation));
@@ -55,11 +57,11 @@ final class CompactionCheck implements Check {
         long revision = range.getRevision();
         if (text.contains(COMPACTED)) {
             if (evidence.compacted(operation.returned()) <= revision) {
-                findings.add("refused as compacted, but nobody had compacted it", operation);
+                findings.add("rejected as compacted, but no client had compacted it", operation);
             }
         } else if (text.contains(FUTURE) && !range.getSerializable()) {
-            if (evidence.sightings().before(operation.called()) >= revision) {
-                findings.add("stale: refused as of the future, but it had been seen before", operation);
+            if (evidence.observed().before(operation.called()) >= revision) {
+                findings.add("stale: rejected as a future revision, but it had been seen before", operation);
             }
         }
     }

@@ -3,10 +3,10 @@ package io.cairn.chaos.check;
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.KeyValue;
 import io.cairn.chaos.check.WriterSearch.WriterIndex;
-import io.cairn.chaos.history.Fact.Began;
-import io.cairn.chaos.history.Fact.FirstState;
-import io.cairn.chaos.history.Fact.Restored;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry.Began;
+import io.cairn.chaos.history.HistoryEntry.FirstState;
+import io.cairn.chaos.history.HistoryEntry.Restored;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.util.Comparator;
@@ -30,10 +30,10 @@ public final class Evidence {
     private final History history;
     private final long began;
     private final List<KeyValue> firstState;
-    private final List<WatchStory> watches;
+    private final List<WatchHistory> watches;
     private final EventLog log;
-    private final Timeline timeline;
-    private final Sightings sightings;
+    private final VersionedState timeline;
+    private final ObservedRevisions observed;
     private final WriterIndex writers;
     /** The highest compaction revision requested so far, keyed by request time. */
     private final NavigableMap<Long, Long> compactions;
@@ -46,11 +46,11 @@ public final class Evidence {
                 .map(state -> state.keys().getKvsList())
                 .orElse(List.of());
         compactions = compactions(history, isRestored() ? began : NEVER);
-        watches = WatchStory.all(history);
-        log = LogRebuild.of(firstState, watches);
-        timeline = new Timeline(firstState, log);
-        sightings = new Sightings(history);
-        writers = new WriterSearch(history, log, timeline, sightings).search();
+        watches = WatchHistory.all(history);
+        log = EventLogBuilder.of(firstState, watches);
+        timeline = new VersionedState(firstState, log);
+        observed = new ObservedRevisions(history);
+        writers = new WriterSearch(history, log, timeline, observed).search();
     }
 
     public static Evidence of(History history) {
@@ -84,7 +84,7 @@ public final class Evidence {
         return began;
     }
 
-    List<WatchStory> watches() {
+    List<WatchHistory> watches() {
         return watches;
     }
 
@@ -92,12 +92,12 @@ public final class Evidence {
         return log;
     }
 
-    Timeline timeline() {
+    VersionedState timeline() {
         return timeline;
     }
 
-    Sightings sightings() {
-        return sightings;
+    ObservedRevisions observed() {
+        return observed;
     }
 
     WriterIndex writers() {

@@ -1,24 +1,24 @@
 package io.cairn.chaos.check;
 
-import io.cairn.chaos.history.Fact;
+import io.cairn.chaos.history.HistoryEntry;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Collects violations of one guarantee, up to a limit, because one bug often causes thousands. */
 final class Findings {
     /** More violations of the same kind would just be noise. */
-    private static final int MOST = 50;
+    private static final int VIOLATIONS_MAX = 50;
 
-    private final String promise;
+    private final String guarantee;
     private final List<Violation> found = new ArrayList<>();
 
-    Findings(String promise) {
-        this.promise = promise;
+    Findings(String guarantee) {
+        this.guarantee = guarantee;
     }
 
-    void add(String what, Fact... facts) {
-        if (found.size() < MOST) {
-            found.add(new Violation(promise, what, List.of(facts)));
+    void add(String what, HistoryEntry... entries) {
+        if (found.size() < VIOLATIONS_MAX) {
+            found.add(new Violation(guarantee, what, List.of(entries)));
         }
     }
 

@@ -3,9 +3,9 @@ package io.cairn.chaos.check;
 import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.LeaseKeepAliveResponse;
 import io.cairn.api.etcd.LeaseTimeToLiveResponse;
-import io.cairn.chaos.history.Fact.FirstState;
-import io.cairn.chaos.history.Fact.Healed;
-import io.cairn.chaos.history.Fact.InjectedFault;
+import io.cairn.chaos.history.HistoryEntry.FirstState;
+import io.cairn.chaos.history.HistoryEntry.Healed;
+import io.cairn.chaos.history.HistoryEntry.InjectedFault;
 import io.cairn.chaos.history.Invocation;
 import java.time.Duration;
 import java.util.List;
@@ -28,34 +28,34 @@ final class LeaseCheck implements Check {
     @Override
     public List<Violation> check(Evidence evidence) {
         Findings findings = new Findings("lease");
-        Map<Long, LeaseStory> leases = LeaseStory.all(evidence.history());
-        evidence.writers().leaseEnds().forEach((revision, id) -> {
-            LeaseStory lease = leases.get(id);
-            long seen = evidence.sightings().first(revision);
+        Map<Long, LeaseHistory> leases = LeaseHistory.all(evidence.history());
+        evidence.writers().leaseExpiries().forEach((revision, id) -> {
+            LeaseHistory lease = leases.get(id);
+            long seen = evidence.observed().first(revision);
             if (lease == null && !evidence.isRestored()) {
-                findings.add("lease " + id + " ended at revision " + revision + ", but nobody asked for it");
+                findings.add("lease " + id + " ended at revision " + revision + ", but no client had requested it");
             } else if (lease != null && isEarly(lease, seen)) {
                 findings.add("lease " + id + " ended at revision " + revision + ", seen at " + seen
                         + ", although it was safe until " + lease.safeUntil);
             }
         });
         for (Invocation operation : evidence.history().operations()) {
-            LeaseStory lease = leases.get(gone(operation));
+            LeaseHistory lease = leases.get(gone(operation));
             if (lease != null && lease.granted < operation.called() && isEarly(lease, operation.returned())) {
-                findings.add("told that it is gone, although it was safe until " + lease.safeUntil, operation);
+                findings.add("reported as expired, although it was safe until " + lease.safeUntil, operation);
             }
         }
         outlived(evidence, leases, findings);
         return findings.all();
     }
 
-    private static boolean isEarly(LeaseStory lease, long seen) {
+    private static boolean isEarly(LeaseHistory lease, long seen) {
         return seen < lease.safeUntil && seen < lease.revoked;
     }
 
     /** The ID of the lease that the response reports as gone, or 0 if there is none. */
     private static long gone(Invocation operation) {
-        return Answers.of(operation)
+        return Responses.of(operation)
                 .map(response -> {
                     if (response instanceof LeaseKeepAliveResponse kept) {
                         return kept.getTTL() <= 0 ? kept.getID() : 0L;
@@ -67,9 +67,9 @@ final class LeaseCheck implements Check {
                 .orElse(0L);
     }
 
-    private void outlived(Evidence evidence, Map<Long, LeaseStory> leases, Findings findings) {
+    private void outlived(Evidence evidence, Map<Long, LeaseHistory> leases, Findings findings) {
         long end = evidence.history().operations().stream()
-                .filter(op -> Answers.of(op).isPresent())
+                .filter(op -> Responses.of(op).isPresent())
                 .mapToLong(Invocation::returned)
                 .max()
                 .orElse(Long.MIN_VALUE);
@@ -82,7 +82,7 @@ final class LeaseCheck implements Check {
                 .orElse(Long.MIN_VALUE);
         Stream<KeyValue> left = evidence.log().state().values().stream();
         left.mapToLong(KeyValue::getLease).filter(id -> id != 0).distinct().forEach(id -> {
-            LeaseStory lease = leases.get(id);
+            LeaseHistory lease = leases.get(id);
             if (lease != null) {
                 long from = Math.max(lease.renewed, calm);
                 if (from != Long.MIN_VALUE && end - from > lease.ttl + grace.toNanos()) {

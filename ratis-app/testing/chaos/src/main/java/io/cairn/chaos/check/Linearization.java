@@ -1,5 +1,7 @@
 package io.cairn.chaos.check;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cairn.chaos.check.Register.RegisterStep;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -48,14 +50,14 @@ final class Linearization {
         }
 
         void unlink() {
-            previous.next = next;
+            requireNonNull(previous).next = next;
             if (next != null) {
                 next.previous = previous;
             }
         }
 
         void link() {
-            previous.next = this;
+            requireNonNull(previous).next = this;
             if (next != null) {
                 next.previous = this;
             }
@@ -94,7 +96,7 @@ final class Linearization {
             if (tries > TRIES_MAX) {
                 return Verdict.UNDECIDED;
             }
-            if (at.end != null) {
+            if (requireNonNull(at).end != null) {
                 at = take(at) ? head.next : at.next;
             } else {
                 remember(at);
@@ -126,7 +128,7 @@ final class Linearization {
         state = after;
         done.set(call.id);
         call.unlink();
-        call.end.unlink();
+        requireNonNull(call.end).unlink();
         return true;
     }
 
@@ -134,7 +136,7 @@ final class Linearization {
         Choice choice = choices.pop();
         state = choice.before;
         done.clear(choice.call.id);
-        choice.call.end.link();
+        requireNonNull(choice.call.end).link();
         choice.call.link();
         return choice.call.next;
     }

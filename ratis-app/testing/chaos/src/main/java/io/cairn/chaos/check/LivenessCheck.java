@@ -1,6 +1,6 @@
 package io.cairn.chaos.check;
 
-import io.cairn.chaos.history.Fact.Healed;
+import io.cairn.chaos.history.HistoryEntry.Healed;
 import io.cairn.chaos.history.Invocation;
 import java.time.Duration;
 import java.util.List;
@@ -19,19 +19,19 @@ final class LivenessCheck implements Check {
         Findings findings = new Findings("liveness");
         for (Healed healed : evidence.history().all(Healed.class)) {
             for (String peer : healed.peers()) {
-                if (evidence.history().operations().stream().noneMatch(op -> isSign(op, peer, healed))) {
-                    findings.add(peer + " served nothing within " + limit + " of the healing", healed);
+                if (evidence.history().operations().stream().noneMatch(op -> showsRecovery(op, peer, healed))) {
+                    findings.add(peer + " served nothing within " + limit + " after the faults were healed", healed);
                 }
             }
         }
         return findings.all();
     }
 
-    private boolean isSign(Invocation operation, String peer, Healed healed) {
+    private boolean showsRecovery(Invocation operation, String peer, Healed healed) {
         return operation.peer().equals(peer)
                 && operation.called() >= healed.at()
                 && operation.returned() - healed.at() <= limit.toNanos()
-                && Answers.isLinearizable(operation.request())
-                && Answers.of(operation).isPresent();
+                && Responses.isLinearizable(operation.request())
+                && Responses.of(operation).isPresent();
     }
 }

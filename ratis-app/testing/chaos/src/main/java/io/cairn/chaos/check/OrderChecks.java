@@ -3,6 +3,7 @@ package io.cairn.chaos.check;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
+import io.cairn.chaos.history.Revisions;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,21 +25,21 @@ final class OrderChecks {
         @Override
         public List<Violation> check(Evidence evidence) {
             Findings findings = new Findings("real time");
-            Sightings sightings = evidence.sightings();
+            ObservedRevisions observed = evidence.observed();
             for (Invocation operation : evidence.history().operations()) {
-                if (Answers.isLinearizable(operation.request())) {
-                    Answers.of(operation).ifPresent(response -> {
-                        long seen = sightings.before(operation.called());
-                        long least = Answers.changed(response) ? seen + 1 : seen;
-                        if (Answers.revision(response) < least) {
+                if (Responses.isLinearizable(operation.request())) {
+                    Responses.of(operation).ifPresent(response -> {
+                        long seen = observed.before(operation.called());
+                        long least = Responses.changed(response) ? seen + 1 : seen;
+                        if (Revisions.of(response) < least) {
                             findings.add("stale: revision " + seen + " had been seen before it was called", operation);
                         }
                     });
                 }
             }
             evidence.writers().operations().forEach((revision, operation) -> {
-                if (operation.called() > sightings.first(revision)) {
-                    String when = " was seen at " + sightings.first(revision) + ", before this was called";
+                if (operation.called() > observed.first(revision)) {
+                    String when = " was seen at " + observed.first(revision) + ", before this was called";
                     findings.add("revision " + revision + when, operation);
                 }
             });
@@ -53,8 +54,8 @@ final class OrderChecks {
             Findings findings = new Findings("connection");
             Map<Long, Invocation> newest = new HashMap<>();
             evidence.history().operations().stream()
-                    .filter(op ->
-                            Answers.isOfKeys(op.request()) && Answers.of(op).isPresent())
+                    .filter(op -> Responses.isKeyValue(op.request())
+                            && Responses.of(op).isPresent())
                     .sorted(Comparator.comparingLong(Invocation::called))
                     .forEach(op -> {
                         Invocation before = newest.put(op.connection(), op);
@@ -70,7 +71,7 @@ final class OrderChecks {
         }
 
         private static long revision(Invocation operation) {
-            return Answers.of(operation).map(Answers::revision).orElse(0L);
+            return Responses.of(operation).map(Revisions::of).orElse(0L);
         }
     }
 
@@ -84,52 +85,55 @@ final class OrderChecks {
         @Override
         public List<Violation> check(Evidence evidence) {
             Findings findings = new Findings("start");
-            Starts starts = new Starts(evidence);
-            Set<Starts.Known> guilty = new HashSet<>();
+            StartRequirements starts = new StartRequirements(evidence);
+            Set<StartRequirements.Requirement> reported = new HashSet<>();
             for (Invocation operation : evidence.history().operations()) {
                 starts.of(operation.peer(), operation.called())
                         .ifPresent(known -> wrong(operation, known)
-                                .filter(first -> guilty.add(known))
+                                .filter(first -> reported.add(known))
                                 .ifPresent(what -> findings.add(what + known.text(), operation, known.started())));
             }
-            guilty.clear();
-            for (WatchStory story : evidence.watches()) {
-                starts.of(story.opened().peer(), story.opened().at())
-                        .ifPresent(known -> wrong(story, known)
-                                .filter(first -> guilty.add(known))
-                                .ifPresent(what -> findings.add(what + known.text(), story.opened(), known.started())));
+            reported.clear();
+            for (WatchHistory recorded : evidence.watches()) {
+                starts.of(recorded.opened().peer(), recorded.opened().at())
+                        .ifPresent(known -> wrong(recorded, known)
+                                .filter(first -> reported.add(known))
+                                .ifPresent(
+                                        what -> findings.add(what + known.text(), recorded.opened(), known.started())));
             }
             return findings.all();
         }
 
-        private static Optional<String> wrong(Invocation operation, Starts.Known known) {
-            long asked = operation.request() instanceof RangeRequest range ? range.getRevision() : 0;
+        private static Optional<String> wrong(Invocation operation, StartRequirements.Requirement known) {
+            long requested = operation.request() instanceof RangeRequest range ? range.getRevision() : 0;
             if (operation.outcome() instanceof Completion.Refused refused) {
-                boolean future = refused.text().contains(CompactionCheck.FUTURE) && asked <= known.revision();
-                return future ? Optional.of("revision " + asked + " is of the future") : Optional.empty();
+                boolean future = refused.text().contains(CompactionCheck.FUTURE) && requested <= known.revision();
+                return future
+                        ? Optional.of("revision " + requested + " was rejected as a future revision")
+                        : Optional.empty();
             }
-            return Answers.of(operation).map(Answers::revision).flatMap(revision -> {
+            return Responses.of(operation).map(Revisions::of).flatMap(revision -> {
                 if (revision < known.revision()) {
-                    return Optional.of("answered at revision " + revision);
+                    return Optional.of("responded at revision " + revision);
                 }
-                return asked > 0 && asked < known.compacted()
-                        ? Optional.of("read revision " + asked)
+                return requested > 0 && requested < known.compacted()
+                        ? Optional.of("read revision " + requested)
                         : Optional.empty();
             });
         }
 
-        private static Optional<String> wrong(WatchStory story, Starts.Known known) {
-            long start = story.opened().request().getStartRevision();
-            long first = story.responses().stream()
+        private static Optional<String> wrong(WatchHistory recorded, StartRequirements.Requirement known) {
+            long start = recorded.opened().request().getStartRevision();
+            long first = recorded.responses().stream()
                     .flatMap(response -> response.getEventsList().stream())
                     .mapToLong(event -> event.getKv().getModRevision())
                     .min()
                     .orElse(Long.MAX_VALUE);
-            long from = Math.min(story.from(), first);
+            long from = Math.min(recorded.from(), first);
             if (start == 0 && from <= known.revision()) {
-                return Optional.of("a watch from now on began at revision " + from);
+                return Optional.of("a watch from the current revision began at revision " + from);
             } else if (start > 0 && start < known.compacted() && first < Long.MAX_VALUE) {
-                return Optional.of("a watch was told of revision " + first);
+                return Optional.of("a watch received revision " + first);
             }
             return Optional.empty();
         }

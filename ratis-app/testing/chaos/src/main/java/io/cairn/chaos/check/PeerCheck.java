@@ -1,6 +1,6 @@
 package io.cairn.chaos.check;
 
-import io.cairn.chaos.history.Fact.PeerSample;
+import io.cairn.chaos.history.HistoryEntry.PeerSample;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,10 +28,10 @@ final class PeerCheck implements Check {
         for (PeerSample sample : evidence.history().all(PeerSample.class)) {
             PeerSample before = newest.put(sample.peer() + "/" + sample.start(), sample);
             if (before != null) {
-                goesUp("term", PeerSample::term, before, sample, findings);
-                goesUp("revision", PeerSample::revision, before, sample, findings);
-                goesUp("index", PeerSample::index, before, sample, findings);
-                goesUp("applied", PeerSample::applied, before, sample, findings);
+                checkMonotonic("term", PeerSample::term, before, sample, findings);
+                checkMonotonic("revision", PeerSample::revision, before, sample, findings);
+                checkMonotonic("index", PeerSample::index, before, sample, findings);
+                checkMonotonic("applied", PeerSample::applied, before, sample, findings);
             }
             terms.check(sample);
             PeerSample other = sample.leads() ? leaders.putIfAbsent(sample.term(), sample) : null;
@@ -48,7 +48,7 @@ final class PeerCheck implements Check {
         return findings.all();
     }
 
-    private static void goesUp(
+    private static void checkMonotonic(
             String what, ToLongFunction<PeerSample> of, PeerSample before, PeerSample after, Findings findings) {
         if (of.applyAsLong(before) > of.applyAsLong(after)) {
             findings.add(

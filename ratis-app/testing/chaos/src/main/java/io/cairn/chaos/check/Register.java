@@ -23,7 +23,7 @@ record Register(ByteString value, long version, long mod) {
         return new Register(kv.getValue(), kv.getVersion(), kv.getModRevision());
     }
 
-    boolean isThere() {
+    boolean exists() {
         return version > 0;
     }
 
@@ -37,13 +37,13 @@ record Register(ByteString value, long version, long mod) {
                 .build();
         return new ModelState() {
             @Override
-            public @Nullable KeyValue get(ByteString asked) {
-                return isThere() && asked.equals(key) ? kv : null;
+            public @Nullable KeyValue get(ByteString requested) {
+                return exists() && requested.equals(key) ? kv : null;
             }
 
             @Override
             public List<KeyValue> in(ModelRange range) {
-                return isThere() && range.contains(key) ? List.of(kv) : List.of();
+                return exists() && range.contains(key) ? List.of(kv) : List.of();
             }
         };
     }
@@ -65,7 +65,7 @@ record Register(ByteString value, long version, long mod) {
 
     /** @param was whether the key existed */
     static Act delete(boolean was) {
-        return before -> before.isThere() == was ? ABSENT : null;
+        return before -> before.exists() == was ? ABSENT : null;
     }
 
     /**

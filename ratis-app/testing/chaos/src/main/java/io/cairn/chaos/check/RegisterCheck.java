@@ -2,7 +2,7 @@ package io.cairn.chaos.check;
 
 import com.google.protobuf.ByteString;
 import io.cairn.chaos.check.Register.RegisterStep;
-import io.cairn.chaos.history.Fact;
+import io.cairn.chaos.history.HistoryEntry;
 import io.cairn.chaos.history.Invocation;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class RegisterCheck implements Check {
         Findings findings = new Findings("register");
         for (Map.Entry<ByteString, List<RegisterStep>> key :
                 RegisterSteps.of(evidence, prefix).entrySet()) {
-            check(Brief.text(key.getKey()), key.getValue(), findings);
+            check(ShortFormat.text(key.getKey()), key.getValue(), findings);
         }
         return findings.all();
     }
@@ -52,11 +52,11 @@ final class RegisterCheck implements Check {
         Linearization search = new Linearization(steps);
         switch (search.search()) {
             case LEGAL -> {}
-            case UNDECIDED -> findings.add("undecided: no end of the search in sight on " + key);
+            case UNDECIDED -> findings.add("undecided: the search exceeded its limit on " + key);
             case ILLEGAL -> {
                 Invocation stuck = search.stuck().operation();
-                Fact[] facts = stuck == null ? new Fact[0] : new Fact[] {stuck};
-                findings.add("no order of the operations on " + key + " explains the answers", facts);
+                HistoryEntry[] entries = stuck == null ? new HistoryEntry[0] : new HistoryEntry[] {stuck};
+                findings.add("no order of the operations on " + key + " explains the responses", entries);
             }
         }
     }

@@ -18,6 +18,7 @@ import io.cairn.api.etcd.TxnResponse;
 import io.cairn.chaos.check.Register.RegisterStep;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
+import io.cairn.chaos.history.Revisions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,14 +44,14 @@ final class RegisterSteps {
             steps.add(kv.getKey(), new RegisterStep(null, Long.MIN_VALUE, Long.MIN_VALUE, List.of(restore)));
         }
         for (Invocation operation : evidence.history().operations()) {
-            Answers.of(operation).ifPresent(response -> steps.answered(operation, response));
+            Responses.of(operation).ifPresent(response -> steps.acknowledged(operation, response));
         }
         evidence.writers().operations().forEach((revision, operation) -> {
             if (operation.outcome() instanceof Completion.Unknown) {
                 steps.events(revision, operation, operation.called());
             }
         });
-        evidence.writers().leaseEnds().keySet().forEach(revision -> steps.events(revision, null, Long.MIN_VALUE));
+        evidence.writers().leaseExpiries().keySet().forEach(revision -> steps.events(revision, null, Long.MIN_VALUE));
         return steps.keys;
     }
 
@@ -59,7 +60,7 @@ final class RegisterSteps {
             ByteString value = event.getKv().getValue();
             Register.Act act =
                     event.getType() == Event.EventType.DELETE ? Register.delete(true) : Register.put(value, revision);
-            long returned = evidence.sightings().first(revision);
+            long returned = evidence.observed().first(revision);
             add(event.getKv().getKey(), new RegisterStep(operation, called, returned, List.of(act)));
         }
     }
@@ -70,10 +71,10 @@ final class RegisterSteps {
         }
     }
 
-    private void answered(Invocation operation, Message response) {
-        long revision = Answers.revision(response);
+    private void acknowledged(Invocation operation, Message response) {
+        long revision = Revisions.of(response);
         Message request = operation.request();
-        if (!Answers.isLinearizable(request)) {
+        if (!Responses.isLinearizable(request)) {
             return;
         }
         Map<ByteString, List<Register.Act>> acts = new LinkedHashMap<>();
@@ -84,9 +85,9 @@ final class RegisterSteps {
         } else if (request instanceof DeleteRangeRequest delete
                 && delete.getRangeEnd().isEmpty()) {
             delete(delete, (DeleteRangeResponse) response, acts);
-        } else if (request instanceof TxnRequest txn && isOfSingleKeys(txn)) {
+        } else if (request instanceof TxnRequest txn && usesSingleKeys(txn)) {
             txn(txn, (TxnResponse) response, revision, acts);
-        } else if (evidence.writers().operations().get(revision) == operation) {
+        } else if (operation.equals(evidence.writers().operations().get(revision))) {
             events(revision, operation, operation.called());
         }
         acts.forEach(
@@ -125,17 +126,17 @@ final class RegisterSteps {
         List<RequestOp> requests = response.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
         for (int i = 0; i < Math.min(requests.size(), response.getResponsesCount()); i++) {
             RequestOp op = requests.get(i);
-            ResponseOp answer = response.getResponses(i);
+            ResponseOp result = response.getResponses(i);
             switch (op.getRequestCase()) {
-                case REQUEST_RANGE -> range(op.getRequestRange(), answer.getResponseRange(), acts);
-                case REQUEST_PUT -> put(op.getRequestPut(), answer.getResponsePut(), revision, acts);
-                case REQUEST_DELETE_RANGE -> delete(op.getRequestDeleteRange(), answer.getResponseDeleteRange(), acts);
-                default -> throw new IllegalArgumentException("not of registers: " + op);
+                case REQUEST_RANGE -> range(op.getRequestRange(), result.getResponseRange(), acts);
+                case REQUEST_PUT -> put(op.getRequestPut(), result.getResponsePut(), revision, acts);
+                case REQUEST_DELETE_RANGE -> delete(op.getRequestDeleteRange(), result.getResponseDeleteRange(), acts);
+                default -> throw new IllegalArgumentException("not a register operation: " + op);
             }
         }
     }
 
-    private static boolean isOfSingleKeys(TxnRequest txn) {
+    private static boolean usesSingleKeys(TxnRequest txn) {
         return txn.getCompareList().stream().allMatch(c -> c.getRangeEnd().isEmpty())
                 && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                         .allMatch(op -> !op.hasRequestTxn()

@@ -1,9 +1,10 @@
 package io.cairn.chaos.check;
 
 import io.cairn.api.etcd.Event;
-import io.cairn.chaos.history.Fact.Healed;
-import io.cairn.chaos.history.Fact.PeerHash;
+import io.cairn.chaos.history.HistoryEntry.Healed;
+import io.cairn.chaos.history.HistoryEntry.PeerHash;
 import io.cairn.chaos.history.Invocation;
+import io.cairn.chaos.history.Revisions;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,26 +26,26 @@ final class ReplicationChecks {
             EventLog log = evidence.log();
             for (long revision = evidence.began() + 1; revision <= log.last(); revision++) {
                 if (log.at(revision).isEmpty()) {
-                    findings.add("no watch of everything was told of revision " + revision);
+                    findings.add("no all-keys watch received revision " + revision);
                 }
             }
             for (Healed healed : evidence.history().all(Healed.class)) {
-                healed.peers().forEach(peer -> told(peer, evidence, findings));
+                healed.peers().forEach(peer -> received(peer, evidence, findings));
             }
             return findings.all();
         }
 
-        private static void told(String peer, Evidence evidence, Findings findings) {
-            Set<Long> told = new HashSet<>();
+        private static void received(String peer, Evidence evidence, Findings findings) {
+            Set<Long> received = new HashSet<>();
             evidence.watches().stream()
-                    .filter(w -> w.isOfEverything() && w.opened().peer().equals(peer))
-                    .forEach(w -> told.addAll(LogRebuild.revisions(w).keySet()));
+                    .filter(w -> w.coversAllKeys() && w.opened().peer().equals(peer))
+                    .forEach(w -> received.addAll(EventLogBuilder.revisions(w).keySet()));
             // Earlier gaps were reported as compacted, which the watch and compaction checks verify. This only checks
             // that the watches reached the end.
             long from = evidence.compacted() + 1;
             for (long revision : evidence.log().between(from, evidence.log().last())) {
-                if (!told.contains(revision)) {
-                    findings.add("no watch of everything on " + peer + " was told of revision " + revision);
+                if (!received.contains(revision)) {
+                    findings.add("no all-keys watch on " + peer + " received revision " + revision);
                 }
             }
         }
@@ -66,30 +67,30 @@ final class ReplicationChecks {
         private static void operations(Evidence evidence, Findings findings) {
             Map<Long, Invocation> made = new HashMap<>();
             for (Invocation operation : evidence.history().operations()) {
-                Answers.of(operation).filter(Answers::changed).ifPresent(response -> {
-                    long revision = Answers.revision(response);
+                Responses.of(operation).filter(Responses::changed).ifPresent(response -> {
+                    long revision = Revisions.of(response);
                     Invocation other = made.putIfAbsent(revision, operation);
                     if (other != null) {
-                        findings.add("revision " + revision + " was made twice", other, operation);
+                        findings.add("revision " + revision + " was created twice", other, operation);
                     }
                 });
             }
         }
 
         private static void watches(Evidence evidence, Findings findings) {
-            Map<Long, List<Event>> told = new HashMap<>();
-            Map<Long, WatchStory> by = new HashMap<>();
-            for (WatchStory story : evidence.watches()) {
-                if (story.isOfEverything()) {
-                    LogRebuild.revisions(story).forEach((revision, events) -> {
+            Map<Long, List<Event>> received = new HashMap<>();
+            Map<Long, WatchHistory> by = new HashMap<>();
+            for (WatchHistory recorded : evidence.watches()) {
+                if (recorded.coversAllKeys()) {
+                    EventLogBuilder.revisions(recorded).forEach((revision, events) -> {
                         List<Event> bare =
                                 events.stream().map(AgreementCheck::bare).toList();
-                        WatchStory other = by.putIfAbsent(revision, story);
-                        if (!bare.equals(told.computeIfAbsent(revision, first -> bare)) && other != null) {
+                        WatchHistory other = by.putIfAbsent(revision, recorded);
+                        if (!bare.equals(received.computeIfAbsent(revision, first -> bare)) && other != null) {
                             findings.add(
-                                    "two watches were told different events of revision " + revision,
+                                    "two watches received different events for revision " + revision,
                                     other.opened(),
-                                    story.opened());
+                                    recorded.opened());
                         }
                     });
                 }

@@ -1,14 +1,17 @@
 package io.cairn.chaos.check;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.FirstState;
-import io.cairn.chaos.history.Fact.Restored;
-import io.cairn.chaos.history.Fact.WatchTold;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.FirstState;
+import io.cairn.chaos.history.HistoryEntry.Restored;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
+import io.cairn.chaos.history.Revisions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,16 +26,16 @@ final class RestoreChecks {
 
     static List<Violation> check(SplitHistory split) {
         List<Violation> found = new ArrayList<>();
-        NavigableMap<Long, Fact> earlier = new TreeMap<>();
+        NavigableMap<Long, HistoryEntry> earlier = new TreeMap<>();
         for (int timeline = 1; timeline < split.size(); timeline++) {
             earlier.putAll(revisions(split.history(timeline - 1)));
             History history = split.history(timeline);
             Restored restored = split.restore(timeline);
             found.addAll(nothingIsLost(history, restored, split.evidence(split.at(restored.taken()))));
-            found.addAll(peersBeginAlike(history));
+            found.addAll(peersStartEqual(history));
             if (!earlier.isEmpty()) {
                 found.addAll(revisionsAreNew(history, earlier));
-                found.addAll(clientsListAgain(history, earlier.lastKey()));
+                found.addAll(clientsRelist(history, earlier.lastKey()));
             }
         }
         return found;
@@ -63,11 +66,11 @@ final class RestoreChecks {
         return these.stream()
                 .filter(kv -> !others.contains(kv))
                 .findFirst()
-                .map(kv -> "{" + Brief.text(kv) + "}")
+                .map(kv -> "{" + ShortFormat.text(kv) + "}")
                 .orElse("nothing");
     }
 
-    private static List<Violation> peersBeginAlike(History history) {
+    private static List<Violation> peersStartEqual(History history) {
         Findings findings = new Findings("agreement");
         List<FirstState> states = history.all(FirstState.class);
         for (FirstState state : states) {
@@ -82,16 +85,18 @@ final class RestoreChecks {
     }
 
     /** All revisions are above those of every earlier cluster, so none has two meanings and fencing tokens only rise. */
-    private static List<Violation> revisionsAreNew(History history, NavigableMap<Long, Fact> earlier) {
+    private static List<Violation> revisionsAreNew(History history, NavigableMap<Long, HistoryEntry> earlier) {
         Findings findings = new Findings("revisions");
-        NavigableMap<Long, Fact> old = revisions(history).headMap(earlier.lastKey(), true);
+        NavigableMap<Long, HistoryEntry> old = revisions(history).headMap(earlier.lastKey(), true);
         old.keySet().stream()
                 .filter(earlier::containsKey)
                 .findFirst()
                 .ifPresent(twice -> findings.add(
-                        "revision " + twice + " was given out by two clusters", earlier.get(twice), old.get(twice)));
+                        "revision " + twice + " was issued by two clusters",
+                        requireNonNull(earlier.get(twice)),
+                        requireNonNull(old.get(twice))));
         if (!old.isEmpty()) {
-            Map.Entry<Long, Fact> highest = earlier.lastEntry();
+            Map.Entry<Long, HistoryEntry> highest = earlier.lastEntry();
             findings.add(
                     "went back from " + highest.getKey() + " to " + old.firstKey(),
                     highest.getValue(),
@@ -100,44 +105,46 @@ final class RestoreChecks {
         return findings.all();
     }
 
-    /** The revisions that clients were told of, each with a response that shows it. */
-    private static NavigableMap<Long, Fact> revisions(History history) {
-        NavigableMap<Long, Fact> told = new TreeMap<>();
+    /** The revisions that clients saw, each with a response that shows it. */
+    private static NavigableMap<Long, HistoryEntry> revisions(History history) {
+        NavigableMap<Long, HistoryEntry> received = new TreeMap<>();
         for (Invocation operation : history.operations()) {
-            Answers.of(operation).ifPresent(response -> told.putIfAbsent(Answers.revision(response), operation));
+            Responses.of(operation).ifPresent(response -> received.putIfAbsent(Revisions.of(response), operation));
         }
-        for (WatchTold watch : history.all(WatchTold.class)) {
+        for (WatchReceived watch : history.all(WatchReceived.class)) {
             WatchResponse response = watch.response();
             Stream.concat(
-                            Stream.of(Answers.revision(response)),
+                            Stream.of(Revisions.of(response)),
                             response.getEventsList().stream()
                                     .map(event -> event.getKv().getModRevision()))
-                    .forEach(revision -> told.putIfAbsent(revision, watch));
+                    .forEach(revision -> received.putIfAbsent(revision, watch));
         }
         // A response without a header.
-        told.remove(0L);
-        return told;
+        received.remove(0L);
+        return received;
     }
 
     /**
-     * A client that continues from a revision of an earlier cluster is told that it is compacted. Events, progress and
+     * A client that continues from a revision of an earlier cluster gets a compaction error. Events, progress and
      * silence would all let it keep what it knows of writes that were lost.
      */
-    private static List<Violation> clientsListAgain(History history, long highestOld) {
-        Findings findings = new Findings("list again");
-        for (WatchStory story : WatchStory.all(history)) {
-            long start = story.opened().request().getStartRevision();
+    private static List<Violation> clientsRelist(History history, long highestOld) {
+        Findings findings = new Findings("relist");
+        for (WatchHistory recorded : WatchHistory.all(history)) {
+            long start = recorded.opened().request().getStartRevision();
             boolean resumed = start > 0 && start <= highestOld + 1;
-            boolean toldOrGone = story.told().isEmpty()
-                    ? story.closed()
-                    : story.responses().get(0).getCompactRevision() > 0;
-            if (resumed && !toldOrGone) {
-                findings.add("a watch resumed at revision " + start + " did not end as compacted", story.opened());
+            boolean compactedOrClosed = recorded.received().isEmpty()
+                    ? recorded.closed()
+                    : recorded.responses().get(0).getCompactRevision() > 0;
+            if (resumed && !compactedOrClosed) {
+                findings.add("a watch resumed at revision " + start + " did not end as compacted", recorded.opened());
             }
         }
         for (Invocation operation : history.operations()) {
             long revision = operation.request() instanceof RangeRequest range ? range.getRevision() : 0;
-            if (revision > 0 && revision <= highestOld && Answers.of(operation).isPresent()) {
+            if (revision > 0
+                    && revision <= highestOld
+                    && Responses.of(operation).isPresent()) {
                 findings.add("revision " + revision + " of an earlier cluster was read", operation);
             }
         }

@@ -1,20 +1,21 @@
 package io.cairn.chaos.check;
 
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.Began;
-import io.cairn.chaos.history.Fact.FirstState;
-import io.cairn.chaos.history.Fact.Healed;
-import io.cairn.chaos.history.Fact.InjectedFault;
-import io.cairn.chaos.history.Fact.PeerHash;
-import io.cairn.chaos.history.Fact.PeerSample;
-import io.cairn.chaos.history.Fact.PeerStarted;
-import io.cairn.chaos.history.Fact.Restored;
-import io.cairn.chaos.history.Fact.WatchClosed;
-import io.cairn.chaos.history.Fact.WatchOpened;
-import io.cairn.chaos.history.Fact.WatchTold;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.Began;
+import io.cairn.chaos.history.HistoryEntry.FirstState;
+import io.cairn.chaos.history.HistoryEntry.Healed;
+import io.cairn.chaos.history.HistoryEntry.InjectedFault;
+import io.cairn.chaos.history.HistoryEntry.PeerHash;
+import io.cairn.chaos.history.HistoryEntry.PeerSample;
+import io.cairn.chaos.history.HistoryEntry.PeerStarted;
+import io.cairn.chaos.history.HistoryEntry.Restored;
+import io.cairn.chaos.history.HistoryEntry.WatchClosed;
+import io.cairn.chaos.history.HistoryEntry.WatchOpened;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
+import io.cairn.chaos.history.Revisions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,40 +66,40 @@ final class SplitHistory {
     private List<History> split(History history) {
         Map<Long, Long> opened = new HashMap<>();
         history.all(WatchOpened.class).forEach(watch -> opened.put(watch.stream(), watch.at()));
-        List<List<Fact>> parts = new ArrayList<>();
+        List<List<HistoryEntry>> parts = new ArrayList<>();
         for (int i = 0; i <= restores.size(); i++) {
             parts.add(new ArrayList<>());
         }
-        history.facts().forEach(fact -> parts.get(at(time(fact, opened))).add(fact));
+        history.entries().forEach(entry -> parts.get(at(time(entry, opened))).add(entry));
         return parts.stream().map(History::of).toList();
     }
 
-    /** Responses belong to the cluster that was asked, however late they are recorded. */
-    private static long time(Fact fact, Map<Long, Long> opened) {
-        if (fact instanceof Invocation operation) {
+    /** Responses belong to the cluster that got the request, however late they are recorded. */
+    private static long time(HistoryEntry entry, Map<Long, Long> opened) {
+        if (entry instanceof Invocation operation) {
             return operation.called();
-        } else if (fact instanceof WatchOpened watch) {
+        } else if (entry instanceof WatchOpened watch) {
             return watch.at();
-        } else if (fact instanceof WatchTold told) {
-            return opened.getOrDefault(told.stream(), told.at());
-        } else if (fact instanceof WatchClosed closed) {
+        } else if (entry instanceof WatchReceived received) {
+            return opened.getOrDefault(received.stream(), received.at());
+        } else if (entry instanceof WatchClosed closed) {
             return opened.getOrDefault(closed.stream(), closed.at());
-        } else if (fact instanceof PeerSample sample) {
+        } else if (entry instanceof PeerSample sample) {
             return sample.at();
-        } else if (fact instanceof PeerStarted started) {
+        } else if (entry instanceof PeerStarted started) {
             return started.at();
-        } else if (fact instanceof PeerHash hash) {
+        } else if (entry instanceof PeerHash hash) {
             return hash.at();
-        } else if (fact instanceof Restored restored) {
+        } else if (entry instanceof Restored restored) {
             return restored.at();
-        } else if (fact instanceof FirstState state) {
+        } else if (entry instanceof FirstState state) {
             return state.at();
-        } else if (fact instanceof InjectedFault fault) {
+        } else if (entry instanceof InjectedFault fault) {
             return fault.ended();
-        } else if (fact instanceof Healed healed) {
+        } else if (entry instanceof Healed healed) {
             return healed.at();
         }
-        return ((Began) fact).at();
+        return ((Began) entry).at();
     }
 
     /**
@@ -108,22 +109,23 @@ final class SplitHistory {
     private static History watchedPart(History destroyed) {
         long last = lastWatched(destroyed);
         Set<Long> cutOff = new HashSet<>();
-        List<Fact> facts = new ArrayList<>();
-        for (Fact fact : destroyed.facts()) {
-            if (fact instanceof WatchTold told && (cutOff.contains(told.stream()) || hasEventAfter(told, last))) {
-                cutOff.add(told.stream());
-            } else if (fact instanceof Invocation operation && isAnsweredAfter(operation, last)) {
-                facts.add(unanswered(operation));
+        List<HistoryEntry> entries = new ArrayList<>();
+        for (HistoryEntry entry : destroyed.entries()) {
+            if (entry instanceof WatchReceived received
+                    && (cutOff.contains(received.stream()) || hasEventAfter(received, last))) {
+                cutOff.add(received.stream());
+            } else if (entry instanceof Invocation operation && isAcknowledgedAfter(operation, last)) {
+                entries.add(withUnknownOutcome(operation));
             } else {
-                facts.add(fact);
+                entries.add(entry);
             }
         }
-        return History.of(facts);
+        return History.of(entries);
     }
 
     /** The revision up to which watches delivered every revision. */
     private static long lastWatched(History history) {
-        EventLog log = LogRebuild.of(List.of(), WatchStory.all(history));
+        EventLog log = EventLogBuilder.of(List.of(), WatchHistory.all(history));
         long last = Evidence.began(history);
         while (!log.at(last + 1).isEmpty()) {
             last++;
@@ -131,17 +133,17 @@ final class SplitHistory {
         return last;
     }
 
-    private static boolean hasEventAfter(WatchTold told, long revision) {
-        return told.response().getEventsList().stream()
+    private static boolean hasEventAfter(WatchReceived received, long revision) {
+        return received.response().getEventsList().stream()
                 .anyMatch(event -> event.getKv().getModRevision() > revision);
     }
 
-    private static boolean isAnsweredAfter(Invocation operation, long revision) {
-        return Answers.of(operation).map(Answers::revision).orElse(0L) > revision;
+    private static boolean isAcknowledgedAfter(Invocation operation, long revision) {
+        return Responses.of(operation).map(Revisions::of).orElse(0L) > revision;
     }
 
-    private static Invocation unanswered(Invocation op) {
-        Completion unknown = new Completion.Unknown("OK", "answered at a revision that no watch delivered");
+    private static Invocation withUnknownOutcome(Invocation op) {
+        Completion unknown = new Completion.Unknown("OK", "acknowledged at a revision that no watch delivered");
         return new Invocation(
                 op.id(), op.client(), op.connection(), op.peer(), op.request(), op.called(), op.returned(), unknown);
     }

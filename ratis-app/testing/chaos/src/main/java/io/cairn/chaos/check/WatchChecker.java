@@ -21,7 +21,7 @@ public final class WatchChecker {
     private final EventLog truth;
     private final LongUnaryOperator compactedBy;
     private final List<String> broken = new ArrayList<>();
-    private Recording recording;
+    private WatchCreateRequest request = WatchCreateRequest.getDefaultInstance();
     /** The highest revision that may have been compacted when the current response arrived. */
     private long compacted;
 
@@ -50,15 +50,15 @@ public final class WatchChecker {
      * @param upTo the watch must have received everything up to this revision, unless it was cancelled
      */
     public List<String> check(Recording of, long upTo) {
-        recording = of;
+        request = of.request();
         next = of.from();
         ended = false;
         broken.clear();
-        List<WatchResponse> whole = joined(of.responses());
-        List<Long> times = wholeAt(of);
-        for (int i = 0; i < whole.size(); i++) {
+        List<WatchResponse> joined = joined(of.responses());
+        List<Long> times = completionTimes(of);
+        for (int i = 0; i < joined.size(); i++) {
             compacted = compactedBy.applyAsLong(times.get(i));
-            check(whole.get(i));
+            check(joined.get(i));
         }
         if (!ended) {
             expectNothing(next, upTo, "reliable: at the end");
@@ -67,15 +67,15 @@ public final class WatchChecker {
     }
 
     private List<WatchResponse> joined(List<WatchResponse> responses) {
-        List<WatchResponse> whole = new ArrayList<>();
-        if (join(responses, whole)) {
+        List<WatchResponse> joined = new ArrayList<>();
+        if (join(responses, joined)) {
             broken.add("atomic: the last fragment is missing");
         }
-        return whole;
+        return joined;
     }
 
     /** A response is complete when its last fragment arrives. */
-    private static List<Long> wholeAt(Recording of) {
+    private static List<Long> completionTimes(Recording of) {
         return IntStream.range(0, of.responses().size())
                 .filter(i -> !of.responses().get(i).getFragment())
                 .mapToObj(of.times()::get)
@@ -83,7 +83,7 @@ public final class WatchChecker {
     }
 
     /** Reassembles fragmented responses. Returns true if the last fragment is missing. */
-    static boolean join(List<WatchResponse> responses, List<WatchResponse> whole) {
+    static boolean join(List<WatchResponse> responses, List<WatchResponse> joined) {
         WatchResponse.Builder open = null;
         for (WatchResponse response : responses) {
             if (open == null) {
@@ -92,7 +92,7 @@ public final class WatchChecker {
                 open.addAllEvents(response.getEventsList());
             }
             if (!response.getFragment()) {
-                whole.add(open.build());
+                joined.add(open.build());
                 open = null;
             }
         }
@@ -143,40 +143,40 @@ public final class WatchChecker {
         }
     }
 
-    private void revision(long revision, long lastOfResponse, List<Event> told) {
+    private void revision(long revision, long lastOfResponse, List<Event> received) {
         if (revision < lastOfResponse) {
             broken.add("ordered: " + revision + " after " + lastOfResponse);
             return;
         }
         if (revision < next) {
-            broken.add("unique: " + revision + " although all below " + next + " was told");
+            broken.add("unique: " + revision + " although all below " + next + " was delivered");
             return;
         }
         expectNothing(next, revision - 1, "reliable: before " + revision);
         next = revision + 1;
         List<Event> expected = wanted(revision);
-        if (told.size() != expected.size()) {
-            broken.add("atomic: of revision " + revision + " came " + told.size() + " of " + expected.size());
+        if (received.size() != expected.size()) {
+            broken.add("atomic: of revision " + revision + " came " + received.size() + " of " + expected.size());
             return;
         }
-        for (int i = 0; i < told.size(); i++) {
-            compare(expected.get(i), told.get(i));
+        for (int i = 0; i < received.size(); i++) {
+            compare(expected.get(i), received.get(i));
         }
     }
 
-    private void compare(Event expected, Event told) {
-        if (!told.toBuilder()
+    private void compare(Event expected, Event received) {
+        if (!received.toBuilder()
                 .clearPrevKv()
                 .build()
                 .equals(expected.toBuilder().clearPrevKv().build())) {
-            broken.add("content: " + told + " instead of " + expected);
-        } else if (!recording.request().getPrevKv() && told.hasPrevKv()) {
-            broken.add("prev_kv: not asked for in " + told);
-        } else if (recording.request().getPrevKv()) {
-            boolean mayLack = told.getKv().getModRevision() - 1 < compacted;
-            boolean lacks = expected.hasPrevKv() && !told.hasPrevKv() && mayLack;
-            if (!lacks && !expected.getPrevKv().equals(told.getPrevKv())) {
-                broken.add("prev_kv: " + told.getPrevKv() + " instead of " + expected.getPrevKv());
+            broken.add("content: " + received + " instead of " + expected);
+        } else if (!request.getPrevKv() && received.hasPrevKv()) {
+            broken.add("prev_kv: not requested in " + received);
+        } else if (request.getPrevKv()) {
+            boolean mayLack = received.getKv().getModRevision() - 1 < compacted;
+            boolean lacks = expected.hasPrevKv() && !received.hasPrevKv() && mayLack;
+            if (!lacks && !expected.getPrevKv().equals(received.getPrevKv())) {
+                broken.add("prev_kv: " + received.getPrevKv() + " instead of " + expected.getPrevKv());
             }
         }
     }
@@ -192,7 +192,7 @@ public final class WatchChecker {
 
     private List<Event> wanted(long revision) {
         return truth.at(revision).stream()
-                .filter(event -> wants(recording.request(), event))
+                .filter(event -> wants(request, event))
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.chaos.history.History;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
+import io.cairn.chaos.history.Revisions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,17 +26,17 @@ import java.util.TreeMap;
 final class WriterSearch {
     private final History history;
     private final EventLog log;
-    private final Timeline timeline;
-    private final Sightings sightings;
+    private final VersionedState timeline;
+    private final ObservedRevisions observed;
     private final Findings findings = new Findings("writes");
     private final NavigableMap<Long, Invocation> writers = new TreeMap<>();
-    private final Map<Long, Long> leaseEnds = new HashMap<>();
+    private final Map<Long, Long> leaseExpiries = new HashMap<>();
 
-    WriterSearch(History history, EventLog log, Timeline timeline, Sightings sightings) {
+    WriterSearch(History history, EventLog log, VersionedState timeline, ObservedRevisions observed) {
         this.history = history;
         this.log = log;
         this.timeline = timeline;
-        this.sightings = sightings;
+        this.observed = observed;
     }
 
     WriterIndex search() {
@@ -45,8 +46,8 @@ final class WriterSearch {
             if (operation.outcome() instanceof Completion.Acknowledged done) {
                 if (operation.request() instanceof LeaseRevokeRequest) {
                     revoked.add(operation);
-                } else if (Answers.changed(done.response())) {
-                    acknowledged(operation, Answers.revision(done.response()));
+                } else if (Responses.changed(done.response())) {
+                    acknowledged(operation, Revisions.of(done.response()));
                 }
             } else if (operation.outcome() instanceof Completion.Unknown && mayWrite(operation.request())) {
                 unknown.add(operation);
@@ -58,44 +59,46 @@ final class WriterSearch {
                 .filter(r -> !writers.containsKey(r))
                 .sorted(Comparator.comparing(r -> ended(r) != 0))
                 .toList();
-        Map<Long, Invocation> found = new Matching(open, unknown, this::canHaveMade).pairs();
+        Map<Long, Invocation> found = new Matching(open, unknown, this::couldHaveCreated).pairs();
         writers.putAll(found);
-        open.stream().filter(r -> !found.containsKey(r)).forEach(this::leaseEnd);
-        return new WriterIndex(Map.copyOf(writers), Map.copyOf(leaseEnds), findings.all());
+        open.stream().filter(r -> !found.containsKey(r)).forEach(this::leaseExpiry);
+        return new WriterIndex(Map.copyOf(writers), Map.copyOf(leaseExpiries), findings.all());
     }
 
     private static boolean mayWrite(Message request) {
         return request instanceof LeaseRevokeRequest
-                || Answers.isOfKeys(request) && !(request instanceof RangeRequest) && Answers.isLinearizable(request);
+                || Responses.isKeyValue(request)
+                        && !(request instanceof RangeRequest)
+                        && Responses.isLinearizable(request);
     }
 
     private void acknowledged(Invocation operation, long revision) {
         Invocation other = writers.putIfAbsent(revision, operation);
         if (other != null) {
-            findings.add("two operations were told that they made revision " + revision, other, operation);
+            findings.add("two operations were acknowledged as creating revision " + revision, other, operation);
         } else if (log.at(revision).isEmpty()) {
-            findings.add("lost: acknowledged at revision " + revision + ", which is not there", operation);
-        } else if (!wouldMake(operation, revision)) {
-            String there = Brief.text(log.at(revision));
+            findings.add("lost: acknowledged at revision " + revision + ", which does not exist", operation);
+        } else if (!wouldCreate(operation, revision)) {
+            String there = ShortFormat.text(log.at(revision));
             findings.add("lost: acknowledged at revision " + revision + ", but that is " + there, operation);
         }
     }
 
     /** A revoke response does not show whether keys were deleted, so a write claiming the revision takes priority. */
     private void revoked(Invocation operation) {
-        long revision = Answers.of(operation).map(Answers::revision).orElseThrow();
-        if (canHaveMade(revision, operation)) {
+        long revision = Responses.of(operation).map(Revisions::of).orElseThrow();
+        if (couldHaveCreated(revision, operation)) {
             writers.putIfAbsent(revision, operation);
         }
     }
 
-    private boolean canHaveMade(long revision, Invocation operation) {
-        return sightings.before(operation.called()) < revision
-                && operation.called() <= sightings.first(revision)
-                && wouldMake(operation, revision);
+    private boolean couldHaveCreated(long revision, Invocation operation) {
+        return observed.before(operation.called()) < revision
+                && operation.called() <= observed.first(revision)
+                && wouldCreate(operation, revision);
     }
 
-    private boolean wouldMake(Invocation operation, long revision) {
+    private boolean wouldCreate(Invocation operation, long revision) {
         ModelExecution execution = new ModelExecution(timeline.at(revision - 1), revision);
         execution.run(operation.request());
         return !execution.events().isEmpty() && execution.events().equals(bare(log.at(revision)));
@@ -107,12 +110,12 @@ final class WriterSearch {
                 .toList();
     }
 
-    private void leaseEnd(long revision) {
+    private void leaseExpiry(long revision) {
         long lease = ended(revision);
         if (lease != 0) {
-            leaseEnds.put(revision, lease);
+            leaseExpiries.put(revision, lease);
         } else {
-            findings.add("nobody wrote revision " + revision + ": " + Brief.text(log.at(revision)));
+            findings.add("no operation explains revision " + revision + ": " + ShortFormat.text(log.at(revision)));
         }
     }
 
@@ -137,15 +140,15 @@ final class WriterSearch {
      * The origin of each revision.
      *
      * @param operations keyed by the revision they created, including unacknowledged ones
-     * @param leaseEnds expired leases, keyed by the revision that deleted their keys
+     * @param leaseExpiries expired leases, keyed by the revision that deleted their keys
      * @param violations lost acknowledged writes and unexplained revisions
      */
-    record WriterIndex(Map<Long, Invocation> operations, Map<Long, Long> leaseEnds, List<Violation> violations) {}
+    record WriterIndex(Map<Long, Invocation> operations, Map<Long, Long> leaseExpiries, List<Violation> violations) {}
 
     /** Maximum matching of revisions to the operations that could have created them, using augmenting paths. */
     static final class Matching {
         interface Edge {
-            boolean canHaveMade(long revision, Invocation operation);
+            boolean couldHaveCreated(long revision, Invocation operation);
         }
 
         private final Map<Long, List<Invocation>> candidates = new HashMap<>();
@@ -156,14 +159,14 @@ final class WriterSearch {
                 candidates.put(
                         revision,
                         operations.stream()
-                                .filter(op -> edge.canHaveMade(revision, op))
+                                .filter(op -> edge.couldHaveCreated(revision, op))
                                 .toList());
             }
             revisions.forEach(revision -> assign(revision, new HashSet<>()));
         }
 
         private boolean assign(long revision, Set<Invocation> tried) {
-            for (Invocation operation : candidates.get(revision)) {
+            for (Invocation operation : candidates.getOrDefault(revision, List.of())) {
                 if (tried.add(operation)) {
                     Long other = taken.get(operation);
                     if (other == null || assign(other, tried)) {

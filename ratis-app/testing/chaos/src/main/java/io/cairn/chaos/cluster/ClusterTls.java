@@ -78,7 +78,7 @@ public final class ClusterTls {
                     .keyManager(issued.key(), issued.certificate())
                     .build();
         } catch (SSLException e) {
-            throw new IllegalStateException("this JVM cannot speak TLS", e);
+            throw new IllegalStateException("this JVM does not support TLS", e);
         }
     }
 

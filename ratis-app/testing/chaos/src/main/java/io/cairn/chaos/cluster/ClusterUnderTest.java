@@ -2,7 +2,7 @@ package io.cairn.chaos.cluster;
 
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
-import io.cairn.chaos.history.Fact.PeerStarted;
+import io.cairn.chaos.history.HistoryEntry.PeerStarted;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Network;
 import io.cairn.testkit.ServerAddress;
@@ -56,13 +56,13 @@ public final class ClusterUnderTest implements AutoCloseable {
         for (ServerAddress address : network.addresses()) {
             peers.add(peer(address));
         }
-        configureFounders();
+        configureInitialMembers();
     }
 
-    private void configureFounders() {
-        List<String> founding = new ArrayList<>(flags);
-        founding.add("--initial-cluster=" + initialCluster());
-        peers.forEach(peer -> peer.flags(founding));
+    private void configureInitialMembers() {
+        List<String> initialFlags = new ArrayList<>(flags);
+        initialFlags.add("--initial-cluster=" + initialCluster());
+        peers.forEach(peer -> peer.flags(initialFlags));
     }
 
     private PeerUnderTest peer(ServerAddress address) {
@@ -142,19 +142,14 @@ public final class ClusterUnderTest implements AutoCloseable {
     }
 
     public PeerUnderTest awaitLeader() {
-        List<PeerUnderTest> found = new ArrayList<>();
-        Await.until("a peer leads", READY_TIMEOUT, () -> {
-            leader().ifPresent(found::add);
-            return !found.isEmpty();
-        });
-        return found.get(0);
+        return Await.value("a peer leads", this::leader, Optional::isPresent).orElseThrow();
     }
 
     /** Waits until all peers are ready and a failure is tolerated; only then has a wiped peer regained its vote. */
-    public void awaitWhole() {
+    public void awaitFaultTolerant() {
         peers.forEach(ClusterUnderTest::awaitReady);
         Await.until(
-                "one peer may fail",
+                "one failure is tolerated",
                 READY_TIMEOUT,
                 () -> leader().flatMap(PeerUnderTest::status)
                         .filter(status -> status.getToleratedFailures() > 0)
@@ -164,7 +159,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     /** Adds a peer with its own address, configured to join the cluster, without starting it. */
     public PeerUnderTest joiner() {
         PeerUnderTest joiner = peer(network.allocateAddress());
-        rejoins(joiner);
+        configureRejoin(joiner);
         if (hasDisks()) {
             joiner.giveDisk();
         }
@@ -173,7 +168,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     }
 
     /** Configures the peer to join the existing cluster when it next starts with no data. */
-    public void rejoins(PeerUnderTest peer) {
+    public void configureRejoin(PeerUnderTest peer) {
         List<String> joining = new ArrayList<>(flags);
         joining.add("--initial-cluster-state=existing");
         joining.add("--initial-cluster=" + initialCluster());
@@ -185,7 +180,7 @@ public final class ClusterUnderTest implements AutoCloseable {
         return peers.stream().allMatch(peer -> peer.disk().isPresent());
     }
 
-    /** All process starts since {@link #forgetPast}, including those of removed peers. */
+    /** All process starts since {@link #clearProcessHistory}, including those of removed peers. */
     public List<PeerStarted> processes() {
         return Stream.concat(peers.stream(), retired.stream())
                 .flatMap(peer -> peer.started().stream())
@@ -193,16 +188,16 @@ public final class ClusterUnderTest implements AutoCloseable {
     }
 
     /** Discards the recorded process starts and exits, so that they do not affect the next run. */
-    public void forgetPast() {
-        peers.forEach(PeerUnderTest::forgetPast);
-        retired.forEach(PeerUnderTest::forgetPast);
+    public void clearProcessHistory() {
+        peers.forEach(PeerUnderTest::clearProcessHistory);
+        retired.forEach(PeerUnderTest::clearProcessHistory);
     }
 
     /** Kills all peers and deletes their data. At their next start they are the initial members of a new cluster. */
     public void destroy() {
         peers.forEach(PeerUnderTest::kill);
         peers.forEach(PeerUnderTest::wipe);
-        configureFounders();
+        configureInitialMembers();
     }
 
     /** Kills a peer that is no longer a member and marks it as retired. */

@@ -46,8 +46,8 @@ public final class CommandLine {
     public JsonObject json(PeerUnderTest peer, String command, Object argument) {
         List<Object> arguments = new ArrayList<>(tlsFlags);
         arguments.addAll(List.of("--endpoints=" + peer.address().clientUrl(), "--write-out=json", argument));
-        String said = run(command, arguments);
-        return JsonParser.parseString(said.substring(said.indexOf('{'), said.lastIndexOf('}') + 1))
+        String output = run(command, arguments);
+        return JsonParser.parseString(output.substring(output.indexOf('{'), output.lastIndexOf('}') + 1))
                 .getAsJsonObject();
     }
 

@@ -17,10 +17,10 @@ public final class FailedSync {
     private static final String SYNCS = "fdatasync,fsync";
 
     /** How strace marks an injected result. */
-    private static final String MADE_UP = "(INJECTED)";
+    private static final String INJECTED = "(INJECTED)";
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-    private static final Duration LETS_GO_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration DETACH_TIMEOUT = Duration.ofSeconds(10);
 
     private FailedSync() {}
 
@@ -42,38 +42,38 @@ public final class FailedSync {
      * @param file a file that the process has open
      * @return whether an fsync failed; if not, this call causes no later failure either
      */
-    public static boolean once(PeerUnderTest peer, Path file, Duration within) {
+    public static boolean once(PeerUnderTest peer, Path file, Duration timeout) {
         try {
-            Path said = Files.createTempFile("cairn-chaos", ".strace");
+            Path output = Files.createTempFile("cairn-chaos", ".strace");
             try {
-                String command = command(peer.pid(), "-P '" + file + "' -o '" + said + "'");
+                String command = command(peer.pid(), "-P '" + file + "' -o '" + output + "'");
                 Process tracer = new ProcessBuilder("sh", "-c", "exec " + command)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .start();
                 boolean failed;
                 try {
-                    failed = awaitError(tracer, said, within);
+                    failed = awaitError(tracer, output, timeout);
                 } finally {
-                    letGo(tracer);
+                    detach(tracer);
                 }
                 // strace may have injected the error just before detaching.
-                return failed || Files.readString(said).contains(MADE_UP);
+                return failed || Files.readString(output).contains(INJECTED);
             } finally {
-                Files.deleteIfExists(said);
+                Files.deleteIfExists(output);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static boolean awaitError(Process tracer, Path said, Duration within) throws IOException {
-        long deadline = System.nanoTime() + within.toNanos();
+    private static boolean awaitError(Process tracer, Path output, Duration timeout) throws IOException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         // strace exits with the process, which the injected error may have stopped.
         boolean ended = false;
         while (!ended && System.nanoTime() - deadline < 0) {
             ended = !tracer.isAlive();
-            if (Files.readString(said).contains(MADE_UP)) {
+            if (Files.readString(output).contains(INJECTED)) {
                 return true;
             }
             Await.pause(POLL_INTERVAL);
@@ -82,10 +82,10 @@ public final class FailedSync {
     }
 
     /** Detaches strace; the traced process continues normally. */
-    private static void letGo(Process tracer) {
+    private static void detach(Process tracer) {
         tracer.destroy();
         try {
-            if (!tracer.waitFor(LETS_GO_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!tracer.waitFor(DETACH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 tracer.destroyForcibly();
             }
         } catch (InterruptedException e) {

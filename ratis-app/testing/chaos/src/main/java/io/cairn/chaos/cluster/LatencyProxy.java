@@ -13,35 +13,35 @@ import java.util.Map;
  */
 public final class LatencyProxy implements AutoCloseable {
     private final NetworkNamespaces network;
-    private final Duration each;
+    private final Duration delay;
     private final Duration jitter;
-    private final Map<Integer, SlowPort> ports = new HashMap<>();
+    private final Map<Integer, DelayingPort> ports = new HashMap<>();
 
     /**
-     * @param each the one-way delay of a chunk of bytes
+     * @param delay the one-way delay of a chunk of bytes
      * @param jitter the maximum deviation from that delay, up or down
      */
-    public LatencyProxy(NetworkNamespaces network, Duration each, Duration jitter) {
+    public LatencyProxy(NetworkNamespaces network, Duration delay, Duration jitter) {
         this.network = network;
-        this.each = each;
+        this.delay = delay;
         this.jitter = jitter;
     }
 
     /** Proxies connections from one peer to the other's port, responses included; resets existing connections. */
-    public void lead(int from, int to) {
-        SlowPort port = ports.computeIfAbsent(to, this::open);
+    public void delay(int from, int to) {
+        DelayingPort port = ports.computeIfAbsent(to, this::open);
         network.redirect(from, to, port.port());
     }
 
-    private SlowPort open(int to) {
+    private DelayingPort open(int to) {
         ServerAddress address = network.addresses().get(to - 1);
-        return new SlowPort(
-                network.outsideHost(), new InetSocketAddress(address.host(), address.peerPort()), each, jitter);
+        return new DelayingPort(
+                network.outsideHost(), new InetSocketAddress(address.host(), address.peerPort()), delay, jitter);
     }
 
     /** Closes all proxied connections. Heal the network first, so that new connections are direct. */
     @Override
     public void close() {
-        ports.values().forEach(SlowPort::close);
+        ports.values().forEach(DelayingPort::close);
     }
 }

@@ -66,13 +66,13 @@ public final class PeerClient implements AutoCloseable {
         return channel;
     }
 
-    public KVGrpc.KVBlockingStub kv(Duration within) {
-        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    public KVGrpc.KVBlockingStub kv(Duration timeout) {
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** An asynchronous stub. */
-    public KVGrpc.KVStub kvLater(Duration within) {
-        return KVGrpc.newStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    public KVGrpc.KVStub kvAsync(Duration timeout) {
+        return KVGrpc.newStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Whether the channel is ready to send; if not, starts connecting. */
@@ -84,24 +84,24 @@ public final class PeerClient implements AutoCloseable {
         return false;
     }
 
-    public LeaseGrpc.LeaseBlockingStub leases(Duration within) {
-        return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    public LeaseGrpc.LeaseBlockingStub leases(Duration timeout) {
+        return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    public MaintenanceGrpc.MaintenanceBlockingStub maintenance(Duration within) {
-        return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    public MaintenanceGrpc.MaintenanceBlockingStub maintenance(Duration timeout) {
+        return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    public ClusterGrpc.ClusterBlockingStub cluster(Duration within) {
-        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    public ClusterGrpc.ClusterBlockingStub cluster(Duration timeout) {
+        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    AuthGrpc.AuthBlockingStub auth(Duration within) {
-        return AuthGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    AuthGrpc.AuthBlockingStub auth(Duration timeout) {
+        return AuthGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    public AdminGrpc.AdminBlockingStub admin(Duration within) {
-        return AdminGrpc.newBlockingStub(channel).withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
+    public AdminGrpc.AdminBlockingStub admin(Duration timeout) {
+        return AdminGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Streams have no deadline: the caller must close them. */
@@ -150,18 +150,18 @@ public final class PeerClient implements AutoCloseable {
 
         /** etcd reports neither its log size nor its fault tolerance; the latter assumes three members and a leader. */
         static PeerStatusResponse of(MaintenanceBlockingStub member) {
-            StatusResponse said = member.status(StatusRequest.getDefaultInstance());
-            long self = said.getHeader().getMemberId();
-            boolean hasLeader = said.getLeader() != 0;
+            StatusResponse output = member.status(StatusRequest.getDefaultInstance());
+            long self = output.getHeader().getMemberId();
+            boolean hasLeader = output.getLeader() != 0;
             return PeerStatusResponse.newBuilder()
                     .setId(self)
-                    .setRole(said.getLeader() == self ? Role.LEADER : Role.FOLLOWER)
-                    .setLeaderId(said.getLeader())
-                    .setTerm(said.getRaftTerm())
-                    .setIndex(said.getRaftIndex())
-                    .setCommit(said.getRaftIndex())
-                    .setApplied(said.getRaftAppliedIndex())
-                    .setRevision(said.getHeader().getRevision())
+                    .setRole(output.getLeader() == self ? Role.LEADER : Role.FOLLOWER)
+                    .setLeaderId(output.getLeader())
+                    .setTerm(output.getRaftTerm())
+                    .setIndex(output.getRaftIndex())
+                    .setCommit(output.getRaftIndex())
+                    .setApplied(output.getRaftAppliedIndex())
+                    .setRevision(output.getHeader().getRevision())
                     .setReady(hasLeader)
                     .setToleratedFailures(hasLeader ? 1 : 0)
                     .build();

@@ -1,7 +1,7 @@
 package io.cairn.chaos.cluster;
 
 import io.cairn.api.admin.PeerStatusResponse;
-import io.cairn.chaos.history.Fact.PeerStarted;
+import io.cairn.chaos.history.HistoryEntry.PeerStarted;
 import io.cairn.testkit.ChildProcess;
 import io.cairn.testkit.LossyDisk;
 import io.cairn.testkit.ServerAddress;
@@ -225,8 +225,8 @@ public final class PeerUnderTest implements AutoCloseable {
     }
 
     /** Whether the process exited within the timeout. */
-    public boolean exited(Duration within) {
-        return process.exited(within);
+    public boolean exited(Duration timeout) {
+        return process.exited(timeout);
     }
 
     /** The exit codes of this peer's finished processes, oldest first. */
@@ -247,7 +247,7 @@ public final class PeerUnderTest implements AutoCloseable {
     }
 
     /** Discards the process starts and exits recorded so far. */
-    void forgetPast() {
+    void clearProcessHistory() {
         forgottenExits = process.exits().size();
         begun.clear();
     }
@@ -300,16 +300,16 @@ public final class PeerUnderTest implements AutoCloseable {
     }
 
     /** Records that the peer's files were altered. It may have lost state, so they count as a new directory. */
-    public void forgets() {
+    public synchronized void markDataLost() {
         directories++;
     }
 
     /** Deletes the data of a stopped peer. Keeps the directory itself, which may be a mount point. */
     public void wipe() {
         if (alive()) {
-            throw new IllegalStateException(name + " runs");
+            throw new IllegalStateException(name + " is running");
         }
-        forgets();
+        markDataLost();
         try (Stream<Path> files = Files.exists(data()) ? Files.walk(data()) : Stream.empty()) {
             for (Path file : files.sorted((a, b) -> b.compareTo(a)).toList()) {
                 if (!file.equals(data())) {

@@ -37,71 +37,71 @@ record CrashPoints(List<Step> steps, boolean power) implements Fault {
     private static final Duration REACHED_TIMEOUT = Duration.ofSeconds(20);
 
     /** @param among the triggers whose crash points may be chosen */
-    static CrashPoints draw(Random random, Set<CrashWay> among, boolean power) {
-        List<CrashPoint> points = new ArrayList<>(CrashWay.points(among));
+    static CrashPoints draw(Random random, Set<CrashTrigger> among, boolean power) {
+        List<CrashPoint> points = new ArrayList<>(CrashTrigger.points(among));
         Collections.shuffle(points, random);
         List<Step> steps = points.stream()
                 .limit(STEPS)
-                .map(point -> new Step(point, passedQuickly(point) ? 1 + random.nextInt(TIMES_MAX) : 1))
+                .map(point -> new Step(point, isHitOften(point) ? 1 + random.nextInt(TIMES_MAX) : 1))
                 .toList();
         return new CrashPoints(steps, power);
     }
 
-    private static boolean passedQuickly(CrashPoint point) {
+    private static boolean isHitOften(CrashPoint point) {
         return point.name().startsWith("ENTRY_") || point.name().startsWith("BATCH_");
     }
 
     @Override
-    public boolean possibleHere() {
+    public boolean isSupported() {
         return !power || LossyDisk.isSupported();
     }
 
     @Override
-    public void prepare(FaultContext arena) {
+    public void prepare(FaultContext context) {
         if (power) {
-            arena.giveDisks();
+            context.giveDisks();
         }
     }
 
     @Override
-    public boolean canStrike(ClusterUnderTest running) {
+    public boolean canInject(ClusterUnderTest running) {
         return !power || running.hasDisks();
     }
 
     @Override
-    public void strike(FaultContext arena) {
+    public void inject(FaultContext context) {
         for (Step step : steps) {
-            PeerUnderTest victim = arena.peer(Target.FOLLOWER);
+            PeerUnderTest victim = context.peer(Target.FOLLOWER);
             ClusterUnderTest.awaitReady(victim);
             victim.kill();
-            if (CrashWay.of(step.point()) == CrashWay.INSTALL) {
-                Provoke.leaveBehind(arena, victim);
+            if (CrashTrigger.of(step.point()) == CrashTrigger.INSTALL) {
+                CrashPointDriver.leaveBehind(context, victim);
             }
             victim.start("-D" + CrashPoint.PROPERTY + "=" + step);
-            if (reached(arena, victim, step)) {
-                arena.say(victim.name() + " ended at " + step);
-                arena.mark(step.point().name());
+            if (reached(context, victim, step)) {
+                context.log(victim.name() + " crashed at " + step);
+                context.mark(step.point().name());
             } else {
-                arena.say(victim.name() + " did not end at " + step + ", exits so far " + victim.exits());
+                context.log(victim.name() + " did not crash at " + step + "; exit codes so far: " + victim.exits());
                 victim.kill();
             }
             if (power) {
-                PowerLoss.strike(List.of(victim));
+                PowerLoss.inject(List.of(victim));
             }
             victim.start();
         }
     }
 
-    private static boolean reached(FaultContext arena, PeerUnderTest victim, Step step) {
+    private static boolean reached(FaultContext context, PeerUnderTest victim, Step step) {
         try {
             // Start the crash point's timeout only once the peer is up, however slow the machine is.
             Await.until(
-                    victim.name() + " ends or is ready",
+                    victim.name() + " crashes or is ready",
                     ClusterUnderTest.READY_TIMEOUT,
                     () -> !victim.alive() || victim.ready());
-            Await.until(victim.name() + " ends", REACHED_TIMEOUT, () -> {
+            Await.until(victim.name() + " crashes", REACHED_TIMEOUT, () -> {
                 if (victim.ready()) {
-                    Provoke.step(arena, CrashWay.of(step.point()), victim);
+                    CrashPointDriver.step(context, CrashTrigger.of(step.point()), victim);
                 }
                 return !victim.alive();
             });

@@ -1,5 +1,7 @@
 package io.cairn.chaos.fault;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -64,12 +66,12 @@ record Disaster(List<Restore> restores) implements Fault {
     }
 
     @Override
-    public void strike(FaultContext arena) {
-        Copies copies = new Copies(arena);
+    public void inject(FaultContext context) {
+        RestoreSources copies = new RestoreSources(context);
         if (restores.stream().anyMatch(r -> r.source() == Source.OLDER_BACKUP || r.method() == Method.MIXED)) {
             copies.save();
         }
-        Copies.Copy copy = null;
+        RestoreSources.Copy copy = null;
         for (Restore restore : restores) {
             copy = switch (restore.source()) {
                 case NEWEST_BACKUP -> copies.save();
@@ -79,9 +81,9 @@ record Disaster(List<Restore> restores) implements Fault {
                 }
                 case SNAPSHOT_FILE -> copies.snapshotFile();
                 case SURVIVOR -> copies.survivor();
-                case SAME_AGAIN -> copy;
+                case SAME_AGAIN -> requireNonNull(copy);
             };
-            if (!new Restoration(arena, copies, copy).play(restore.method())) {
+            if (!new ClusterRestore(context, copies, copy).run(restore.method())) {
                 return;
             }
         }

@@ -11,17 +11,17 @@ import java.util.List;
 /** A disk fault. Each peer has a dedicated disk in such a run. */
 sealed interface DiskFault extends Fault {
     @Override
-    default boolean possibleHere() {
+    default boolean isSupported() {
         return LossyDisk.isSupported();
     }
 
     @Override
-    default void prepare(FaultContext arena) {
-        arena.giveDisks();
+    default void prepare(FaultContext context) {
+        context.giveDisks();
     }
 
     @Override
-    default boolean canStrike(ClusterUnderTest running) {
+    default boolean canInject(ClusterUnderTest running) {
         return running.hasDisks();
     }
 
@@ -35,45 +35,45 @@ sealed interface DiskFault extends Fault {
             READ_ONLY
         }
 
-        private static final Duration STOPS_TIMEOUT = Duration.ofSeconds(60);
+        private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(target);
-            arena.excuse(victim);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(target);
+            context.allowExit(victim);
             LossyDisk disk = victim.disk().orElseThrow();
             if (how == How.ERROR) {
                 LossyDisk.cut(List.of(disk));
             } else {
                 disk.turnReadOnly();
             }
-            arena.say("the disk of " + victim.name() + " fails: " + how);
-            if (!victim.exited(STOPS_TIMEOUT)) {
-                throw new IllegalStateException(victim.name() + " goes on although its disk takes nothing any more");
+            context.log("the disk of " + victim.name() + " fails: " + how);
+            if (!victim.exited(EXIT_TIMEOUT)) {
+                throw new IllegalStateException(victim.name() + " is still running although its disk rejects writes");
             }
-            arena.say(victim.name() + " ended, exits so far " + victim.exits());
+            context.log(victim.name() + " exited; exit codes so far: " + victim.exits());
             disk.powerOn();
             victim.start();
         }
     }
 
-    /** The disk of one peer fills up, and after a while has room again. */
+    /** The disk of one peer fills up, and after a while has free space again. */
     record DiskFull(Target target, Duration length) implements DiskFault {
         @Override
-        public boolean costsData() {
+        public boolean mayLoseData() {
             return true;
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(target);
-            arena.excuse(victim);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(target);
+            context.allowExit(victim);
             LossyDisk disk = victim.disk().orElseThrow();
             disk.fill();
-            arena.say("the disk of " + victim.name() + " is full");
+            context.log("the disk of " + victim.name() + " is full");
             Await.pause(length);
             disk.empty();
-            arena.say("the disk of " + victim.name() + " has room again");
+            context.log("the disk of " + victim.name() + " has free space again");
         }
     }
 
@@ -83,10 +83,10 @@ sealed interface DiskFault extends Fault {
         private static final Duration BETWEEN = Duration.ofMillis(50);
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(target);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(target);
             LossyDisk disk = victim.disk().orElseThrow();
-            arena.say("the disk of " + victim.name() + " stalls");
+            context.log("the disk of " + victim.name() + " stalls");
             for (int i = 0; i < times; i++) {
                 disk.freeze();
                 try {
@@ -102,17 +102,17 @@ sealed interface DiskFault extends Fault {
     /** Machines lose power simultaneously, and with it all unsynced data. Power returns after a while. */
     record PowerLoss(Target target, Duration down) implements DiskFault {
         @Override
-        public void strike(FaultContext arena) {
-            List<PeerUnderTest> victims = arena.peers(target);
-            arena.say(
+        public void inject(FaultContext context) {
+            List<PeerUnderTest> victims = context.peers(target);
+            context.log(
                     "power loss of " + victims.stream().map(PeerUnderTest::name).toList());
-            strike(victims);
+            inject(victims);
             Await.pause(down);
             victims.forEach(PeerUnderTest::start);
         }
 
         /** Cuts and restores power, leaving the peers stopped. */
-        static void strike(List<PeerUnderTest> victims) {
+        static void inject(List<PeerUnderTest> victims) {
             List<LossyDisk> disks =
                     victims.stream().flatMap(peer -> peer.disk().stream()).toList();
             LossyDisk.cut(disks);

@@ -21,12 +21,12 @@ public sealed interface Fault
     int PEERS = 3;
 
     /** The network capabilities that the fault requires. */
-    default Set<Network.Capability> needs() {
+    default Set<Network.Capability> requiredCapabilities() {
         return Set.of();
     }
 
     /** Whether the tools that it needs are on this machine. */
-    default boolean possibleHere() {
+    default boolean isSupported() {
         return true;
     }
 
@@ -51,21 +51,21 @@ public sealed interface Fault
     }
 
     /** Called before the first peer starts. */
-    default void prepare(FaultContext arena) {}
+    default void prepare(FaultContext context) {}
 
     /** Whether the fault can be injected into a running cluster that was not prepared for it. */
-    default boolean canStrike(ClusterUnderTest running) {
+    default boolean canInject(ClusterUnderTest running) {
         return true;
     }
 
     /** Injects the fault and blocks for its duration. The run heals anything still broken afterwards. */
-    void strike(FaultContext arena);
+    void inject(FaultContext context);
 
     /**
      * Whether a peer may lose its data. A second loss before it recovers would destroy the majority, which no cluster
      * survives.
      */
-    default boolean costsData() {
+    default boolean mayLoseData() {
         return false;
     }
 

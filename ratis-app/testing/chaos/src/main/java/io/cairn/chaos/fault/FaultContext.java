@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * @param random makes the choices that were left open when a fault was created
  * @param log receives progress messages, one line each
  * @param marks receives the names of the crash points reached, for counting
- * @param excuses receives the peers that are allowed to exit on their own
+ * @param allowedExits receives the peers that are allowed to exit on their own
  * @param violations receives what a fault itself finds wrong, as "guarantee: details"
  */
 public record FaultContext(
@@ -26,7 +26,7 @@ public record FaultContext(
         Random random,
         Consumer<String> log,
         Consumer<String> marks,
-        Consumer<PeerUnderTest> excuses,
+        Consumer<PeerUnderTest> allowedExits,
         Consumer<String> violations) {
     /** The peers that currently match the target; never empty. */
     List<PeerUnderTest> peers(Target target) {
@@ -50,7 +50,7 @@ public record FaultContext(
         if (cluster.network() instanceof NetworkNamespaces network) {
             return network;
         }
-        throw new IllegalStateException("faults of the network need network namespaces");
+        throw new IllegalStateException("network faults need network namespaces");
     }
 
     /** Gives each peer a dedicated disk that supports fault injection. */
@@ -59,15 +59,15 @@ public record FaultContext(
     }
 
     /** Allows the peer to exit on its own from now on, because its files or disk are about to be damaged. */
-    void excuse(PeerUnderTest victim) {
-        excuses.accept(victim);
+    void allowExit(PeerUnderTest victim) {
+        allowedExits.accept(victim);
     }
 
     void mark(String step) {
         marks.accept(step);
     }
 
-    void say(String line) {
+    void log(String line) {
         log.accept(line);
     }
 }

@@ -12,9 +12,9 @@ import io.cairn.chaos.fault.MemberFault.LeaderTransfers;
 import io.cairn.chaos.fault.MemberFault.Learner;
 import io.cairn.chaos.fault.MemberFault.Replace;
 import io.cairn.chaos.fault.MemberFault.Wipe;
-import io.cairn.chaos.fault.NetworkFault.Cut;
 import io.cairn.chaos.fault.NetworkFault.Delay;
 import io.cairn.chaos.fault.NetworkFault.Loss;
+import io.cairn.chaos.fault.NetworkFault.Partition;
 import io.cairn.chaos.fault.NetworkFault.Resets;
 import io.cairn.chaos.fault.NetworkFault.SlowLine;
 import io.cairn.chaos.fault.NetworkFault.Unplug;
@@ -37,22 +37,22 @@ public final class Faults {
     static {
         KINDS.put("kill-leader", r -> new Kill(Target.LEADER, millis(r, 0, 2_000)));
         KINDS.put("pause-leader", r -> new Pause(Target.LEADER, millis(r, 2_000, 5_000)));
-        KINDS.put("isolate-leader", r -> cut(r, Target.LEADER, Cut.Shape.ALONE));
+        KINDS.put("isolate-leader", r -> cut(r, Target.LEADER, Partition.Shape.ALONE));
         KINDS.put("kill-all", r -> new Kill(Target.ALL, millis(r, 0, 1_000)));
         KINDS.put("wipe", r -> new Wipe(Target.FOLLOWER, millis(r, 0, 1_500)));
-        KINDS.put("deaf-leader", r -> cut(r, Target.LEADER, Cut.Shape.DEAF));
-        KINDS.put("mute-leader", r -> cut(r, Target.LEADER, Cut.Shape.MUTE));
+        KINDS.put("deaf-leader", r -> cut(r, Target.LEADER, Partition.Shape.DEAF));
+        KINDS.put("mute-leader", r -> cut(r, Target.LEADER, Partition.Shape.MUTE));
         KINDS.put("kill-follower", r -> new Kill(Target.FOLLOWER, millis(r, 0, 3_000)));
         KINDS.put("transfer", r -> new LeaderTransfers(2 + r.nextInt(4)));
         KINDS.put("resets", r -> new Resets(3 + r.nextInt(5), millis(r, 100, 500)));
         KINDS.put("loss", r -> new Loss(List.of(5, 20, 50).get(r.nextInt(3)), millis(r, 2_000, 5_000)));
-        KINDS.put("bridge", r -> cut(r, Target.ANY, Cut.Shape.BRIDGE));
-        KINDS.put("isolate-follower", r -> cut(r, Target.FOLLOWER, Cut.Shape.ALONE));
-        KINDS.put("one-way", r -> cut(r, Target.ANY, Cut.Shape.UNHEARD_BY_ONE));
+        KINDS.put("bridge", r -> cut(r, Target.ANY, Partition.Shape.BRIDGE));
+        KINDS.put("isolate-follower", r -> cut(r, Target.FOLLOWER, Partition.Shape.ALONE));
+        KINDS.put("one-way", r -> cut(r, Target.ANY, Partition.Shape.ONE_WAY));
         KINDS.put("pause-follower", r -> new Pause(Target.FOLLOWER, millis(r, 1_000, 5_000)));
         KINDS.put("unplug", r -> new Unplug(Target.ANY, millis(r, 2_000, 5_000)));
         KINDS.put("slow-line", r -> new SlowLine(Target.ANY, 64 << r.nextInt(4), millis(r, 2_000, 5_000)));
-        KINDS.put("purge", r -> new PurgeStorm(2 + r.nextInt(2), PurgeStorm.Absent.NOBODY));
+        KINDS.put("purge", r -> new PurgeStorm(2 + r.nextInt(2), PurgeStorm.Absent.NONE));
         KINDS.put("purge-install", r -> new PurgeStorm(2 + r.nextInt(2), PurgeStorm.Absent.DOWN));
         KINDS.put("cut-install", r -> new PurgeStorm(2 + r.nextInt(2), PurgeStorm.Absent.CUT_OFF));
         KINDS.put("flip-log", r -> new BitFlip(BitFlip.Where.LOG));
@@ -66,15 +66,15 @@ public final class Faults {
         KINDS.put("rolling-restart", r -> new RollingRestart(Target.ALL));
         KINDS.put("power-loss-all", r -> new PowerLoss(Target.ALL, millis(r, 0, 1_000)));
         KINDS.put("power-loss-one", r -> new PowerLoss(leaderOrAny(r), millis(r, 0, 2_000)));
-        KINDS.put("crash-point", r -> CrashPoints.draw(r, CrashWay.OTHERS, false));
-        KINDS.put("crash-snapshot", r -> CrashPoints.draw(r, CrashWay.SNAPSHOTS, false));
-        KINDS.put("crash-power", r -> CrashPoints.draw(r, CrashWay.OF_A_RUNNING_CLUSTER, true));
+        KINDS.put("crash-point", r -> CrashPoints.draw(r, CrashTrigger.OTHERS, false));
+        KINDS.put("crash-snapshot", r -> CrashPoints.draw(r, CrashTrigger.SNAPSHOTS, false));
+        KINDS.put("crash-power", r -> CrashPoints.draw(r, CrashTrigger.OF_A_RUNNING_CLUSTER, true));
         KINDS.put("fsync-error", r -> new DiskFails(leaderOrAny(r), DiskFails.How.ERROR));
         KINDS.put("sync-error-once", r -> new SyncError(leaderOrAny(r)));
         KINDS.put("read-only", r -> new DiskFails(leaderOrAny(r), DiskFails.How.READ_ONLY));
         KINDS.put("slow-fsync", Faults::stalls);
         KINDS.put("delay", Faults::delay);
-        KINDS.put("ring", r -> cut(r, Target.ANY, Cut.Shape.RING));
+        KINDS.put("ring", r -> cut(r, Target.ANY, Partition.Shape.RING));
         KINDS.put("renew-certificates", r -> new RenewCertificates(leaderOrAny(r)));
         KINDS.put("learner", r -> new Learner(r.nextInt(3) == 0, millis(r, 0, 1_500)));
         KINDS.put("huge-lists", r -> hostile(r, Attack.HUGE_LISTS));
@@ -95,13 +95,14 @@ public final class Faults {
     public static Fault make(String name, Random random) {
         Function<Random, Fault> kind = KINDS.get(name);
         if (kind == null) {
-            throw new IllegalArgumentException("no fault " + name + "; there are " + String.join(", ", names()));
+            throw new IllegalArgumentException(
+                    "unknown fault " + name + "; expected one of: " + String.join(", ", names()));
         }
         return kind.apply(random);
     }
 
-    private static Fault cut(Random random, Target target, Cut.Shape shape) {
-        return new Cut(target, shape, millis(random, 2_000, 5_000));
+    private static Fault cut(Random random, Target target, Partition.Shape shape) {
+        return new Partition(target, shape, millis(random, 2_000, 5_000));
     }
 
     private static Fault hostile(Random random, Attack attack) {

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Damage to a peer's files. */
@@ -20,45 +19,45 @@ sealed interface FileFault extends Fault {
     record BitFlip(Where where) implements FileFault {
         /** Which files to corrupt. Only the used part of a log file is targeted. */
         enum Where {
-            LOG(file -> file.getFileName().toString().matches("log_.*\\d")),
-            TABLE(file -> file.toString().contains("store") && file.toString().endsWith(".sst")),
-            SNAPSHOT(file -> file.toString().contains("checkpoints")),
+            LOG,
+            TABLE,
+            SNAPSHOT,
             /** All files except locks and RocksDB's info log, which is never read. */
-            ANY(file -> !file.getFileName().toString().matches("lock|LOCK|in_use.lock|LOG.*"));
-
-            private final Predicate<Path> files;
-
-            Where(Predicate<Path> files) {
-                this.files = files;
-            }
+            ANY;
 
             boolean holds(Path file) {
-                return files.test(file);
+                String name = String.valueOf(file.getFileName());
+                return switch (this) {
+                    case LOG -> name.matches("log_.*\\d");
+                    case TABLE -> file.toString().contains("store") && name.endsWith(".sst");
+                    case SNAPSHOT -> file.toString().contains("checkpoints");
+                    case ANY -> !name.matches("lock|LOCK|in_use.lock|LOG.*");
+                };
             }
         }
 
         @Override
-        public boolean costsData() {
+        public boolean mayLoseData() {
             return true;
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(Target.FOLLOWER);
-            arena.excuse(victim);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(Target.FOLLOWER);
+            context.allowExit(victim);
             victim.kill();
-            List<Path> files = Damaged.files(victim, where);
+            List<Path> files = DamageRecovery.files(victim, where);
             if (files.isEmpty()) {
-                files = Damaged.files(victim, Where.ANY);
+                files = DamageRecovery.files(victim, Where.ANY);
             }
-            flip(arena, files.get(arena.random().nextInt(files.size())));
+            flip(context, files.get(context.random().nextInt(files.size())));
             victim.start();
-            Damaged.mend(arena, victim);
+            DamageRecovery.recover(context, victim);
         }
 
-        private static void flip(FaultContext arena, Path path) {
-            long offset = (long) (arena.random().nextDouble() * TornEntry.used(path));
-            int bit = arena.random().nextInt(8);
+        private static void flip(FaultContext context, Path path) {
+            long offset = (long) (context.random().nextDouble() * TornEntry.used(path));
+            int bit = context.random().nextInt(8);
             try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
                 file.seek(offset);
                 int old = file.read();
@@ -67,7 +66,7 @@ sealed interface FileFault extends Fault {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            arena.say("flipped bit " + bit + " of byte " + offset + " of " + path);
+            context.log("flipped bit " + bit + " of byte " + offset + " of " + path);
         }
     }
 
@@ -79,80 +78,80 @@ sealed interface FileFault extends Fault {
      */
     record LostFile(Duration age) implements FileFault {
         @Override
-        public boolean costsData() {
+        public boolean mayLoseData() {
             return true;
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(Target.FOLLOWER);
-            arena.excuse(victim);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(Target.FOLLOWER);
+            context.allowExit(victim);
             try {
                 if (age.isZero()) {
                     victim.kill();
-                    Path file = any(arena, victim);
+                    Path file = any(context, victim);
                     Files.delete(file);
-                    arena.say("lost " + file);
+                    context.log("lost " + file);
                 } else {
-                    bringBack(arena, victim);
+                    bringBack(context, victim);
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            victim.forgets();
+            victim.markDataLost();
             victim.start();
-            Damaged.mend(arena, victim);
+            DamageRecovery.recover(context, victim);
         }
 
-        private void bringBack(FaultContext arena, PeerUnderTest victim) throws IOException {
+        private void bringBack(FaultContext context, PeerUnderTest victim) throws IOException {
             Path old = Files.createTempFile("cairn-chaos", ".old");
             try {
                 // Otherwise the peer might delete the file during the copy.
                 victim.pause();
-                Path file = any(arena, victim);
+                Path file = any(context, victim);
                 Files.copy(file, old, StandardCopyOption.REPLACE_EXISTING);
                 victim.resume();
                 Await.pause(age);
                 victim.kill();
                 Files.createDirectories(file.getParent());
                 Files.copy(old, file, StandardCopyOption.REPLACE_EXISTING);
-                arena.say(file + " is as it was " + age.toMillis() + " ms ago");
+                context.log(file + " is as it was " + age.toMillis() + " ms ago");
             } finally {
                 Files.delete(old);
             }
         }
 
-        private static Path any(FaultContext arena, PeerUnderTest victim) {
-            List<Path> files = Damaged.files(victim, BitFlip.Where.ANY);
-            return files.get(arena.random().nextInt(files.size()));
+        private static Path any(FaultContext context, PeerUnderTest victim) {
+            List<Path> files = DamageRecovery.files(victim, BitFlip.Where.ANY);
+            return files.get(context.random().nextInt(files.size()));
         }
     }
 
     /** Appends a partially written entry to a killed peer's log. */
     record TornEntry(int bytes) implements FileFault {
         @Override
-        public boolean costsData() {
+        public boolean mayLoseData() {
             return true;
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(Target.FOLLOWER);
-            arena.excuse(victim);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(Target.FOLLOWER);
+            context.allowExit(victim);
             victim.kill();
             Path open = open(victim.data());
             byte[] torn = new byte[bytes];
-            arena.random().nextBytes(torn);
+            context.random().nextBytes(torn);
             try (RandomAccessFile file = new RandomAccessFile(open.toFile(), "rw")) {
                 long end = used(open);
                 file.seek(end);
                 file.write(torn);
-                arena.say(bytes + " bytes of a torn entry at " + end + " of " + open);
+                context.log(bytes + " bytes of a torn entry at " + end + " of " + open);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
             victim.start();
-            Damaged.mend(arena, victim);
+            DamageRecovery.recover(context, victim);
         }
 
         private static Path open(Path data) {

@@ -14,14 +14,14 @@ record HostileClient(Attack attack, Target target, Duration duration) implements
     }
 
     @Override
-    public void strike(FaultContext arena) {
-        PeerUnderTest victim = arena.peer(target);
+    public void inject(FaultContext context) {
+        PeerUnderTest victim = context.peer(target);
         try (QuietClient quiet = new QuietClient(victim);
                 Attacker attacker = new Attacker(victim)) {
             attacker.begin(attack);
-            quiet.run(duration).ifPresent(failure -> arena.violations().accept("starvation: " + failure));
-            arena.say("hostile client of " + victim.name() + ": " + attacker.summary());
-            arena.say("quiet client: " + quiet.summary());
+            quiet.run(duration).ifPresent(failure -> context.violations().accept("starvation: " + failure));
+            context.log("hostile client of " + victim.name() + ": " + attacker.summary());
+            context.log("quiet client: " + quiet.summary());
         }
     }
 }

@@ -17,33 +17,33 @@ sealed interface MemberFault extends Fault {
 
     /** Transfers leadership repeatedly. */
     record LeaderTransfers(int count) implements MemberFault {
-        private static final Duration WITHIN = Duration.ofSeconds(10);
+        private static final Duration TIMEOUT = Duration.ofSeconds(10);
         private static final Duration BETWEEN = Duration.ofMillis(400);
 
         @Override
-        public void strike(FaultContext arena) {
+        public void inject(FaultContext context) {
             for (int i = 0; i < count; i++) {
-                PeerUnderTest leader = arena.cluster().awaitLeader();
-                PeerUnderTest next = arena.oneOf(arena.cluster().others(leader));
-                transfer(arena, leader, next);
+                PeerUnderTest leader = context.cluster().awaitLeader();
+                PeerUnderTest next = context.oneOf(context.cluster().others(leader));
+                transfer(context, leader, next);
                 Await.pause(BETWEEN);
             }
         }
 
-        static void transfer(FaultContext arena, PeerUnderTest leader, PeerUnderTest next) {
-            next.status().map(PeerStatusResponse::getId).ifPresent(id -> transfer(arena, leader, next, id));
+        static void transfer(FaultContext context, PeerUnderTest leader, PeerUnderTest next) {
+            next.status().map(PeerStatusResponse::getId).ifPresent(id -> transfer(context, leader, next, id));
         }
 
-        private static void transfer(FaultContext arena, PeerUnderTest leader, PeerUnderTest next, long id) {
+        private static void transfer(FaultContext context, PeerUnderTest leader, PeerUnderTest next, long id) {
             try {
                 leader.client()
-                        .maintenance(WITHIN)
+                        .maintenance(TIMEOUT)
                         .moveLeader(
                                 MoveLeaderRequest.newBuilder().setTargetID(id).build());
-                arena.say(leader.name() + " handed over to " + next.name());
+                context.log(leader.name() + " transferred leadership to " + next.name());
             } catch (StatusRuntimeException e) {
                 // A transfer is not guaranteed to succeed; the cluster only has to keep working.
-                arena.say(leader.name() + " did not hand over to " + next.name() + ": " + e.getMessage());
+                context.log(leader.name() + " did not transfer leadership to " + next.name() + ": " + e.getMessage());
             }
         }
     }
@@ -56,9 +56,9 @@ sealed interface MemberFault extends Fault {
      */
     record Learner(boolean killed, Duration stays) implements MemberFault {
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest joiner = Joins.learner(arena);
-            arena.say(joiner.name() + " joins as a learner");
+        public void inject(FaultContext context) {
+            PeerUnderTest joiner = MemberOperations.learner(context);
+            context.log(joiner.name() + " joins as a learner");
             joiner.start();
             ClusterUnderTest.awaitReady(joiner);
             if (killed) {
@@ -66,71 +66,71 @@ sealed interface MemberFault extends Fault {
                 joiner.start();
                 ClusterUnderTest.awaitReady(joiner);
             }
-            long id = Joins.id(joiner);
-            Joins.insist(
-                    arena,
+            long id = MemberOperations.id(joiner);
+            MemberOperations.retryUntilDone(
+                    context,
                     joiner.name() + " becomes a voter",
-                    members -> Joins.isVoter(members, id),
-                    leader -> leader.cluster(Joins.CALL_TIMEOUT)
+                    members -> MemberOperations.isVoter(members, id),
+                    leader -> leader.cluster(MemberOperations.CALL_TIMEOUT)
                             .memberPromote(
                                     MemberPromoteRequest.newBuilder().setID(id).build()));
-            arena.say(joiner.name() + " is a voter");
+            context.log(joiner.name() + " is a voter");
             Await.pause(stays);
-            Joins.insist(
-                    arena,
+            MemberOperations.retryUntilDone(
+                    context,
                     joiner.name() + " is removed",
-                    members -> Joins.isGone(members, id),
-                    leader -> leader.cluster(Joins.CALL_TIMEOUT)
+                    members -> MemberOperations.isGone(members, id),
+                    leader -> leader.cluster(MemberOperations.CALL_TIMEOUT)
                             .memberRemove(
                                     MemberRemoveRequest.newBuilder().setID(id).build()));
-            arena.say(joiner.name() + " was removed");
-            Joins.leaves(arena.cluster(), joiner);
+            context.log(joiner.name() + " was removed");
+            MemberOperations.awaitExit(context.cluster(), joiner);
         }
     }
 
     /** Replaces a dead or unwanted member with a new, differently named peer in one step. */
     record Replace(boolean dead) implements MemberFault {
         @Override
-        public boolean costsData() {
+        public boolean mayLoseData() {
             return true;
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest leaving = arena.peer(Target.FOLLOWER);
-            long leavingId = Joins.id(leaving);
+        public void inject(FaultContext context) {
+            PeerUnderTest leaving = context.peer(Target.FOLLOWER);
+            long leavingId = MemberOperations.id(leaving);
             if (dead) {
                 leaving.kill();
             }
-            PeerUnderTest joiner = Joins.learner(arena);
-            arena.say(joiner.name() + " is to replace " + leaving.name());
+            PeerUnderTest joiner = MemberOperations.learner(context);
+            context.log(joiner.name() + " is to replace " + leaving.name());
             joiner.start();
             ClusterUnderTest.awaitReady(joiner);
-            long id = Joins.id(joiner);
+            long id = MemberOperations.id(joiner);
             ReplaceMemberRequest request =
                     ReplaceMemberRequest.newBuilder().setId(leavingId).setBy(id).build();
-            Joins.insist(
-                    arena,
+            MemberOperations.retryUntilDone(
+                    context,
                     joiner.name() + " replaces " + leaving.name(),
-                    members -> Joins.isVoter(members, id) && Joins.isGone(members, leavingId),
-                    leader -> leader.admin(Joins.CALL_TIMEOUT).replaceMember(request));
-            Joins.leaves(arena.cluster(), leaving);
+                    members -> MemberOperations.isVoter(members, id) && MemberOperations.isGone(members, leavingId),
+                    leader -> leader.admin(MemberOperations.CALL_TIMEOUT).replaceMember(request));
+            MemberOperations.awaitExit(context.cluster(), leaving);
         }
     }
 
     /** Restarts a peer with an empty disk; it rejoins automatically as a new member. */
     record Wipe(Target target, Duration down) implements MemberFault {
         @Override
-        public boolean costsData() {
+        public boolean mayLoseData() {
             return true;
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(target);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(target);
             victim.kill();
             victim.wipe();
-            arena.say("wiped " + victim.name());
+            context.log("wiped " + victim.name());
             Await.pause(down);
             victim.start();
         }
@@ -139,34 +139,34 @@ sealed interface MemberFault extends Fault {
     /** An etcd member loses its disk, and the operator removes and re-adds it, as etcd requires. */
     record Rejoin(Duration down) implements MemberFault {
         @Override
-        public boolean costsData() {
+        public boolean mayLoseData() {
             return true;
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(Target.FOLLOWER);
-            long id = Joins.id(victim);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(Target.FOLLOWER);
+            long id = MemberOperations.id(victim);
             victim.kill();
             victim.wipe();
-            arena.say("wiped " + victim.name());
+            context.log("wiped " + victim.name());
             Await.pause(down);
-            Joins.insist(
-                    arena,
+            MemberOperations.retryUntilDone(
+                    context,
                     victim.name() + " is removed",
-                    members -> Joins.isGone(members, id),
-                    leader -> leader.cluster(Joins.CALL_TIMEOUT)
+                    members -> MemberOperations.isGone(members, id),
+                    leader -> leader.cluster(MemberOperations.CALL_TIMEOUT)
                             .memberRemove(
                                     MemberRemoveRequest.newBuilder().setID(id).build()));
             MemberAddRequest request =
                     MemberAddRequest.newBuilder().addPeerURLs(victim.peerUrl()).build();
-            Joins.insist(
-                    arena,
+            MemberOperations.retryUntilDone(
+                    context,
                     victim.name() + " is added again",
                     members ->
                             members.stream().anyMatch(m -> m.getPeerURLsList().contains(victim.peerUrl())),
-                    leader -> leader.cluster(Joins.CALL_TIMEOUT).memberAdd(request));
-            arena.cluster().rejoins(victim);
+                    leader -> leader.cluster(MemberOperations.CALL_TIMEOUT).memberAdd(request));
+            context.cluster().configureRejoin(victim);
             victim.start();
         }
     }

@@ -15,7 +15,7 @@ import java.util.Set;
 sealed interface NetworkFault extends Fault {
 
     /** A partition that silently drops packets between peers; clients still reach every peer. */
-    record Cut(Target target, Shape shape, Duration length) implements NetworkFault {
+    record Partition(Target target, Shape shape, Duration length) implements NetworkFault {
         /** The shape of the partition, from the victim's point of view. */
         enum Shape {
             /** Can neither send nor receive. */
@@ -25,7 +25,7 @@ sealed interface NetworkFault extends Fault {
             /** Can receive, but not send. */
             MUTE,
             /** Cannot send to one other peer; all other links work. */
-            UNHEARD_BY_ONE,
+            ONE_WAY,
             /** The other peers are partitioned from each other. */
             BRIDGE,
             /** Five peers form a ring and reach only their two neighbours, so each sees a different majority. */
@@ -35,7 +35,7 @@ sealed interface NetworkFault extends Fault {
         private static final int PEERS_OF_A_RING = 5;
 
         @Override
-        public Set<Network.Capability> needs() {
+        public Set<Network.Capability> requiredCapabilities() {
             return Set.of(Network.Capability.FILTER);
         }
 
@@ -45,39 +45,39 @@ sealed interface NetworkFault extends Fault {
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(target);
-            arena.say(shape + " " + victim.name());
-            List<PeerUnderTest> others = arena.cluster().others(victim);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(target);
+            context.log(shape + " " + victim.name());
+            List<PeerUnderTest> others = context.cluster().others(victim);
             if (shape == Shape.BRIDGE) {
                 PeerUnderTest one = others.get(0);
-                others.stream().skip(1).forEach(other -> cut(arena, one, other));
+                others.stream().skip(1).forEach(other -> cut(context, one, other));
             } else if (shape == Shape.RING) {
-                ring(arena);
-            } else if (shape == Shape.UNHEARD_BY_ONE) {
-                arena.network().silence(victim.number(), arena.oneOf(others).number());
+                ring(context);
+            } else if (shape == Shape.ONE_WAY) {
+                context.network().silence(victim.number(), context.oneOf(others).number());
             } else {
-                others.forEach(other -> cut(arena, victim, other));
+                others.forEach(other -> cut(context, victim, other));
             }
             Await.pause(length);
-            arena.network().heal();
+            context.network().heal();
         }
 
-        private void ring(FaultContext arena) {
-            List<PeerUnderTest> circle = new ArrayList<>(arena.cluster().peers());
-            Collections.shuffle(circle, arena.random());
-            arena.say(circle.stream().map(PeerUnderTest::name).toList() + " in a circle");
+        private void ring(FaultContext context) {
+            List<PeerUnderTest> circle = new ArrayList<>(context.cluster().peers());
+            Collections.shuffle(circle, context.random());
+            context.log(circle.stream().map(PeerUnderTest::name).toList() + " form a ring");
             for (int i = 0; i < circle.size(); i++) {
                 for (int j = i + 2; j < circle.size(); j++) {
                     if (i > 0 || j < circle.size() - 1) {
-                        cut(arena, circle.get(i), circle.get(j));
+                        cut(context, circle.get(i), circle.get(j));
                     }
                 }
             }
         }
 
-        private void cut(FaultContext arena, PeerUnderTest one, PeerUnderTest other) {
-            NetworkNamespaces network = arena.network();
+        private void cut(FaultContext context, PeerUnderTest one, PeerUnderTest other) {
+            NetworkNamespaces network = context.network();
             if (shape != Shape.MUTE) {
                 network.silence(other.number(), one.number());
             }
@@ -96,65 +96,66 @@ sealed interface NetworkFault extends Fault {
      */
     record Delay(Target target, Duration each, Duration jitter, Duration length) implements NetworkFault {
         @Override
-        public Set<Network.Capability> needs() {
+        public Set<Network.Capability> requiredCapabilities() {
             return Set.of(Network.Capability.DELAY);
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            List<PeerUnderTest> slow = arena.peers(target);
-            arena.say("delays between " + slow.stream().map(PeerUnderTest::name).toList() + " and the others");
-            try (LatencyProxy detour = new LatencyProxy(arena.network(), each, jitter)) {
-                for (PeerUnderTest one : arena.cluster().peers()) {
-                    for (PeerUnderTest other : arena.cluster().others(one)) {
+        public void inject(FaultContext context) {
+            List<PeerUnderTest> slow = context.peers(target);
+            context.log(
+                    "delays between " + slow.stream().map(PeerUnderTest::name).toList() + " and the others");
+            try (LatencyProxy proxy = new LatencyProxy(context.network(), each, jitter)) {
+                for (PeerUnderTest one : context.cluster().peers()) {
+                    for (PeerUnderTest other : context.cluster().others(one)) {
                         if (slow.contains(one) || slow.contains(other)) {
-                            detour.lead(one.number(), other.number());
+                            proxy.delay(one.number(), other.number());
                         }
                     }
                 }
                 Await.pause(length);
-                arena.network().heal();
+                context.network().heal();
             }
-            arena.say("no delays any more");
+            context.log("delays removed");
         }
     }
 
     /** Packets between peers get lost. */
     record Loss(int percent, Duration length) implements NetworkFault {
         @Override
-        public Set<Network.Capability> needs() {
+        public Set<Network.Capability> requiredCapabilities() {
             return Set.of(Network.Capability.FILTER);
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            arena.say(percent + " % of the packets between peers get lost");
-            for (PeerUnderTest peer : arena.cluster().peers()) {
-                arena.network().lose(peer.number(), percent);
+        public void inject(FaultContext context) {
+            context.log(percent + " % of the packets between peers get lost");
+            for (PeerUnderTest peer : context.cluster().peers()) {
+                context.network().lose(peer.number(), percent);
             }
             Await.pause(length);
-            arena.network().heal();
+            context.network().heal();
         }
     }
 
     /** Resets all existing and new connections between two peers, repeatedly and for varying pairs. */
     record Resets(int storms, Duration each) implements NetworkFault {
         @Override
-        public Set<Network.Capability> needs() {
+        public Set<Network.Capability> requiredCapabilities() {
             return Set.of(Network.Capability.FILTER);
         }
 
         @Override
-        public void strike(FaultContext arena) {
+        public void inject(FaultContext context) {
             for (int i = 0; i < storms; i++) {
-                PeerUnderTest one = arena.peer(Target.ANY);
-                List<PeerUnderTest> others = arena.cluster().others(one);
-                PeerUnderTest other = arena.oneOf(others);
-                arena.say("resets between " + one.name() + " and " + other.name());
-                arena.network().reset(one.number(), other.number());
-                arena.network().reset(other.number(), one.number());
+                PeerUnderTest one = context.peer(Target.ANY);
+                List<PeerUnderTest> others = context.cluster().others(one);
+                PeerUnderTest other = context.oneOf(others);
+                context.log("resets between " + one.name() + " and " + other.name());
+                context.network().reset(one.number(), other.number());
+                context.network().reset(other.number(), one.number());
                 Await.pause(each);
-                arena.network().heal();
+                context.network().heal();
                 Await.pause(each);
             }
         }
@@ -163,34 +164,34 @@ sealed interface NetworkFault extends Fault {
     /** Throttles one peer's outgoing traffic, which queues for hundreds of milliseconds under load. */
     record SlowLine(Target target, int kilobitsPerSecond, Duration length) implements NetworkFault {
         @Override
-        public Set<Network.Capability> needs() {
+        public Set<Network.Capability> requiredCapabilities() {
             return Set.of(Network.Capability.SLOW);
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(target);
-            arena.say(victim.name() + " sends " + kilobitsPerSecond + " kbit/s");
-            arena.network().slow(victim.number(), kilobitsPerSecond);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(target);
+            context.log(victim.name() + " sends " + kilobitsPerSecond + " kbit/s");
+            context.network().slow(victim.number(), kilobitsPerSecond);
             Await.pause(length);
-            arena.network().heal();
+            context.network().heal();
         }
     }
 
     /** Disconnects one peer from both the other peers and its clients. */
     record Unplug(Target target, Duration length) implements NetworkFault {
         @Override
-        public Set<Network.Capability> needs() {
+        public Set<Network.Capability> requiredCapabilities() {
             return Set.of(Network.Capability.UNPLUG);
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(target);
-            arena.say("unplugged " + victim.name());
-            arena.network().unplug(victim.number());
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(target);
+            context.log("unplugged " + victim.name());
+            context.network().unplug(victim.number());
             Await.pause(length);
-            arena.network().heal();
+            context.network().heal();
         }
     }
 }

@@ -19,10 +19,10 @@ sealed interface ProcessFault extends Fault {
     /** SIGKILL, and after a while a new process on the same data. */
     record Kill(Target target, Duration down) implements ProcessFault {
         @Override
-        public void strike(FaultContext arena) {
-            List<PeerUnderTest> victims = arena.peers(target);
+        public void inject(FaultContext context) {
+            List<PeerUnderTest> victims = context.peers(target);
             victims.parallelStream().forEach(PeerUnderTest::kill);
-            arena.say("killed " + victims.stream().map(PeerUnderTest::name).toList());
+            context.log("killed " + victims.stream().map(PeerUnderTest::name).toList());
             Await.pause(down);
             victims.forEach(PeerUnderTest::start);
         }
@@ -31,10 +31,10 @@ sealed interface ProcessFault extends Fault {
     /** SIGSTOP, then SIGCONT after a while. The peer resumes unaware that it was paused. */
     record Pause(Target target, Duration length) implements ProcessFault {
         @Override
-        public void strike(FaultContext arena) {
-            List<PeerUnderTest> victims = arena.peers(target);
+        public void inject(FaultContext context) {
+            List<PeerUnderTest> victims = context.peers(target);
             victims.forEach(PeerUnderTest::pause);
-            arena.say("paused " + victims.stream().map(PeerUnderTest::name).toList());
+            context.log("paused " + victims.stream().map(PeerUnderTest::name).toList());
             Await.pause(length);
             victims.forEach(PeerUnderTest::resume);
         }
@@ -43,18 +43,18 @@ sealed interface ProcessFault extends Fault {
     /** SIGTERM and a new process, for one peer or for one after the other, as in an upgrade. */
     record RollingRestart(Target target) implements ProcessFault {
         /** A clean stop hands over leadership and takes a snapshot. */
-        private static final Duration STOPS_TIMEOUT = Duration.ofSeconds(40);
+        private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(40);
 
         @Override
-        public void strike(FaultContext arena) {
-            List<PeerUnderTest> order = new ArrayList<>(arena.peers(target));
-            Collections.shuffle(order, arena.random());
+        public void inject(FaultContext context) {
+            List<PeerUnderTest> order = new ArrayList<>(context.peers(target));
+            Collections.shuffle(order, context.random());
             for (PeerUnderTest peer : order) {
-                arena.say("restarting " + peer.name());
+                context.log("restarting " + peer.name());
                 peer.terminate();
-                if (!peer.exited(STOPS_TIMEOUT)) {
+                if (!peer.exited(EXIT_TIMEOUT)) {
                     throw new IllegalStateException(
-                            peer.name() + " did not stop within " + STOPS_TIMEOUT.toSeconds() + " s");
+                            peer.name() + " did not stop within " + EXIT_TIMEOUT.toSeconds() + " s");
                 }
                 peer.start();
                 ClusterUnderTest.awaitReady(peer);
@@ -70,7 +70,7 @@ sealed interface ProcessFault extends Fault {
 
         private static final String LIBRARY = "libfaketime.so.1";
         private static final String NO_OFFSET = "+0";
-        private static final String SEEN_TIMEOUT_SECONDS = "1";
+        private static final String CACHE_SECONDS = "1";
 
         static Optional<Path> library() {
             return DIRECTORIES.stream()
@@ -80,7 +80,7 @@ sealed interface ProcessFault extends Fault {
         }
 
         @Override
-        public boolean possibleHere() {
+        public boolean isSupported() {
             return library().isPresent();
         }
 
@@ -89,13 +89,13 @@ sealed interface ProcessFault extends Fault {
         }
 
         @Override
-        public void prepare(FaultContext arena) {
-            for (PeerUnderTest peer : arena.cluster().peers()) {
+        public void prepare(FaultContext context) {
+            for (PeerUnderTest peer : context.cluster().peers()) {
                 set(peer, NO_OFFSET);
                 peer.environment("LD_PRELOAD", library().orElseThrow().toString());
                 peer.environment("FAKETIME_TIMESTAMP_FILE", file(peer).toString());
                 // Reading the file on every clock access would slow peers to a crawl.
-                peer.environment("FAKETIME_CACHE_DURATION", SEEN_TIMEOUT_SECONDS);
+                peer.environment("FAKETIME_CACHE_DURATION", CACHE_SECONDS);
                 // Not needed, because the monotonic clock is not faked.
                 peer.environment("FAKETIME_FORCE_MONOTONIC_FIX", "0");
                 peer.environment("FAKETIME_DONT_FAKE_MONOTONIC", "1");
@@ -103,7 +103,7 @@ sealed interface ProcessFault extends Fault {
         }
 
         @Override
-        public boolean canStrike(ClusterUnderTest running) {
+        public boolean canInject(ClusterUnderTest running) {
             return false;
         }
 
@@ -116,10 +116,10 @@ sealed interface ProcessFault extends Fault {
         }
 
         @Override
-        public void strike(FaultContext arena) {
-            PeerUnderTest victim = arena.peer(target);
+        public void inject(FaultContext context) {
+            PeerUnderTest victim = context.peer(target);
             set(victim, String.format("%+d", seconds));
-            arena.say("the clock of " + victim.name() + " jumps by " + seconds + " s");
+            context.log("the clock of " + victim.name() + " jumps by " + seconds + " s");
             Await.pause(length);
             set(victim, NO_OFFSET);
         }

@@ -17,55 +17,55 @@ import java.util.Set;
 record PurgeStorm(int rounds, Absent absent) implements Fault {
     /** How one peer is kept away in the meantime. */
     enum Absent {
-        NOBODY,
+        NONE,
         /** The peer is down, and installs the snapshot at startup. */
         DOWN,
         /** The peer is isolated from the others; its clients and watches stay connected through the install. */
         CUT_OFF
     }
 
-    private static final Duration WITHIN = Duration.ofSeconds(25);
+    private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
     @Override
-    public Set<Network.Capability> needs() {
+    public Set<Network.Capability> requiredCapabilities() {
         return absent == Absent.CUT_OFF ? Set.of(Network.Capability.FILTER) : Set.of();
     }
 
     @Override
-    public void strike(FaultContext arena) {
-        PeerUnderTest victim = arena.peer(Target.FOLLOWER);
-        List<PeerUnderTest> others = arena.cluster().others(victim);
+    public void inject(FaultContext context) {
+        PeerUnderTest victim = context.peer(Target.FOLLOWER);
+        List<PeerUnderTest> others = context.cluster().others(victim);
         if (absent == Absent.DOWN) {
             victim.kill();
-            arena.say(victim.name() + " is down");
+            context.log(victim.name() + " is down");
         } else if (absent == Absent.CUT_OFF) {
-            others.forEach(other -> cut(arena, victim, other));
-            arena.say(victim.name() + " is cut off");
+            others.forEach(other -> cut(context, victim, other));
+            context.log(victim.name() + " is cut off");
         }
         for (int i = 0; i < rounds; i++) {
-            PeerUnderTest leader = arena.cluster().awaitLeader();
-            Bulk.fillOneLogFile(arena, leader);
-            (absent == Absent.NOBODY ? arena.cluster().peers() : others).forEach(peer -> snapshot(arena, peer));
+            PeerUnderTest leader = context.cluster().awaitLeader();
+            LogFiller.fillOneLogFile(context, leader);
+            (absent == Absent.NONE ? context.cluster().peers() : others).forEach(peer -> snapshot(context, peer));
         }
         if (absent == Absent.DOWN) {
             victim.start();
         } else if (absent == Absent.CUT_OFF) {
-            arena.network().heal();
+            context.network().heal();
         }
     }
 
-    private static void cut(FaultContext arena, PeerUnderTest one, PeerUnderTest other) {
-        arena.network().silence(one.number(), other.number());
-        arena.network().silence(other.number(), one.number());
+    private static void cut(FaultContext context, PeerUnderTest one, PeerUnderTest other) {
+        context.network().silence(one.number(), other.number());
+        context.network().silence(other.number(), one.number());
     }
 
-    static void snapshot(FaultContext arena, PeerUnderTest peer) {
+    static void snapshot(FaultContext context, PeerUnderTest peer) {
         try {
-            peer.client().admin(WITHIN).createSnapshot(CreateSnapshotRequest.getDefaultInstance());
-            arena.say(peer.name() + " took a snapshot, its log begins at "
+            peer.client().admin(TIMEOUT).createSnapshot(CreateSnapshotRequest.getDefaultInstance());
+            context.log(peer.name() + " took a snapshot, its log begins at "
                     + peer.status().map(PeerStatusResponse::getLogStartIndex).orElse(-1L));
         } catch (StatusRuntimeException e) {
-            arena.say("no snapshot on " + peer.name() + ": " + e.getMessage());
+            context.log("no snapshot on " + peer.name() + ": " + e.getMessage());
         }
     }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
 /** Renews the certificate of all running peers, then restarts one so that it must reconnect with the new one. */
 record RenewCertificates(Target target) implements Fault {
     /** A few seconds longer than peers need to reload their certificate files. */
-    private static final Duration TAKEN_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RELOAD_DELAY = Duration.ofSeconds(5);
 
     @Override
     public boolean needsTls() {
@@ -17,16 +17,16 @@ record RenewCertificates(Target target) implements Fault {
     }
 
     @Override
-    public boolean canStrike(ClusterUnderTest running) {
+    public boolean canInject(ClusterUnderTest running) {
         return running.tls().isPresent();
     }
 
     @Override
-    public void strike(FaultContext arena) {
-        arena.cluster().tls().orElseThrow().renew();
-        arena.say("renewed all certificates");
-        Await.pause(TAKEN_TIMEOUT);
-        PeerUnderTest victim = arena.peer(target);
+    public void inject(FaultContext context) {
+        context.cluster().tls().orElseThrow().renew();
+        context.log("renewed all certificates");
+        Await.pause(RELOAD_DELAY);
+        PeerUnderTest victim = context.peer(target);
         victim.kill();
         victim.start();
     }

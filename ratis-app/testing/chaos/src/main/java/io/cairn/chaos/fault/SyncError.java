@@ -21,10 +21,10 @@ record SyncError(Target target) implements Fault {
     private static final Duration EACH = Duration.ofSeconds(5);
 
     private static final Duration SYNCS_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration STOPS_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
     @Override
-    public boolean possibleHere() {
+    public boolean isSupported() {
         return Here.POSSIBLE;
     }
 
@@ -34,18 +34,18 @@ record SyncError(Target target) implements Fault {
     }
 
     @Override
-    public void strike(FaultContext arena) {
-        PeerUnderTest victim = arena.peer(target);
-        arena.excuse(victim);
+    public void inject(FaultContext context) {
+        PeerUnderTest victim = context.peer(target);
+        context.allowExit(victim);
         Await.until("a sync of the log of " + victim.name() + " fails", SYNCS_TIMEOUT, () -> {
             Optional<Path> log = openLog(victim.data().resolve("raft"));
             return log.isPresent() && FailedSync.once(victim, log.get(), EACH);
         });
-        arena.say("one sync of the log of " + victim.name() + " failed");
-        if (!victim.exited(STOPS_TIMEOUT)) {
-            throw new IllegalStateException(victim.name() + " goes on although a sync of its log failed");
+        context.log("one sync of the log of " + victim.name() + " failed");
+        if (!victim.exited(EXIT_TIMEOUT)) {
+            throw new IllegalStateException(victim.name() + " is still running although a sync of its log failed");
         }
-        arena.say(victim.name() + " ended, exits so far " + victim.exits());
+        context.log(victim.name() + " exited; exit codes so far: " + victim.exits());
         victim.start();
     }
 

@@ -3,19 +3,19 @@ package io.cairn.chaos.history;
 import java.util.Collection;
 import java.util.List;
 
-/** All facts of one run, in the order in which they were written. Immutable. */
-public record History(List<Fact> facts) {
+/** All entries of one run, in the order in which they were written. Immutable. */
+public record History(List<HistoryEntry> entries) {
     public History {
-        facts = List.copyOf(facts);
+        entries = List.copyOf(entries);
     }
 
-    public static History of(Collection<? extends Fact> facts) {
-        return new History(List.copyOf(facts));
+    public static History of(Collection<? extends HistoryEntry> entries) {
+        return new History(List.copyOf(entries));
     }
 
-    /** The facts of one kind, in order. */
-    public <F extends Fact> List<F> all(Class<F> kind) {
-        return facts.stream().filter(kind::isInstance).map(kind::cast).toList();
+    /** The entries of one kind, in order. */
+    public <F extends HistoryEntry> List<F> all(Class<F> kind) {
+        return entries.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
     public List<Invocation> operations() {

@@ -12,16 +12,16 @@ public final class HistoryReader {
 
     /** @throws IOException if the file cannot be read or has an invalid line, which the message identifies */
     public static History read(Path file) throws IOException {
-        List<Fact> facts = new ArrayList<>();
+        List<HistoryEntry> entries = new ArrayList<>();
         try (var lines = Files.newBufferedReader(file)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 try {
-                    facts.add(FactJson.fact(line));
+                    entries.add(HistoryJson.entry(line));
                 } catch (IllegalArgumentException e) {
-                    throw new IOException(file + ", line " + (facts.size() + 1) + ": " + e.getMessage(), e);
+                    throw new IOException(file + ", line " + (entries.size() + 1) + ": " + e.getMessage(), e);
                 }
             }
         }
-        return History.of(facts);
+        return History.of(entries);
     }
 }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Writes facts to a file, one JSON line each. Thread-safe; lines are never interleaved. */
+/** Writes entries to a file, one JSON line each. Thread-safe; lines are never interleaved. */
 public final class HistoryWriter implements AutoCloseable {
     private final BufferedWriter lines;
 
@@ -15,8 +15,8 @@ public final class HistoryWriter implements AutoCloseable {
     }
 
     /** @throws IOException if the write fails, which leaves the history incomplete */
-    public void write(Fact fact) throws IOException {
-        String line = FactJson.line(fact);
+    public void write(HistoryEntry entry) throws IOException {
+        String line = HistoryJson.line(entry);
         synchronized (lines) {
             lines.write(line);
             lines.write('\n');

@@ -23,7 +23,7 @@ public record Invocation(
         long called,
         long returned,
         Completion outcome)
-        implements Fact {
+        implements HistoryEntry {
     /** How an operation ended, as far as its client can know. */
     public sealed interface Completion {
         /** The operation took effect and returned this response. */

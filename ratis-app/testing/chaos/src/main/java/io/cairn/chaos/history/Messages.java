@@ -73,7 +73,7 @@ final class Messages {
         try {
             json.add(BODY, JsonParser.parseString(PRINTER.print(message)));
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("cannot be JSON: " + message, e);
+            throw new IllegalArgumentException("cannot be encoded as JSON: " + message, e);
         }
         return json;
     }
@@ -81,7 +81,7 @@ final class Messages {
     /** @throws IllegalArgumentException if the JSON is not a supported message */
     static Message message(JsonObject json) {
         if (!json.has(TYPE) || !json.has(BODY)) {
-            throw new IllegalArgumentException("no message: " + json);
+            throw new IllegalArgumentException("not a message: " + json);
         }
         Message.Builder builder = known(json.get(TYPE).getAsString()).newBuilderForType();
         try {
@@ -95,7 +95,7 @@ final class Messages {
     private static Message known(String name) {
         Message known = KNOWN.get(name);
         if (known == null) {
-            throw new IllegalArgumentException("no message of a history: " + name);
+            throw new IllegalArgumentException("unsupported message type: " + name);
         }
         return known;
     }

@@ -15,7 +15,7 @@ public final class LargeKeys {
     /** Zeros, which take no space on the small disks of other faults. */
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1 << 20]);
 
-    private static final Duration WITHIN = Duration.ofSeconds(12);
+    private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
     private LargeKeys() {}
 
@@ -24,8 +24,8 @@ public final class LargeKeys {
             PutRequest put =
                     PutRequest.newBuilder().setKey(key(i)).setValue(VALUE).build();
             Await.until(
-                    peer.name() + " takes a large key",
-                    () -> peer.client().kv(WITHIN).put(put).hasHeader());
+                    peer.name() + " accepts a large key",
+                    () -> peer.client().kv(TIMEOUT).put(put).hasHeader());
         }
     }
 

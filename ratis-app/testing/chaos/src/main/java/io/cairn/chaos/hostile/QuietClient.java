@@ -12,7 +12,7 @@ import java.util.Optional;
 /** A client with one small request at a time, which a peer under attack must serve without an error. Not thread-safe. */
 public final class QuietClient implements AutoCloseable {
     /** Longer than a peer's own timeout. */
-    private static final Duration WITHIN = Duration.ofSeconds(12);
+    private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
     private static final Duration PACE = Duration.ofMillis(50);
 
@@ -45,12 +45,12 @@ public final class QuietClient implements AutoCloseable {
         long began = System.nanoTime();
         String request = "write";
         try {
-            client.kv(WITHIN)
+            client.kv(TIMEOUT)
                     .deleteRange(DeleteRangeRequest.newBuilder()
                             .setKey(LargeKeys.missing())
                             .build());
             request = "read";
-            client.kv(WITHIN)
+            client.kv(TIMEOUT)
                     .range(RangeRequest.newBuilder().setKey(LargeKeys.missing()).build());
             rounds++;
             return Optional.empty();

@@ -9,27 +9,31 @@ import java.util.Random;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Compacts in the background, but never past the witness watcher, which must see every event. */
+/** Compacts in the background, but never past the first watcher, which must see every event. */
 final class Compactor implements Actor {
     private static final Duration PACE = Duration.ofMillis(700);
-    private static final Duration WITHIN = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int KEPT_MAX = 200;
 
     private final Supplier<List<PeerUnderTest>> peers;
     private final Random random;
-    private final LongSupplier witnessed;
+    private final LongSupplier watchedRevision;
     private final Recorder recorder;
     private final RecordingClient caller;
     private long compacted;
 
-    /** @param witnessed the revision up to which the witness has seen every event */
+    /** @param watchedRevision the revision up to which the first watcher has seen every event */
     Compactor(
-            int client, Supplier<List<PeerUnderTest>> peers, Random random, LongSupplier witnessed, Recorder recorder) {
+            int client,
+            Supplier<List<PeerUnderTest>> peers,
+            Random random,
+            LongSupplier watchedRevision,
+            Recorder recorder) {
         this.peers = peers;
         this.random = random;
-        this.witnessed = witnessed;
+        this.watchedRevision = watchedRevision;
         this.recorder = recorder;
-        this.caller = new RecordingClient(client, recorder, WITHIN);
+        this.caller = new RecordingClient(client, recorder, TIMEOUT);
     }
 
     @Override
@@ -38,7 +42,7 @@ final class Compactor implements Actor {
         if (revision > compacted) {
             compacted = revision;
             List<PeerUnderTest> now = peers.get();
-            caller.turnTo(now.get(random.nextInt(now.size())));
+            caller.connectTo(now.get(random.nextInt(now.size())));
             caller.call(CompactionRequest.newBuilder()
                     .setRevision(revision)
                     .setPhysical(random.nextInt(4) == 0)
@@ -50,7 +54,7 @@ final class Compactor implements Actor {
 
     /** Half the time, picks the revision of a deletion: a watch that starts there must still receive it. */
     private long target() {
-        long seen = witnessed.getAsLong();
+        long seen = watchedRevision.getAsLong();
         long deletion = recorder.deletion();
         return random.nextBoolean() && deletion > 0 && deletion <= seen ? deletion : seen - random.nextInt(KEPT_MAX);
     }

@@ -23,7 +23,7 @@ public final class FinalReads {
     /** This client's number in the history. */
     private static final int CLIENT = 102;
 
-    private static final Duration WITHIN = Duration.ofSeconds(12);
+    private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
     private final Recorder recorder;
     private int written;
@@ -33,10 +33,10 @@ public final class FinalReads {
     }
 
     /** Revokes all leases. Returns true if none were left, so the store no longer changes on its own. */
-    public boolean endLeases(PeerUnderTest peer) {
+    public boolean revokeLeases(PeerUnderTest peer) {
         Optional<List<Long>> left = leases(peer);
         left.ifPresent(ids -> ids.forEach(
-                id -> ask(peer, LeaseRevokeRequest.newBuilder().setID(id).build())));
+                id -> call(peer, LeaseRevokeRequest.newBuilder().setID(id).build())));
         return left.filter(List::isEmpty).isPresent();
     }
 
@@ -46,7 +46,7 @@ public final class FinalReads {
             return Optional.of(
                     peer
                             .client()
-                            .leases(WITHIN)
+                            .leases(TIMEOUT)
                             .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
                             .getLeasesList()
                             .stream()
@@ -59,11 +59,11 @@ public final class FinalReads {
     }
 
     /** Waits until a new watch on the peer has received all retained events up to this revision. */
-    public void watchAll(PeerUnderTest peer, long revision, Duration within) {
+    public void watchAll(PeerUnderTest peer, long revision, Duration timeout) {
         int watcher = (int) recorder.nextId();
         Watcher.Kind staying = new Watcher.Kind(0, false);
         try (Watcher last = new Watcher(watcher, staying, () -> List.of(peer), new Random(watcher), recorder)) {
-            Await.until(peer.name() + " has told everything up to revision " + revision, within, () -> {
+            Await.until(peer.name() + " has delivered all events up to revision " + revision, timeout, () -> {
                 last.act();
                 return last.next() > revision;
             });
@@ -77,7 +77,7 @@ public final class FinalReads {
     }
 
     void compact(PeerUnderTest peer, long revision) {
-        ask(
+        call(
                 peer,
                 CompactionRequest.newBuilder()
                         .setRevision(revision)
@@ -87,7 +87,7 @@ public final class FinalReads {
 
     /** Deletes all keys through the peer; returns whether that was acknowledged. */
     boolean deleteAll(PeerUnderTest peer) {
-        return ask(
+        return call(
                 peer,
                 DeleteRangeRequest.newBuilder()
                         .setKey(Watcher.EVERYTHING)
@@ -98,7 +98,7 @@ public final class FinalReads {
     /** Whether the peer acknowledged a write. */
     public boolean put(PeerUnderTest peer) {
         written++;
-        return ask(
+        return call(
                 peer,
                 PutRequest.newBuilder()
                         .setKey(SharedKeys.all().concat(ByteString.copyFromUtf8("last")))
@@ -106,9 +106,9 @@ public final class FinalReads {
                         .build());
     }
 
-    /** Whether the peer answered a linearizable read of everything. */
+    /** Whether the peer served a linearizable read of everything. */
     public boolean readAll(PeerUnderTest peer) {
-        return ask(
+        return call(
                 peer,
                 RangeRequest.newBuilder()
                         .setKey(SharedKeys.all())
@@ -116,9 +116,9 @@ public final class FinalReads {
                         .build());
     }
 
-    private boolean ask(PeerUnderTest peer, Message request) {
-        try (RecordingClient caller = new RecordingClient(CLIENT, recorder, WITHIN)) {
-            caller.turnTo(peer);
+    private boolean call(PeerUnderTest peer, Message request) {
+        try (RecordingClient caller = new RecordingClient(CLIENT, recorder, TIMEOUT)) {
+            caller.connectTo(peer);
             return caller.call(request) instanceof Completion.Acknowledged;
         }
     }

@@ -14,9 +14,9 @@ final class KvClient implements Actor {
     private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
 
     /** Below the peer's own 7 s timeout, so that many requests end with an unknown outcome. */
-    private static final Duration WITHIN = Duration.ofMillis(1_500);
+    private static final Duration TIMEOUT = Duration.ofMillis(1_500);
 
-    private static final int MOVES_INTERVAL = 20;
+    private static final int CALLS_PER_PEER = 20;
 
     /** Few enough to search all orders of their operations. */
     private static final int REGISTER_CLIENTS = 4;
@@ -24,7 +24,7 @@ final class KvClient implements Actor {
     private final int home;
     private final Supplier<List<PeerUnderTest>> peers;
     private final Random random;
-    private final Mix mix;
+    private final RequestGenerator generator;
     private final RecordingClient caller;
     private int calls;
 
@@ -47,22 +47,23 @@ final class KvClient implements Actor {
         this.home = kind.home();
         this.peers = peers;
         this.random = random;
-        this.mix = new Mix(random, "c" + client, keys, leases, client < REGISTER_CLIENTS, kind.reader());
-        this.caller = new RecordingClient(client, recorder, WITHIN);
+        this.generator =
+                new RequestGenerator(random, "c" + client, keys, leases, client < REGISTER_CLIENTS, kind.reader());
+        this.caller = new RecordingClient(client, recorder, TIMEOUT);
     }
 
     @Override
     public Duration act() {
         List<PeerUnderTest> now = peers.get();
         if (home >= 0) {
-            caller.turnTo(now.get(home % now.size()));
-        } else if (calls % MOVES_INTERVAL == 0) {
-            caller.turnTo(now.get(random.nextInt(now.size())));
+            caller.connectTo(now.get(home % now.size()));
+        } else if (calls % CALLS_PER_PEER == 0) {
+            caller.connectTo(now.get(random.nextInt(now.size())));
         }
         calls++;
         long began = System.nanoTime();
-        if (caller.call(mix.next()) instanceof Completion.Acknowledged acknowledged) {
-            mix.told(acknowledged.response());
+        if (caller.call(generator.next()) instanceof Completion.Acknowledged acknowledged) {
+            generator.onResponse(acknowledged.response());
             return PACE.minusNanos(System.nanoTime() - began);
         }
         calls = 0;

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /** Grants leases for other clients to attach keys to; renews some, revokes some, and abandons the rest. */
 final class LeaseClient implements Actor {
     private static final Duration PACE = Duration.ofMillis(100);
-    private static final Duration WITHIN = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int HELD_MAX = 8;
     private static final int TTL_MIN_SECONDS = 2;
     private static final int TTL_SPREAD_SECONDS = 4;
@@ -27,28 +27,29 @@ final class LeaseClient implements Actor {
 
     private final Supplier<List<PeerUnderTest>> peers;
     private final Random random;
-    private final GrantedLeases book;
+    private final GrantedLeases granted;
     private final RecordingClient caller;
     private final List<Long> held = new ArrayList<>();
 
-    LeaseClient(int client, Supplier<List<PeerUnderTest>> peers, Random random, GrantedLeases book, Recorder recorder) {
+    LeaseClient(
+            int client, Supplier<List<PeerUnderTest>> peers, Random random, GrantedLeases granted, Recorder recorder) {
         this.peers = peers;
         this.random = random;
-        this.book = book;
-        this.caller = new RecordingClient(client, recorder, WITHIN);
+        this.granted = granted;
+        this.caller = new RecordingClient(client, recorder, TIMEOUT);
     }
 
     @Override
     public Duration act() {
         List<PeerUnderTest> now = peers.get();
-        caller.turnTo(now.get(random.nextInt(now.size())));
-        int dice = random.nextInt(10);
-        if (held.isEmpty() || held.size() < HELD_MAX && dice < 3) {
+        caller.connectTo(now.get(random.nextInt(now.size())));
+        int roll = random.nextInt(10);
+        if (held.isEmpty() || held.size() < HELD_MAX && roll < 3) {
             grant();
-        } else if (dice < 8) {
+        } else if (roll < 8) {
             keepAlive(held.get(random.nextInt(held.size())));
         } else {
-            letGo(held.remove(random.nextInt(held.size())), dice == 9);
+            release(held.remove(random.nextInt(held.size())), roll == 9);
         }
         return PACE;
     }
@@ -58,9 +59,9 @@ final class LeaseClient implements Actor {
                 .setTTL(TTL_MIN_SECONDS + random.nextInt(TTL_SPREAD_SECONDS))
                 .build();
         if (caller.call(request) instanceof Completion.Acknowledged acknowledged
-                && acknowledged.response() instanceof LeaseGrantResponse granted) {
-            held.add(granted.getID());
-            book.add(granted.getID());
+                && acknowledged.response() instanceof LeaseGrantResponse grant) {
+            held.add(grant.getID());
+            granted.add(grant.getID());
         }
     }
 
@@ -71,13 +72,13 @@ final class LeaseClient implements Actor {
                 && acknowledged.response() instanceof LeaseKeepAliveResponse kept
                 && kept.getTTL() == 0) {
             held.remove(id);
-            book.remove(id);
+            granted.remove(id);
         }
     }
 
     /** An abandoned lease expires, after which puts that use it are rejected. */
-    private void letGo(long id, boolean revoke) {
-        book.remove(id);
+    private void release(long id, boolean revoke) {
+        granted.remove(id);
         if (revoke) {
             caller.call(LeaseRevokeRequest.newBuilder().setID(id).build());
         }

@@ -18,7 +18,7 @@ final class LocalReader implements Actor {
     private static final Duration PACE = Duration.ofMillis(500);
 
     private static final Duration AFTER_FAILURE = Duration.ofMillis(25);
-    private static final Duration WITHIN = Duration.ofMillis(1_500);
+    private static final Duration TIMEOUT = Duration.ofMillis(1_500);
     private static final int REVISIONS_BACK_MAX = 150;
 
     private final int home;
@@ -41,13 +41,13 @@ final class LocalReader implements Actor {
         this.random = random;
         this.keys = keys;
         this.recorder = recorder;
-        this.caller = new RecordingClient(client, recorder, WITHIN);
+        this.caller = new RecordingClient(client, recorder, TIMEOUT);
     }
 
     @Override
     public Duration act() {
         List<PeerUnderTest> now = peers.get();
-        caller.turnTo(now.get(home % now.size()));
+        caller.connectTo(now.get(home % now.size()));
         return caller.call(next()) instanceof Completion.Acknowledged ? PACE : AFTER_FAILURE;
     }
 

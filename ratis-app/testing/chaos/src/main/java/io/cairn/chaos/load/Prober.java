@@ -8,6 +8,7 @@ import io.cairn.chaos.cluster.PeerClient;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
+import io.cairn.chaos.history.Revisions;
 import io.cairn.chaos.load.Workload.Actor;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -22,7 +23,7 @@ final class Prober implements Actor {
     private static final Duration PACE = Duration.ofMillis(20);
 
     /** Longer than the cluster ever takes, so that no request that would get a response times out. */
-    private static final Duration WITHIN = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<PeerClient> endpoints;
     private final Recorder recorder;
@@ -41,9 +42,9 @@ final class Prober implements Actor {
                 .setKey(key)
                 .setValue(ByteString.copyFromUtf8("probe-" + recorder.nextId()))
                 .build();
-        endpoint.kvLater(WITHIN).put(put, new Answer<>(put));
+        endpoint.kvAsync(TIMEOUT).put(put, new ResponseRecorder<>(put));
         RangeRequest get = RangeRequest.newBuilder().setKey(key).build();
-        endpoint.kvLater(WITHIN).range(get, new Answer<>(get));
+        endpoint.kvAsync(TIMEOUT).range(get, new ResponseRecorder<>(get));
         return PACE;
     }
 
@@ -58,32 +59,32 @@ final class Prober implements Actor {
     }
 
     /** Records one request's outcome. Requests overlap, so each is attributed to a different client. */
-    private final class Answer<R extends Message> implements StreamObserver<R> {
+    private final class ResponseRecorder<R extends Message> implements StreamObserver<R> {
         private final Message request;
         private final long id = recorder.nextId();
         private final long called = System.nanoTime();
 
-        Answer(Message request) {
+        ResponseRecorder(Message request) {
             this.request = request;
         }
 
         @Override
         public void onNext(R response) {
             recorder.saw(Revisions.of(response));
-            note(new Completion.Acknowledged(response));
+            record(new Completion.Acknowledged(response));
         }
 
         @Override
         public void onError(Throwable failure) {
-            note(Refusals.of(Status.fromThrowable(failure).asRuntimeException()));
+            record(FailureClassifier.of(Status.fromThrowable(failure).asRuntimeException()));
         }
 
         @Override
         public void onCompleted() {}
 
-        private void note(Completion outcome) {
+        private void record(Completion outcome) {
             long returned = System.nanoTime();
-            recorder.note(new Invocation(id, (int) id, id, Workload.ANY_PEER, request, called, returned, outcome));
+            recorder.record(new Invocation(id, (int) id, id, Workload.ANY_PEER, request, called, returned, outcome));
         }
     }
 

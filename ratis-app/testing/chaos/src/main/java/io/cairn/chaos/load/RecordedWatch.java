@@ -6,9 +6,9 @@ import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.WatchProgressRequest;
 import io.cairn.api.etcd.WatchRequest;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.chaos.history.Fact.WatchClosed;
-import io.cairn.chaos.history.Fact.WatchOpened;
-import io.cairn.chaos.history.Fact.WatchTold;
+import io.cairn.chaos.history.HistoryEntry.WatchClosed;
+import io.cairn.chaos.history.HistoryEntry.WatchOpened;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** A watch on a dedicated stream that records all responses until closed. gRPC serializes the callbacks. */
 final class RecordedWatch implements StreamObserver<WatchResponse> {
     /** Codes after which the Go client resumes on another endpoint, unless the error is "no leader". */
-    private static final Set<Status.Code> PASSING = Set.of(Status.Code.UNAVAILABLE, Status.Code.INTERNAL);
+    private static final Set<Status.Code> TRANSIENT = Set.of(Status.Code.UNAVAILABLE, Status.Code.INTERNAL);
 
     private static final String NO_LEADER = "etcdserver: no leader";
 
@@ -26,7 +26,7 @@ final class RecordedWatch implements StreamObserver<WatchResponse> {
     private final long stream;
     private final long watch;
     private long next;
-    private long heard = System.nanoTime();
+    private long lastResponse = System.nanoTime();
     private boolean ended;
     private @Nullable StreamObserver<WatchRequest> requests;
 
@@ -41,7 +41,7 @@ final class RecordedWatch implements StreamObserver<WatchResponse> {
     static RecordedWatch open(
             WatchGrpc.WatchStub watches, Recorder recorder, int watcher, String peer, WatchCreateRequest request) {
         RecordedWatch stream = new RecordedWatch(recorder, request.getWatchId(), request.getStartRevision());
-        recorder.note(new WatchOpened(stream.stream, stream.watch, watcher, peer, request, System.nanoTime()));
+        recorder.record(new WatchOpened(stream.stream, stream.watch, watcher, peer, request, System.nanoTime()));
         StreamObserver<WatchRequest> requests = watches.watch(stream);
         synchronized (stream) {
             stream.requests = requests;
@@ -55,8 +55,8 @@ final class RecordedWatch implements StreamObserver<WatchResponse> {
         if (ended) {
             return;
         }
-        heard = System.nanoTime();
-        recorder.note(new WatchTold(stream, response, heard));
+        lastResponse = System.nanoTime();
+        recorder.record(new WatchReceived(stream, response, lastResponse));
         if (response.getCanceled()) {
             next = Math.max(next, response.getCompactRevision());
             end("cancelled: " + response.getCancelReason(), response.getCompactRevision() == 0);
@@ -76,7 +76,7 @@ final class RecordedWatch implements StreamObserver<WatchResponse> {
     @Override
     public synchronized void onError(Throwable failure) {
         Status status = Status.fromThrowable(failure);
-        boolean passes = PASSING.contains(status.getCode()) && !NO_LEADER.equals(status.getDescription());
+        boolean passes = TRANSIENT.contains(status.getCode()) && !NO_LEADER.equals(status.getDescription());
         end(status.toString(), !passes);
     }
 
@@ -88,7 +88,7 @@ final class RecordedWatch implements StreamObserver<WatchResponse> {
     private void end(String why, boolean forGood) {
         if (!ended) {
             ended = true;
-            recorder.note(new WatchClosed(stream, why, forGood, System.nanoTime()));
+            recorder.record(new WatchClosed(stream, why, forGood, System.nanoTime()));
         }
     }
 
@@ -102,10 +102,10 @@ final class RecordedWatch implements StreamObserver<WatchResponse> {
     }
 
     synchronized boolean silent(Duration longer) {
-        return System.nanoTime() - heard > longer.toNanos();
+        return System.nanoTime() - lastResponse > longer.toNanos();
     }
 
-    synchronized void askProgress() {
+    synchronized void requestProgress() {
         if (!ended && requests != null) {
             requests.onNext(WatchRequest.newBuilder()
                     .setProgressRequest(WatchProgressRequest.getDefaultInstance())
@@ -117,19 +117,19 @@ final class RecordedWatch implements StreamObserver<WatchResponse> {
     synchronized void close() {
         if (!ended) {
             end("left", false);
-            hangUp();
+            cancel();
         }
     }
 
     /** Disconnects at the end of the run, ignoring responses in flight. The history shows the stream as still open. */
-    synchronized void lastToTheEnd() {
+    synchronized void closeAtEndOfRun() {
         if (!ended) {
             ended = true;
-            hangUp();
+            cancel();
         }
     }
 
-    private void hangUp() {
+    private void cancel() {
         StreamObserver<WatchRequest> open = requests;
         if (open != null) {
             open.onError(Status.CANCELLED.withDescription("left").asRuntimeException());

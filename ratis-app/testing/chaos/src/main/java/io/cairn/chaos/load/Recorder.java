@@ -1,8 +1,8 @@
 package io.cairn.chaos.load;
 
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.Began;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.Began;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.util.Collection;
@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Records one run's facts. Keeps them in memory, because formatting them would take CPU from the peers; a run of a few
+ * Records one run's history. Keeps them in memory, because formatting them would take CPU from the peers; a run of a few
  * seconds has tens of thousands. Thread-safe.
  */
 public final class Recorder {
@@ -18,7 +18,7 @@ public final class Recorder {
     private static final long NEW = 1;
 
     private final long began;
-    private final Collection<Fact> facts = new ConcurrentLinkedQueue<>();
+    private final Collection<HistoryEntry> entries = new ConcurrentLinkedQueue<>();
     private final AtomicLong ids = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong revision;
@@ -34,7 +34,7 @@ public final class Recorder {
     Recorder(long began) {
         this.began = began;
         this.revision = new AtomicLong(began);
-        facts.add(new Began(began, System.nanoTime()));
+        entries.add(new Began(began, System.nanoTime()));
     }
 
     /** The first revision that this run can make. */
@@ -42,11 +42,11 @@ public final class Recorder {
         return began + 1;
     }
 
-    public void note(Fact fact) {
-        if (fact instanceof Invocation operation && operation.outcome() instanceof Completion.Acknowledged) {
+    public void record(HistoryEntry entry) {
+        if (entry instanceof Invocation operation && operation.outcome() instanceof Completion.Acknowledged) {
             acknowledged.incrementAndGet();
         }
-        facts.add(fact);
+        entries.add(entry);
     }
 
     /** A unique ID for an operation, connection or stream. */
@@ -60,8 +60,8 @@ public final class Recorder {
     }
 
     /** Records that a client saw this revision. */
-    void saw(long told) {
-        revision.accumulateAndGet(told, Math::max);
+    void saw(long received) {
+        revision.accumulateAndGet(received, Math::max);
     }
 
     /** The latest revision that any client has seen. */
@@ -70,8 +70,8 @@ public final class Recorder {
     }
 
     /** Something was deleted at this revision. */
-    void sawDeletion(long told) {
-        deletion.accumulateAndGet(told, Math::max);
+    void sawDeletion(long received) {
+        deletion.accumulateAndGet(received, Math::max);
     }
 
     /** The revision of the latest deletion that a watch received, or 0 if none. */
@@ -80,8 +80,8 @@ public final class Recorder {
     }
 
     /** Records that a compaction up to this revision was requested. */
-    void compacts(long asked) {
-        compacted.accumulateAndGet(asked, Math::max);
+    void compacts(long requested) {
+        compacted.accumulateAndGet(requested, Math::max);
     }
 
     /** The highest compaction revision requested, or 0 if none. */
@@ -90,6 +90,6 @@ public final class Recorder {
     }
 
     public History history() {
-        return History.of(facts);
+        return History.of(entries);
     }
 }

@@ -15,6 +15,7 @@ import io.cairn.chaos.cluster.PeerClient;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
+import io.cairn.chaos.history.Revisions;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -29,45 +30,45 @@ import org.jspecify.annotations.Nullable;
 final class RecordingClient implements AutoCloseable {
     private final int client;
     private final Recorder recorder;
-    private final Duration within;
+    private final Duration timeout;
     private @Nullable PeerUnderTest peer;
-    private @Nullable PeerClient line;
+    private @Nullable PeerClient peerClient;
     private long connection;
     private int process;
 
     /**
      * @param client the client's number
-     * @param within the request timeout
+     * @param timeout the request timeout
      */
-    RecordingClient(int client, Recorder recorder, Duration within) {
+    RecordingClient(int client, Recorder recorder, Duration timeout) {
         this.client = client;
         this.recorder = recorder;
-        this.within = within;
+        this.timeout = timeout;
     }
 
     /** Switches to the given peer. */
-    void turnTo(PeerUnderTest next) {
+    void connectTo(PeerUnderTest next) {
         if (next == peer && next.starts() == process) {
             return;
         }
         close();
         peer = next;
         process = next.starts();
-        line = next.connect();
+        peerClient = next.connect();
         connection = recorder.nextId();
     }
 
     Completion call(Message request) {
-        PeerUnderTest asked = peer;
-        PeerClient through = line;
-        if (asked == null || through == null) {
-            throw new IllegalStateException("turned to nobody yet");
+        PeerUnderTest target = peer;
+        PeerClient through = peerClient;
+        if (target == null || through == null) {
+            throw new IllegalStateException("not connected to a peer yet");
         }
         long id = recorder.nextId();
         long called = System.nanoTime();
         Completion outcome = outcome(through, request);
         long returned = System.nanoTime();
-        recorder.note(new Invocation(id, client, connection, asked.name(), request, called, returned, outcome));
+        recorder.record(new Invocation(id, client, connection, target.name(), request, called, returned, outcome));
         if (outcome instanceof Completion.Acknowledged acknowledged) {
             recorder.saw(Revisions.of(acknowledged.response()));
         } else {
@@ -80,36 +81,36 @@ final class RecordingClient implements AutoCloseable {
 
     private Completion outcome(PeerClient through, Message request) {
         try {
-            return new Completion.Acknowledged(answer(through, request));
+            return new Completion.Acknowledged(send(through, request));
         } catch (StatusRuntimeException e) {
-            return Refusals.of(e);
+            return FailureClassifier.of(e);
         }
     }
 
-    private Message answer(PeerClient through, Message request) {
+    private Message send(PeerClient through, Message request) {
         if (request instanceof RangeRequest range) {
-            return through.kv(within).range(range);
+            return through.kv(timeout).range(range);
         } else if (request instanceof PutRequest put) {
-            return through.kv(within).put(put);
+            return through.kv(timeout).put(put);
         } else if (request instanceof TxnRequest txn) {
-            return through.kv(within).txn(txn);
+            return through.kv(timeout).txn(txn);
         } else if (request instanceof DeleteRangeRequest delete) {
-            return through.kv(within).deleteRange(delete);
+            return through.kv(timeout).deleteRange(delete);
         } else if (request instanceof CompactionRequest compaction) {
-            return through.kv(within).compact(compaction);
+            return through.kv(timeout).compact(compaction);
         } else if (request instanceof LeaseGrantRequest grant) {
-            return through.leases(within).leaseGrant(grant);
+            return through.leases(timeout).leaseGrant(grant);
         } else if (request instanceof LeaseRevokeRequest revoke) {
-            return through.leases(within).leaseRevoke(revoke);
+            return through.leases(timeout).leaseRevoke(revoke);
         } else if (request instanceof LeaseKeepAliveRequest keepAlive) {
-            return OneKeepAlive.ask(through.keepAlives(), keepAlive, within);
+            return OneKeepAlive.send(through.keepAlives(), keepAlive, timeout);
         }
-        throw new IllegalArgumentException("no request of this workload: " + request);
+        throw new IllegalArgumentException("unsupported request: " + request);
     }
 
     @Override
     public void close() {
-        PeerClient open = line;
+        PeerClient open = peerClient;
         if (open != null) {
             open.close();
         }
@@ -117,18 +118,18 @@ final class RecordingClient implements AutoCloseable {
 
     /** Uses one stream per request, so that a late response cannot be mistaken for the next request's. */
     static final class OneKeepAlive implements StreamObserver<LeaseKeepAliveResponse> {
-        private final CompletableFuture<LeaseKeepAliveResponse> answer = new CompletableFuture<>();
+        private final CompletableFuture<LeaseKeepAliveResponse> result = new CompletableFuture<>();
 
         private OneKeepAlive() {}
 
-        static LeaseKeepAliveResponse ask(LeaseGrpc.LeaseStub stub, LeaseKeepAliveRequest request, Duration within) {
+        static LeaseKeepAliveResponse send(LeaseGrpc.LeaseStub stub, LeaseKeepAliveRequest request, Duration timeout) {
             OneKeepAlive observer = new OneKeepAlive();
             StreamObserver<LeaseKeepAliveRequest> stream = stub.withDeadlineAfter(
-                            within.toMillis(), TimeUnit.MILLISECONDS)
+                            timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .leaseKeepAlive(observer);
             try {
                 stream.onNext(request);
-                return observer.answer.get(within.toMillis(), TimeUnit.MILLISECONDS);
+                return observer.result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             } catch (ExecutionException e) {
                 throw e.getCause() instanceof StatusRuntimeException failure
                         ? failure
@@ -145,17 +146,17 @@ final class RecordingClient implements AutoCloseable {
 
         @Override
         public void onNext(LeaseKeepAliveResponse response) {
-            answer.complete(response);
+            result.complete(response);
         }
 
         @Override
         public void onError(Throwable failure) {
-            answer.completeExceptionally(failure);
+            result.completeExceptionally(failure);
         }
 
         @Override
         public void onCompleted() {
-            answer.completeExceptionally(
+            result.completeExceptionally(
                     Status.UNAVAILABLE.withDescription("the stream ended").asRuntimeException());
         }
     }

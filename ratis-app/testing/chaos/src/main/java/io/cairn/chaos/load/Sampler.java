@@ -2,7 +2,7 @@ package io.cairn.chaos.load;
 
 import io.cairn.api.admin.Role;
 import io.cairn.chaos.cluster.PeerUnderTest;
-import io.cairn.chaos.history.Fact.PeerSample;
+import io.cairn.chaos.history.HistoryEntry.PeerSample;
 import io.cairn.chaos.load.Workload.Actor;
 import java.time.Duration;
 import java.util.List;
@@ -15,14 +15,14 @@ final class Sampler implements Actor {
 
     private final int home;
     private final Supplier<List<PeerUnderTest>> peers;
-    private final Set<PeerUnderTest> asked;
+    private final Set<PeerUnderTest> requested;
     private final Recorder recorder;
 
-    /** @param asked the peers being polled by any sampler; as membership changes, two may pick the same peer */
-    Sampler(int home, Supplier<List<PeerUnderTest>> peers, Set<PeerUnderTest> asked, Recorder recorder) {
+    /** @param requested the peers being polled by any sampler; as membership changes, two may pick the same peer */
+    Sampler(int home, Supplier<List<PeerUnderTest>> peers, Set<PeerUnderTest> requested, Recorder recorder) {
         this.home = home;
         this.peers = peers;
-        this.asked = asked;
+        this.requested = requested;
         this.recorder = recorder;
     }
 
@@ -30,11 +30,11 @@ final class Sampler implements Actor {
     public Duration act() {
         List<PeerUnderTest> now = peers.get();
         PeerUnderTest peer = now.get(home % now.size());
-        if (asked.add(peer)) {
+        if (requested.add(peer)) {
             try {
                 sample(peer);
             } finally {
-                asked.remove(peer);
+                requested.remove(peer);
             }
         }
         return PACE;
@@ -44,7 +44,7 @@ final class Sampler implements Actor {
         int process = peer.starts();
         peer.status()
                 .filter(status -> peer.starts() == process)
-                .ifPresent(status -> recorder.note(new PeerSample(
+                .ifPresent(status -> recorder.record(new PeerSample(
                         peer.name(),
                         process,
                         peer.directories(),

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * begins like the first, but at a higher revision.
  */
 public final class StoreReset {
-    private static final Duration WITHIN = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private StoreReset() {}
 
@@ -26,16 +26,16 @@ public final class StoreReset {
         Recorder between = new Recorder();
         FinalReads last = new FinalReads(between);
         PeerUnderTest any = peers.get(0);
-        Await.until("every lease of the last run has ended", WITHIN, () -> last.endLeases(any));
+        Await.until("every lease of the last run has ended", TIMEOUT, () -> last.revokeLeases(any));
         // Delete through every peer: peers preserve order, so any request abandoned there is applied first.
         for (PeerUnderTest peer : peers) {
-            Await.until(peer.name() + " has deleted the last run", WITHIN, () -> last.deleteAll(peer));
+            Await.until(peer.name() + " has deleted the last run", TIMEOUT, () -> last.deleteAll(peer));
         }
         fill.accept(any);
-        Await.until(any.name() + " tells its revision", WITHIN, () -> last.readAll(any));
+        Await.until(any.name() + " reports its revision", TIMEOUT, () -> last.readAll(any));
         long empty = between.revision();
         for (PeerUnderTest peer : peers) {
-            Await.until(peer.name() + " has applied " + empty, WITHIN, () -> peer.hasApplied(empty));
+            Await.until(peer.name() + " has applied " + empty, TIMEOUT, () -> peer.hasApplied(empty));
         }
         Recorder next = new Recorder(empty);
         new FinalReads(next).compact(any, empty);

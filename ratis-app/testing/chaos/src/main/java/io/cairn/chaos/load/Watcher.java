@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the keys and resumes whenever its stream ends: where it left off, or at the compaction that overtook it. A
- * fickle watcher also closes streams at random and restarts at another revision with other options; after losing a
+ * restarting watcher also closes streams at random and restarts at another revision with other options; after losing a
  * stream, it watches from the current revision.
  */
 final class Watcher implements Actor {
@@ -34,7 +34,7 @@ final class Watcher implements Actor {
     private static final int REVISIONS_AROUND = 100;
     private static final int BEGINS_AT_COMPACTED_ONE_IN = 3;
     private static final int LEAVES_ONE_IN = 40;
-    private static final int ASKS_PROGRESS_ONE_IN = 30;
+    private static final int PROGRESS_REQUEST_ONE_IN = 30;
 
     /**
      * A watcher's behaviour.
@@ -42,9 +42,9 @@ final class Watcher implements Actor {
      * @param home the index of the peer it is pinned to, from 0; -1 to move between peers
      * @param requiresLeader whether its streams end when their peer has no leader
      */
-    record Kind(int home, boolean fickle, boolean requiresLeader) {
-        Kind(int home, boolean fickle) {
-            this(home, fickle, false);
+    record Kind(int home, boolean restarting, boolean requiresLeader) {
+        Kind(int home, boolean restarting) {
+            this(home, restarting, false);
         }
 
         /**
@@ -52,7 +52,7 @@ final class Watcher implements Actor {
          * dropped the watch. Occasional requests on the stream still detect a dead connection.
          */
         boolean patient() {
-            return (home >= 0 || requiresLeader) && !fickle;
+            return (home >= 0 || requiresLeader) && !restarting;
         }
     }
 
@@ -62,9 +62,9 @@ final class Watcher implements Actor {
     private final Recorder recorder;
     private volatile long next;
     private int watcher;
-    private WatchCreateRequest wish;
+    private WatchCreateRequest template;
     private @Nullable RecordedWatch stream;
-    private @Nullable PeerClient line;
+    private @Nullable PeerClient connection;
 
     Watcher(int watcher, Kind kind, Supplier<List<PeerUnderTest>> peers, Random random, Recorder recorder) {
         this.watcher = watcher;
@@ -73,11 +73,11 @@ final class Watcher implements Actor {
         this.random = random;
         this.recorder = recorder;
         this.next = recorder.first();
-        this.wish = newWish();
+        this.template = newTemplate();
     }
 
     boolean wantsAll() {
-        return !kind.fickle();
+        return !kind.restarting();
     }
 
     /** Every event before this revision has arrived. Thread-safe. */
@@ -94,21 +94,21 @@ final class Watcher implements Actor {
         }
         next = Math.max(next, open.next());
         boolean lost = open.ended();
-        if (lost || kind.fickle() && random.nextInt(LEAVES_ONE_IN) == 0 || deserted(open)) {
+        if (lost || kind.restarting() && random.nextInt(LEAVES_ONE_IN) == 0 || isStalled(open)) {
             leave();
-            if (kind.fickle()) {
+            if (kind.restarting()) {
                 watcher = (int) recorder.nextId();
-                wish = newWish();
+                template = newTemplate();
                 next = lost ? FROM_NOW : Math.max(recorder.first(), somewhere());
             }
             return AFTER_FAILURE;
-        } else if (random.nextInt(ASKS_PROGRESS_ONE_IN) == 0) {
-            open.askProgress();
+        } else if (random.nextInt(PROGRESS_REQUEST_ONE_IN) == 0) {
+            open.requestProgress();
         }
         return POLL_INTERVAL;
     }
 
-    private boolean deserted(RecordedWatch open) {
+    private boolean isStalled(RecordedWatch open) {
         return !kind.patient() && open.silent(SILENCE_MAX) && recorder.revision() > next;
     }
 
@@ -121,13 +121,13 @@ final class Watcher implements Actor {
         List<PeerUnderTest> now = peers.get();
         PeerUnderTest peer = now.get(kind.home() >= 0 ? kind.home() % now.size() : random.nextInt(now.size()));
         PeerClient client = peer.connect();
-        line = client;
+        connection = client;
         stream = RecordedWatch.open(
                 kind.requiresLeader() ? client.watchesWithLeader() : client.watches(),
                 recorder,
                 watcher,
                 peer.name(),
-                wish.toBuilder()
+                template.toBuilder()
                         .setStartRevision(next)
                         .setWatchId(recorder.nextId())
                         .build());
@@ -141,12 +141,12 @@ final class Watcher implements Actor {
                 : recorder.revision() + random.nextInt(2 * REVISIONS_AROUND) - REVISIONS_AROUND;
     }
 
-    private WatchCreateRequest newWish() {
+    private WatchCreateRequest newTemplate() {
         WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder()
                 .setKey(EVERYTHING)
                 .setRangeEnd(EVERYTHING)
-                .setPrevKv(!kind.fickle() || random.nextBoolean());
-        if (kind.fickle()) {
+                .setPrevKv(!kind.restarting() || random.nextBoolean());
+        if (kind.restarting()) {
             request.setProgressNotify(random.nextBoolean()).setFragment(random.nextBoolean());
             if (random.nextInt(4) == 0) {
                 request.addFilters(WatchCreateRequest.FilterType.forNumber(random.nextInt(2)));
@@ -158,18 +158,18 @@ final class Watcher implements Actor {
     /** A patient watcher must have received every event by the end of the run. */
     @Override
     public void close() {
-        end(kind.patient() ? RecordedWatch::lastToTheEnd : RecordedWatch::close);
+        end(kind.patient() ? RecordedWatch::closeAtEndOfRun : RecordedWatch::close);
     }
 
     private void end(Consumer<RecordedWatch> how) {
         RecordedWatch open = stream;
-        PeerClient client = line;
+        PeerClient client = connection;
         if (open != null && client != null) {
             how.accept(open);
             client.close();
             next = Math.max(next, open.next());
         }
         stream = null;
-        line = null;
+        connection = null;
     }
 }

@@ -114,8 +114,8 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * The first watcher moves between peers and sees every event. Each peer also gets a steady and a fickle watcher,
-     * and one more fickle watcher covers a joining peer.
+     * The first watcher moves between peers and sees every event. Each peer also gets a steady and a restarting watcher,
+     * and one more restarting watcher covers a joining peer.
      */
     private void addWatchers() {
         addWatcher(new Watcher.Kind(-1, false));
@@ -150,9 +150,9 @@ public final class Workload implements AutoCloseable {
                 }
             });
         }
-        Set<PeerUnderTest> asked = ConcurrentHashMap.newKeySet();
+        Set<PeerUnderTest> requested = ConcurrentHashMap.newKeySet();
         for (int peer = 0; peer < size; peer++) {
-            Sampler sampler = new Sampler(peer, peers, asked, recorder);
+            Sampler sampler = new Sampler(peer, peers, requested, recorder);
             threads.execute(() -> repeat(sampler));
         }
     }
@@ -173,13 +173,13 @@ public final class Workload implements AutoCloseable {
     }
 
     /** The revision up to which the first watcher has seen every event. */
-    private long witnessed() {
+    private long watchedRevision() {
         return watching.get(0).next() - 1;
     }
 
     private long compactable() {
-        long witnessed = witnessed();
-        return compacting ? witnessed : 0;
+        long watchedRevision = watchedRevision();
+        return compacting ? watchedRevision : 0;
     }
 
     /** While compaction is not allowed, no revision that is made from now on is compacted. */
@@ -192,7 +192,7 @@ public final class Workload implements AutoCloseable {
         Await.until(
                 "a watcher sees writes after revision " + revision,
                 WRITES_TIMEOUT,
-                () -> witnessed() >= revision + SOME_WRITES);
+                () -> watchedRevision() >= revision + SOME_WRITES);
     }
 
     /** Counts the operations acknowledged during the next second. */
@@ -210,7 +210,7 @@ public final class Workload implements AutoCloseable {
     /** Stops sending requests and waits for those in flight. Watches keep running. */
     public void stopWriting() {
         wanted = false;
-        Await.until("every client has its last answer", STOP_TIMEOUT, () -> writers.get() == 0);
+        Await.until("every client has its last response", STOP_TIMEOUT, () -> writers.get() == 0);
     }
 
     /** The longest time that a lease lives without being renewed. */
@@ -218,7 +218,7 @@ public final class Workload implements AutoCloseable {
         return LeaseClient.TTL_MAX;
     }
 
-    /** Whether every non-fickle watcher has received all events up to this revision. */
+    /** Whether every steady watcher has received all events up to this revision. */
     public boolean watchedUpTo(long revision) {
         return watching.stream().filter(Watcher::wantsAll).allMatch(watcher -> watcher.next() > revision);
     }

@@ -38,6 +38,6 @@ public final class Agent {
                 return rewritten.get(type);
             }
         });
-        mutants.forEach(mutant -> System.err.println("cairn: broken on purpose: " + mutant.mistake()));
+        mutants.forEach(mutant -> System.err.println("cairn: running with a deliberate bug: " + mutant.description()));
     }
 }

@@ -18,7 +18,7 @@ public final class AppliedIndexApart {
 
     static final Mutant MUTANT = new Mutant(
             "applied-index-apart",
-            "data is saved with each entry, how far it goes only now and then",
+            "data is saved with each entry, but the applied index only occasionally",
             true,
             List.of(
                     MethodChange.around("io.cairn.statemachine.store.MetaRows", "applied", AppliedIndexApart.class),

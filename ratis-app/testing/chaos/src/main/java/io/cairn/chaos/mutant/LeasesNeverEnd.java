@@ -8,7 +8,7 @@ import net.bytebuddy.implementation.FixedValue;
 final class LeasesNeverEnd {
     static final Mutant MUTANT = new Mutant(
             "leases-never-end",
-            "a lease that nobody renews lives on",
+            "leases that are not renewed never expire",
             true,
             List.of(MethodChange.instead(
                     "io.cairn.etcd.lease.Lessor", "expireDue", types -> FixedValue.value(Long.MAX_VALUE))));

@@ -12,11 +12,11 @@ import net.bytebuddy.pool.TypePool;
  * A deliberately injected bug.
  *
  * @param name its command-line name
- * @param mistake a description of the mutated peer's behaviour
- * @param forbidden whether it violates a guarantee; otherwise it is stress that peers must tolerate
+ * @param description a description of the mutated peer's behaviour
+ * @param violatesGuarantee whether it violates a guarantee; otherwise it is stress that peers must tolerate
  * @param changes the code changes that implement it
  */
-public record Mutant(String name, String mistake, boolean forbidden, List<MethodChange> changes) {
+public record Mutant(String name, String description, boolean violatesGuarantee, List<MethodChange> changes) {
     public Mutant {
         changes = List.copyOf(changes);
     }

@@ -36,7 +36,7 @@ public final class Mutants {
         return ALL.stream()
                 .filter(mutant -> mutant.name().equals(name))
                 .findAny()
-                .orElseThrow(() -> new IllegalArgumentException("no mutant " + name + "; there are "
+                .orElseThrow(() -> new IllegalArgumentException("unknown mutant " + name + "; expected one of: "
                         + ALL.stream().map(Mutant::name).collect(Collectors.joining(", "))));
     }
 }

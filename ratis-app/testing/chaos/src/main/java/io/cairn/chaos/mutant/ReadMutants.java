@@ -20,7 +20,7 @@ final class ReadMutants {
 
         static final Mutant MUTANT = new Mutant(
                 "read-without-barrier",
-                "every read is answered from what this peer happens to have applied",
+                "linearizable reads return this peer's local state",
                 true,
                 List.of(MethodChange.instead(READS, "linearizable", ReadWithoutBarrier::local)));
 
@@ -44,7 +44,7 @@ final class ReadMutants {
     static final class ReadWithoutQuorum {
         static final Mutant MUTANT = new Mutant(
                 "read-without-quorum",
-                "a leader answers reads without asking the others whether it still leads",
+                "a leader serves reads without confirming its leadership",
                 true,
                 List.of(MethodChange.around("io.cairn.log.read.ReadIndex", "ask", ReadWithoutQuorum.class)));
 
@@ -56,6 +56,7 @@ final class ReadMutants {
         }
 
         @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // Assigning the parameter sets the return value.
         static void exit(@Advice.Return(readOnly = false) CompletableFuture<Boolean> same) {
             same = CompletableFuture.completedFuture(true);
         }

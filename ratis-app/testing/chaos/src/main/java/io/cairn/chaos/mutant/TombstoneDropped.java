@@ -11,7 +11,7 @@ import net.bytebuddy.asm.Advice;
 final class TombstoneDropped {
     static final Mutant MUTANT = new Mutant(
             "tombstone-dropped",
-            "compaction takes the delete at the compacted revision along, which watches may still begin with",
+            "compaction drops the delete at the compacted revision, at which watches may still start",
             true,
             List.of(
                     MethodChange.around("io.cairn.statemachine.store.Collector", "isPast", TombstoneDropped.class),
@@ -21,6 +21,7 @@ final class TombstoneDropped {
     private TombstoneDropped() {}
 
     @Advice.OnMethodExit
+    @SuppressWarnings("UnusedVariable") // Assigning the parameter sets the return value.
     static void exit(
             @Advice.Argument(0) long main,
             @Advice.Argument(1) long target,
@@ -33,6 +34,7 @@ final class TombstoneDropped {
         private Empty() {}
 
         @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // Assigning the parameter sets the return value.
         static void exit(@Advice.Return(readOnly = false) boolean covers) {
             covers = false;
         }

@@ -14,7 +14,7 @@ public final class UnsafeFlush {
 
     static final Mutant MUTANT = new Mutant(
             "unsafe-flush",
-            "an entry counts as stored before the disk has it, which is twice a second",
+            "entries are acknowledged before they are synced, which happens twice a second",
             true,
             List.of(
                     MethodChange.around(
@@ -31,6 +31,7 @@ public final class UnsafeFlush {
     private UnsafeFlush() {}
 
     @Advice.OnMethodExit
+    @SuppressWarnings("UnusedVariable") // Assigning the parameter sets the return value.
     static void exit(@Advice.Return(readOnly = false) boolean enabled) {
         enabled = true;
     }

@@ -16,7 +16,7 @@ import net.bytebuddy.implementation.bytecode.assign.Assigner.Typing;
 public final class WatchForgotten {
     static final Mutant MUTANT = new Mutant(
             "watch-forgotten",
-            "watches that are open while a snapshot is installed hear nothing any more",
+            "watches that are open while a snapshot is installed receive no more events",
             true,
             List.of(
                     MethodChange.around("io.cairn.statemachine.store.Store", "swap", WatchForgotten.class),

@@ -9,7 +9,7 @@ import net.bytebuddy.asm.Advice;
 public final class WatchNotResynced {
     static final Mutant MUTANT = new Mutant(
             "watch-not-resynced",
-            "watches that are open while a snapshot is installed go on behind it",
+            "watches that are open while a snapshot is installed skip the events that it covers",
             true,
             List.of(
                     MethodChange.around("io.cairn.statemachine.store.Store", "swap", WatchNotResynced.class),

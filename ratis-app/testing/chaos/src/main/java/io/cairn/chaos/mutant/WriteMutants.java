@@ -17,7 +17,7 @@ final class WriteMutants {
     static final class ReplyBeforeCommit {
         static final Mutant MUTANT = new Mutant(
                 "reply-before-commit",
-                "a leader applies and answers what only its own log has",
+                "a leader applies and acknowledges entries that only its own log has",
                 true,
                 List.of(MethodChange.around(
                         "org.apache.ratis.server.impl.LeaderStateImpl$MinMajorityMax",
@@ -27,6 +27,7 @@ final class WriteMutants {
         private ReplyBeforeCommit() {}
 
         @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // Assigning the parameter sets the return value.
         static void exit(@Advice.Argument(0) long[] sorted, @Advice.Return(readOnly = false) long committed) {
             committed = sorted[sorted.length - 1];
         }
@@ -36,7 +37,7 @@ final class WriteMutants {
     static final class DedupeTableNotSaved {
         static final Mutant MUTANT = new Mutant(
                 "dedupe-table-not-in-snapshot",
-                "after a snapshot was installed or a store opened, no batch counts as seen",
+                "after a snapshot was installed or a store opened, no batch is recognized as a duplicate",
                 true,
                 List.of(MethodChange.instead(
                         "io.cairn.statemachine.store.MetaRows", "readOrigin", DedupeTableNotSaved::unseen)));
@@ -58,7 +59,7 @@ final class WriteMutants {
     static final class ImpatientProposers {
         static final Mutant MUTANT = new Mutant(
                 "impatient-proposers",
-                "most batches are sent again, some several times, although nothing is known to be amiss",
+                "most batches are sent again, some several times, without any failure",
                 false,
                 List.of(MethodChange.around(
                         "io.cairn.log.propose.InFlight", "needsCopyFor", ImpatientProposers.class)));

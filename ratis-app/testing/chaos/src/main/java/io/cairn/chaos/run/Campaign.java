@@ -12,99 +12,100 @@ import org.jspecify.annotations.Nullable;
 /** A series of runs on unmutated peers, some sharing a cluster, and their results. Not thread-safe. */
 final class Campaign {
     private final Options options;
-    private final Stage stage;
+    private final TestEnvironment environment;
     private final PrintStream out;
-    private final Score score = new Score();
+    private final Totals totals = new Totals();
     private @Nullable Testbed testbed;
 
-    Campaign(Options options, Stage stage, PrintStream out) {
+    Campaign(Options options, TestEnvironment environment, PrintStream out) {
         this.options = options;
-        this.stage = stage;
+        this.environment = environment;
         this.out = out;
     }
 
     /** Returns true if enough runs were conclusive and none failed. Failures of etcd do not count. */
-    boolean play() throws IOException {
+    boolean run() throws IOException {
         long deadline = System.nanoTime() + options.length().toNanos();
         for (int i = 0; i < options.runs() && System.nanoTime() - deadline < 0; i++) {
-            Plan plan = stage.plan(options.seed() + i, options.faults());
-            Testbed there = suiting(plan);
-            Verdict verdict = there.play(plan);
-            score.count(verdict);
-            say(verdict, there);
+            Plan plan = environment.plan(options.seed() + i, options.faults());
+            Testbed current = testbedFor(plan);
+            Verdict verdict = current.run(plan);
+            totals.count(verdict);
+            report(verdict, current);
         }
-        leave();
-        score.summary().forEach(out::println);
-        return score.saysEnough() && (!score.anyFailed() || options.system() == Subject.ETCD);
+        closeTestbed();
+        totals.summary().forEach(out::println);
+        return totals.isConclusive() && (!totals.anyFailed() || options.system() == SystemUnderTest.ETCD);
     }
 
-    private Testbed suiting(Plan plan) throws IOException {
-        Testbed there = testbed;
-        if (there == null || !there.suits(plan)) {
-            leave();
+    private Testbed testbedFor(Plan plan) throws IOException {
+        Testbed current = testbed;
+        if (current == null || !current.canRun(plan)) {
+            closeTestbed();
             Path directory = options.directory().resolve("run-" + plan.seed());
             RunDirectory.setAside(directory);
-            there = stage.found(plan, List.of(), directory);
-            testbed = there;
+            current = environment.createTestbed(plan, List.of(), directory);
+            testbed = current;
         }
-        return there;
+        return current;
     }
 
-    private void leave() throws IOException {
+    private void closeTestbed() throws IOException {
         if (testbed != null) {
             testbed.close();
         }
     }
 
-    private void say(Verdict verdict, Testbed there) {
+    private void report(Verdict verdict, Testbed current) {
         List<String> lines = new ArrayList<>();
-        String what =
-                !verdict.violations().isEmpty() ? "FAILED" : verdict.voided().isEmpty() ? "clean" : "void";
+        String what = !verdict.violations().isEmpty()
+                ? "FAILED"
+                : verdict.inconclusive().isEmpty() ? "clean" : "inconclusive";
         lines.add(String.format(
-                "%-6s seed %d  %s  %d operations, %d facts, %.1f s",
+                "%-12s seed %d  %s  %d operations, %d history entries, %.1f s",
                 what,
                 verdict.plan().seed(),
                 String.join(" + ", verdict.plan().kinds()),
                 verdict.operations(),
-                verdict.facts(),
+                verdict.entries(),
                 verdict.took().toMillis() / 1e3));
-        if (!verdict.voided().isEmpty()) {
-            lines.add("       " + verdict.voided());
+        if (!verdict.inconclusive().isEmpty()) {
+            lines.add("       " + verdict.inconclusive());
         }
         verdict.violations().stream().limit(20).forEach(violation -> lines.add("       " + violation));
         if (!verdict.violations().isEmpty()) {
-            lines.add(
-                    "       kept: " + there.directory() + " (timeline.html, history.jsonl, the peers' data and logs)");
-            lines.add("       again: "
-                    + options.again(there.seed(), verdict.plan().seed()));
+            lines.add("       kept: " + current.directory()
+                    + " (timeline.html, history.jsonl, the peers' data and logs)");
+            lines.add("       repeat: "
+                    + options.commandToRepeat(current.seed(), verdict.plan().seed()));
         }
         lines.forEach(out::println);
         out.flush();
     }
 
     /** The totals of the runs on unmutated peers. */
-    static final class Score {
-        /** Occasional void runs caused by the machine are tolerated; above this share, the results mean nothing. */
-        private static final int VOID_PERCENT_MAX = 75;
+    static final class Totals {
+        /** Occasional inconclusive runs caused by the machine are tolerated; above this share, the results mean nothing. */
+        private static final int INCONCLUSIVE_PERCENT_MAX = 75;
 
-        private final Map<String, Integer> struck = new TreeMap<>();
+        private final Map<String, Integer> injected = new TreeMap<>();
         private final Map<String, Integer> reached = new TreeMap<>();
         private int runs;
-        private int voids;
+        private int inconclusiveRuns;
         private int failures;
-        private int row;
-        private int longestRow;
+        private int streak;
+        private int longestStreak;
         private long operations;
-        private long facts;
+        private long entries;
 
         /** A summary of one or two lines. */
         List<String> summary() {
             List<String> lines = new ArrayList<>();
             lines.add(String.format(
-                    "%d runs, %d failed, %d void, at most %d clean ones in a row; %d operations and %d facts checked; faults %s",
-                    runs, failures, voids, longestRow, operations, facts, struck));
+                    "%d runs, %d failed, %d inconclusive, at most %d clean runs in a row; %d operations and %d history entries checked; faults %s",
+                    runs, failures, inconclusiveRuns, longestStreak, operations, entries, injected));
             if (!reached.isEmpty()) {
-                lines.add("peers ended at " + reached.size() + " steps: " + reached);
+                lines.add("peers crashed at " + reached.size() + " crash points: " + reached);
             }
             return lines;
         }
@@ -114,17 +115,17 @@ final class Campaign {
             runs++;
             if (verdict.finished()) {
                 operations += verdict.operations();
-                facts += verdict.facts();
-                verdict.plan().kinds().forEach(kind -> struck.merge(kind, 1, Integer::sum));
+                entries += verdict.entries();
+                verdict.plan().kinds().forEach(kind -> injected.merge(kind, 1, Integer::sum));
             }
             if (verdict.clean()) {
-                row++;
-                longestRow = Math.max(longestRow, row);
+                streak++;
+                longestStreak = Math.max(longestStreak, streak);
             } else if (!verdict.violations().isEmpty()) {
-                row = 0;
+                streak = 0;
             }
             verdict.reached().forEach(step -> reached.merge(step, 1, Integer::sum));
-            voids += verdict.voided().isEmpty() ? 0 : 1;
+            inconclusiveRuns += verdict.inconclusive().isEmpty() ? 0 : 1;
             failures += verdict.violations().isEmpty() ? 0 : 1;
         }
 
@@ -133,8 +134,8 @@ final class Campaign {
         }
 
         /** Whether enough runs were conclusive. */
-        boolean saysEnough() {
-            return voids * 100 <= runs * VOID_PERCENT_MAX;
+        boolean isConclusive() {
+            return inconclusiveRuns * 100 <= runs * INCONCLUSIVE_PERCENT_MAX;
         }
     }
 }

@@ -23,13 +23,13 @@ public final class ChaosMain {
             return;
         }
         if (options.restarts() > 0) {
-            System.exit(new RestartCampaign(options, System.out).play() ? 0 : EXIT_FAILED);
+            System.exit(new RestartCampaign(options, System.out).run() ? 0 : EXIT_FAILED);
         }
-        Stage stage = new Stage(options, System.out);
-        Runtime.getRuntime().addShutdownHook(new Thread(stage::abandon, "abandon"));
+        TestEnvironment environment = new TestEnvironment(options, System.out);
+        Runtime.getRuntime().addShutdownHook(new Thread(environment::abandon, "abandon"));
         boolean asExpected = options.mutant().isEmpty()
-                ? new Campaign(options, stage, System.out).play()
-                : new MutantCampaign(options, stage, System.out).play();
+                ? new Campaign(options, environment, System.out).run()
+                : new MutantCampaign(options, environment, System.out).run();
         System.exit(asExpected ? 0 : EXIT_FAILED);
     }
 }

@@ -10,7 +10,7 @@ import io.cairn.chaos.load.Workload;
 import java.time.Duration;
 import java.util.Locale;
 
-/** The longest time in which no endpoint answered a write, and in which none answered a linearizable read. */
+/** The longest time in which no endpoint acknowledged a write, and in which none served a linearizable read. */
 record LongestPause(Duration writes, Duration reads) {
     /** @param history the history of probes that ran continuously between the two times */
     static LongestPause of(History history, long from, long to) {
@@ -19,7 +19,7 @@ record LongestPause(Duration writes, Duration reads) {
     }
 
     private static Duration longest(History history, Class<? extends Message> kind, long from, long to) {
-        long[] answers = history.operations().stream()
+        long[] times = history.operations().stream()
                 .filter(op -> op.peer().equals(Workload.ANY_PEER) && kind.isInstance(op.request()))
                 .filter(op -> op.outcome() instanceof Completion.Acknowledged)
                 .mapToLong(Invocation::returned)
@@ -28,9 +28,9 @@ record LongestPause(Duration writes, Duration reads) {
                 .toArray();
         long longest = 0;
         long last = from;
-        for (long answer : answers) {
-            longest = Math.max(longest, answer - last);
-            last = answer;
+        for (long time : times) {
+            longest = Math.max(longest, time - last);
+            last = time;
         }
         return Duration.ofNanos(Math.max(longest, to - last));
     }

@@ -12,78 +12,80 @@ import java.util.TreeMap;
 
 /** Runs on peers with an injected bug, which the checks must detect. Not thread-safe. */
 final class MutantCampaign {
-    private static final int VIOLATIONS_SAID = 3;
+    private static final int VIOLATIONS_PRINTED = 3;
 
     private final Options options;
-    private final Stage stage;
+    private final TestEnvironment environment;
     private final PrintStream out;
 
-    MutantCampaign(Options options, Stage stage, PrintStream out) {
+    MutantCampaign(Options options, TestEnvironment environment, PrintStream out) {
         this.options = options;
-        this.stage = stage;
+        this.environment = environment;
         this.out = out;
     }
 
     /** Returns true if every bug was detected at least once and no harmless mutant raised an alarm. */
-    boolean play() throws IOException {
+    boolean run() throws IOException {
         List<Tally> tallies = new ArrayList<>();
-        for (Trial trial : Trial.of(options.mutant())) {
-            if (stage.allows(faults(trial))) {
-                tallies.add(play(trial));
+        for (MutantScenario scenario : MutantScenario.of(options.mutant())) {
+            if (environment.allows(faults(scenario))) {
+                tallies.add(run(scenario));
             } else {
-                out.println(trial.mutant().name() + ": none of " + faults(trial) + " is possible here");
+                out.println(
+                        scenario.mutant().name() + ": none of " + faults(scenario) + " is supported on this machine");
             }
         }
         tallies.forEach(out::println);
         return !tallies.isEmpty() && tallies.stream().allMatch(Tally::asExpected);
     }
 
-    private Tally play(Trial trial) throws IOException {
-        out.println(trial.mutant().name() + ": " + trial.mutant().mistake());
-        Path directory = options.directory().resolve("mutant-" + trial.mutant().name());
-        Tally tally = new Tally(trial);
+    private Tally run(MutantScenario scenario) throws IOException {
+        out.println(scenario.mutant().name() + ": " + scenario.mutant().description());
+        Path directory =
+                options.directory().resolve("mutant-" + scenario.mutant().name());
+        Tally tally = new Tally(scenario);
         for (int i = 0; i < options.runs(); i++) {
-            Plan plan = stage.plan(options.seed() + i, faults(trial));
-            try (Testbed testbed = stage.found(plan, List.of(agent(trial)), directory)) {
-                Verdict verdict = testbed.play(plan);
+            Plan plan = environment.plan(options.seed() + i, faults(scenario));
+            try (Testbed testbed = environment.createTestbed(plan, List.of(agent(scenario)), directory)) {
+                Verdict verdict = testbed.run(plan);
                 tally.count(verdict);
-                say(verdict);
+                report(verdict);
             }
         }
         return tally;
     }
 
-    private List<String> faults(Trial trial) {
-        return options.allFaults() ? trial.faults() : options.faults();
+    private List<String> faults(MutantScenario scenario) {
+        return options.allFaults() ? scenario.faults() : options.faults();
     }
 
     /** The JVM flag that loads this code's own jar as the agent. */
-    private static String agent(Trial trial) {
+    private static String agent(MutantScenario scenario) {
         try {
             Path jar = Path.of(Mutants.class
                     .getProtectionDomain()
                     .getCodeSource()
                     .getLocation()
                     .toURI());
-            return "-javaagent:" + jar + "=" + trial.names();
+            return "-javaagent:" + jar + "=" + scenario.names();
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private void say(Verdict verdict) {
+    private void report(Verdict verdict) {
         String what = !verdict.broken().isEmpty()
                 ? "found by " + verdict.broken()
-                : verdict.violations().isEmpty() ? "not found" : "not found, but late";
+                : verdict.violations().isEmpty() ? "not found" : "not found, but timed out";
         out.printf(
                 "  seed %d  %s  %s%s  %.1f s%n",
                 verdict.plan().seed(),
                 String.join(" + ", verdict.plan().kinds()),
                 what,
-                verdict.voided().isEmpty() ? "" : ", void: " + verdict.voided(),
+                verdict.inconclusive().isEmpty() ? "" : ", inconclusive: " + verdict.inconclusive(),
                 verdict.took().toMillis() / 1e3);
         verdict.violations().stream()
-                .limit(VIOLATIONS_SAID)
+                .limit(VIOLATIONS_PRINTED)
                 .forEach(violation ->
                         out.println("      " + violation.lines().findFirst().orElse("")));
         out.flush();
@@ -91,40 +93,42 @@ final class MutantCampaign {
 
     /** The totals of one mutant's runs. */
     static final class Tally {
-        private final Trial trial;
+        private final MutantScenario scenario;
         private final List<Long> seeds = new ArrayList<>();
         private final Map<String, Integer> by = new TreeMap<>();
         private int runs;
-        private int voids;
+        private int inconclusiveRuns;
 
-        Tally(Trial trial) {
-            this.trial = trial;
+        Tally(MutantScenario scenario) {
+            this.scenario = scenario;
         }
 
         void count(Verdict verdict) {
             runs++;
-            voids += verdict.voided().isEmpty() ? 0 : 1;
+            inconclusiveRuns += verdict.inconclusive().isEmpty() ? 0 : 1;
             if (!verdict.broken().isEmpty()) {
                 seeds.add(verdict.plan().seed());
-                verdict.broken().forEach(promise -> by.merge(promise, 1, Integer::sum));
+                verdict.broken().forEach(guarantee -> by.merge(guarantee, 1, Integer::sum));
             }
         }
 
         /** Whether the bug was detected or, for a harmless mutant, nothing was reported. */
         boolean asExpected() {
-            return trial.mutant().forbidden() ? !seeds.isEmpty() : seeds.isEmpty() && voids < runs;
+            return scenario.mutant().violatesGuarantee()
+                    ? !seeds.isEmpty()
+                    : seeds.isEmpty() && inconclusiveRuns < runs;
         }
 
         @Override
         public String toString() {
             return String.format(
                     "%-30s found in %d of %d runs%s%s%s",
-                    trial.mutant().name(),
+                    scenario.mutant().name(),
                     seeds.size(),
-                    runs - voids,
-                    voids == 0 ? "" : ", " + voids + " void",
+                    runs - inconclusiveRuns,
+                    inconclusiveRuns == 0 ? "" : ", " + inconclusiveRuns + " inconclusive",
                     seeds.isEmpty() ? "" : ", by " + by + ", seeds " + seeds,
-                    asExpected() ? "" : trial.mutant().forbidden() ? ": SURVIVED" : ": ALARM WITHOUT A MISTAKE");
+                    asExpected() ? "" : scenario.mutant().violatesGuarantee() ? ": SURVIVED" : ": FALSE ALARM");
         }
     }
 }

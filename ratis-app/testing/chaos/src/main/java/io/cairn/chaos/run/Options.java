@@ -17,7 +17,7 @@ import java.util.Random;
  * @param length the time after which no new run starts
  * @param seed the first run's seed, incremented for each later run
  * @param faults names of the faults to choose from
- * @param rate operations per second below which a run is void
+ * @param rate operations per second below which a run is inconclusive
  * @param peers the minimum cluster size; 0 lets the seed decide
  * @param secure whether all clusters use TLS and authentication
  * @param system the system under test
@@ -34,7 +34,7 @@ record Options(
         long rate,
         int peers,
         boolean secure,
-        Subject system,
+        SystemUnderTest system,
         int restarts,
         String mutant) {
     /** Stands for all mutants. */
@@ -58,7 +58,7 @@ record Options(
         int peers = 0;
         int restarts = 0;
         List<String> faults = List.of();
-        Subject system = Subject.CAIRN;
+        SystemUnderTest system = SystemUnderTest.CAIRN;
         List<String> pairs = new ArrayList<>(List.of(arguments));
         boolean secure = pairs.remove("--secure");
         for (int i = 0; i < pairs.size(); i += 2) {
@@ -76,19 +76,19 @@ record Options(
                 case "--rate" -> rate = number(flag, value);
                 case "--restarts" -> restarts = (int) number(flag, value);
                 case "--peers" -> peers = peers(value);
-                case "--system" -> system = Subject.of(value);
+                case "--system" -> system = SystemUnderTest.of(value);
                 default -> throw new IllegalArgumentException("unknown flag " + flag);
             }
         }
         faults.forEach(name -> Faults.make(name, new Random(0)));
-        Trial.of(mutant);
-        if (!mutant.isEmpty() && system != Subject.CAIRN) {
-            throw new IllegalArgumentException("only peers of cairn can be mutants");
+        MutantScenario.of(mutant);
+        if (!mutant.isEmpty() && system != SystemUnderTest.CAIRN) {
+            throw new IllegalArgumentException("--mutant needs --system cairn");
         }
         faults = faults.isEmpty() ? system.faults() : faults;
         if (!system.faults().containsAll(faults)) {
             throw new IllegalArgumentException(
-                    "etcd is not made for all of " + faults + "; for these: " + system.faults());
+                    "etcd does not support all of " + faults + "; it supports " + system.faults());
         }
         if (runs < 0) {
             runs = length.equals(NO_LIMIT) ? RUNS : Integer.MAX_VALUE;
@@ -119,11 +119,11 @@ record Options(
     }
 
     /** The command that reproduces a run, including the earlier runs on the same cluster. */
-    String again(long first, long which) {
+    String commandToRepeat(long first, long which) {
         String chosen = allFaults() ? "" : " --faults " + String.join(",", faults);
         String size = peers == 0 ? "" : " --peers " + peers;
         String pace = rate == RATE ? "" : " --rate " + rate;
-        String control = system == Subject.CAIRN ? "" : " --system etcd";
+        String control = system == SystemUnderTest.CAIRN ? "" : " --system etcd";
         String tls = secure ? " --secure" : "";
         return "scripts/dev/chaos.sh --runs " + (which - first + 1) + " --seed " + first + chosen + size + tls + pace
                 + control;

@@ -88,16 +88,16 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
                 return name;
             }
         }
-        throw new IllegalArgumentException("none of " + names + " is possible here");
+        throw new IllegalArgumentException("none of " + names + " is supported on this machine");
     }
 
     /** The faults that this machine does not support; others run in their place. */
-    static List<String> leftOut(List<String> names, Set<Network.Capability> capabilities) {
+    static List<String> unsupported(List<String> names, Set<Network.Capability> capabilities) {
         return names.stream().filter(name -> !possible(name, capabilities)).toList();
     }
 
     static boolean possible(String name, Set<Network.Capability> capabilities) {
         Fault any = Faults.make(name, new Random(0));
-        return any.possibleHere() && capabilities.containsAll(any.needs());
+        return any.isSupported() && capabilities.containsAll(any.requiredCapabilities());
     }
 }

@@ -1,5 +1,7 @@
 package io.cairn.chaos.run;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cairn.chaos.fault.Fault;
 import io.cairn.chaos.fault.Restarts;
 import java.io.IOException;
@@ -13,7 +15,7 @@ import java.util.function.Function;
 
 /** Measures how routine restarts affect clients, alternating with an etcd cluster for comparison. Not thread-safe. */
 final class RestartCampaign {
-    private static final int BROKEN_SAID = 5;
+    private static final int VIOLATIONS_PRINTED = 5;
 
     private final Options options;
     private final PrintStream out;
@@ -24,19 +26,19 @@ final class RestartCampaign {
     }
 
     /** Prints the table for docs/reliability.md and returns whether Cairn upheld all guarantees. */
-    boolean play() throws IOException {
+    boolean run() throws IOException {
         Map<String, List<LongestPause>> cairn = new LinkedHashMap<>();
         Map<String, List<LongestPause>> etcd = new LinkedHashMap<>();
         boolean kept = true;
-        try (RestartedCluster ours = begin(Subject.CAIRN);
-                RestartedCluster theirs = begin(Subject.ETCD)) {
+        try (RestartedCluster ours = begin(SystemUnderTest.CAIRN);
+                RestartedCluster theirs = begin(SystemUnderTest.ETCD)) {
             for (int round = 0; round < options.restarts(); round++) {
                 Map<String, Fault> ofEtcd = Restarts.all(true);
                 for (Map.Entry<String, Fault> restart : Restarts.all(false).entrySet()) {
                     String what = restart.getKey();
-                    if (restart.getValue().possibleHere()) {
-                        kept &= strike(ours, "cairn", what, restart.getValue(), cairn);
-                        strike(theirs, "etcd", what, ofEtcd.get(what), etcd);
+                    if (restart.getValue().isSupported()) {
+                        kept &= inject(ours, "cairn", what, restart.getValue(), cairn);
+                        inject(theirs, "etcd", what, requireNonNull(ofEtcd.get(what)), etcd);
                     }
                 }
             }
@@ -45,19 +47,19 @@ final class RestartCampaign {
         return kept;
     }
 
-    private RestartedCluster begin(Subject subject) throws IOException {
-        RestartedCluster cluster = new RestartedCluster(subject, options);
+    private RestartedCluster begin(SystemUnderTest system) throws IOException {
+        RestartedCluster cluster = new RestartedCluster(system, options);
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::abandon, "abandon"));
         return cluster;
     }
 
-    private boolean strike(
+    private boolean inject(
             RestartedCluster cluster, String name, String what, Fault fault, Map<String, List<LongestPause>> pauses) {
         List<String> broken = new ArrayList<>();
-        LongestPause pause = cluster.strike(fault, broken);
+        LongestPause pause = cluster.inject(fault, broken);
         pauses.computeIfAbsent(what, first -> new ArrayList<>()).add(pause);
         out.printf("%-5s  %-40s  %s%n", name, what, pause);
-        broken.stream().limit(BROKEN_SAID).forEach(violation -> out.println("       " + violation));
+        broken.stream().limit(VIOLATIONS_PRINTED).forEach(violation -> out.println("       " + violation));
         out.flush();
         return broken.isEmpty();
     }
@@ -68,9 +70,9 @@ final class RestartCampaign {
         lines.add("|---|---|---|---|---|");
         cairn.forEach((what, pauses) -> lines.add("| " + what
                 + " | " + cell(pauses, LongestPause::writes)
-                + " | " + cell(etcd.get(what), LongestPause::writes)
+                + " | " + cell(requireNonNull(etcd.get(what)), LongestPause::writes)
                 + " | " + cell(pauses, LongestPause::reads)
-                + " | " + cell(etcd.get(what), LongestPause::reads) + " |"));
+                + " | " + cell(requireNonNull(etcd.get(what)), LongestPause::reads) + " |"));
         return lines;
     }
 

@@ -4,9 +4,9 @@ import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.chaos.fault.Fault;
 import io.cairn.chaos.fault.FaultContext;
-import io.cairn.chaos.history.Fact.WatchClosed;
-import io.cairn.chaos.history.Fact.WatchOpened;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry.WatchClosed;
+import io.cairn.chaos.history.HistoryEntry.WatchOpened;
 import io.cairn.chaos.load.Recorder;
 import io.cairn.chaos.load.StoreReset;
 import io.cairn.chaos.load.Workload;
@@ -25,21 +25,19 @@ import java.util.stream.Collectors;
 final class RestartedCluster implements AutoCloseable {
     private static final Duration BEFORE = Duration.ofSeconds(3);
     private static final Duration AFTER = Duration.ofSeconds(2);
-    private static final Duration WITHIN = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final Subject subject;
     private final RunDirectory files;
     private final ClusterUnderTest cluster;
     private final Random random;
 
     /** Starts the peers, each on its own small disk if this machine supports that. */
-    RestartedCluster(Subject subject, Options options) throws IOException {
-        this.subject = subject;
+    RestartedCluster(SystemUnderTest system, Options options) throws IOException {
         this.random = new Random(options.seed());
-        Path directory = options.directory().resolve("restarts-" + subject);
+        Path directory = options.directory().resolve("restarts-" + system);
         files = RunDirectory.make(directory);
         cluster = new ClusterUnderTest(
-                directory, subject.home(options.home()), new Loopback(Fault.PEERS), Plan.SMALL_DISK, List.of(), null);
+                directory, system.home(options.home()), new Loopback(Fault.PEERS), Plan.SMALL_DISK, List.of(), null);
         if (LossyDisk.isSupported()) {
             cluster.peers().forEach(PeerUnderTest::giveDisk);
         }
@@ -52,27 +50,27 @@ final class RestartedCluster implements AutoCloseable {
      * @param broken receives the violations
      * @throws Await.Overdue if the cluster does not recover
      */
-    LongestPause strike(Fault fault, List<String> broken) {
-        cluster.forgetPast();
+    LongestPause inject(Fault fault, List<String> broken) {
+        cluster.clearProcessHistory();
         Set<String> endpoints =
                 cluster.peers().stream().map(PeerUnderTest::name).collect(Collectors.toSet());
         Recorder recorder = StoreReset.wipe(cluster.peers(), peer -> {});
         LongestPause pause;
         try (Workload probes = Workload.probes(cluster::peers, random.nextLong(), recorder)) {
             probes.start();
-            Await.until("probes are answered", WITHIN, () -> recorder.acknowledged() > 0);
+            Await.until("a probe succeeds", TIMEOUT, () -> recorder.acknowledged() > 0);
             Await.pause(BEFORE);
             long from = System.nanoTime();
-            fault.strike(
+            fault.inject(
                     new FaultContext(cluster, () -> probes, random, files::log, step -> {}, damaged -> {}, files::log));
             Await.until("every peer runs and is ready", ClusterUnderTest.READY_TIMEOUT, this::supervise);
-            cluster.awaitWhole();
+            cluster.awaitFaultTolerant();
             Await.pause(AFTER);
             pause = LongestPause.of(recorder.history(), from, System.nanoTime());
             probes.stopWriting();
-            Await.until("every watch was told everything", WITHIN, () -> probes.watchedUpTo(recorder.revision()));
+            Await.until("every watch has received all events", TIMEOUT, () -> probes.watchedUpTo(recorder.revision()));
         }
-        cluster.processes().forEach(recorder::note);
+        cluster.processes().forEach(recorder::record);
         History history = recorder.history();
         broken.addAll(Guarantees.broken(history, false));
         broken.addAll(endedWatches(history, endpoints));
@@ -87,7 +85,7 @@ final class RestartedCluster implements AutoCloseable {
                 .collect(Collectors.toSet());
         return history.all(WatchClosed.class).stream()
                 .filter(closed -> closed.forGood() && streams.contains(closed.stream()))
-                .map(closed -> "watch: ended for good: " + closed.why())
+                .map(closed -> "watch: ended permanently: " + closed.why())
                 .toList();
     }
 

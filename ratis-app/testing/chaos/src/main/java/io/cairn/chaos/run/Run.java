@@ -6,8 +6,8 @@ import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.chaos.fault.Fault;
 import io.cairn.chaos.fault.FaultContext;
-import io.cairn.chaos.history.Fact.Healed;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry.Healed;
 import io.cairn.chaos.hostile.LargeKeys;
 import io.cairn.chaos.load.Recorder;
 import io.cairn.chaos.load.StoreReset;
@@ -38,16 +38,16 @@ final class Run {
     private final Random random;
     private final List<String> violations = new ArrayList<>();
     private final List<String> reached = new ArrayList<>();
-    private final Set<PeerUnderTest> excused = new HashSet<>();
+    private final Set<PeerUnderTest> mayExit = new HashSet<>();
     private Recorder recorder = new Recorder();
     private @Nullable Workload clients;
-    private String voided = "";
+    private String inconclusive = "";
 
     /** Only a run that got to its end has the evidence that all checks need. */
     private boolean finished;
 
     /**
-     * @param rateMin operations per second below which the run is void
+     * @param rateMin operations per second below which the run is inconclusive
      * @param cluster a cluster that has not started yet, or whose last run passed
      * @param log receives progress messages
      */
@@ -59,45 +59,45 @@ final class Run {
         this.random = new Random(plan.seed());
     }
 
-    Verdict play() {
+    Verdict run() {
         long began = System.nanoTime();
-        FaultContext arena = new FaultContext(
-                cluster, () -> requireNonNull(clients), random, log, reached::add, excused::add, violations::add);
+        FaultContext context = new FaultContext(
+                cluster, () -> requireNonNull(clients), random, log, reached::add, mayExit::add, violations::add);
         try {
-            recorder = begin(arena);
-            withTraffic(arena);
+            recorder = begin(context);
+            withTraffic(context);
         } catch (RuntimeException | AssertionError e) {
             violations.add(
                     e instanceof Await.Overdue
                             ? Verdict.LATE + e.getMessage()
                             : Verdict.HARNESS + "the run itself failed: " + e);
         }
-        violations.addAll(new Ends(cluster, excused).violations());
-        cluster.processes().forEach(recorder::note);
+        violations.addAll(new ExitCodeCheck(cluster, mayExit).violations());
+        cluster.processes().forEach(recorder::record);
         History history = recorder.history();
-        log.accept(history.facts().size() + " facts to check");
+        log.accept(history.entries().size() + " history entries to check");
         violations.addAll(Guarantees.broken(history, finished));
         Duration took = Duration.ofNanos(System.nanoTime() - began);
         long operations = recorder.acknowledged();
-        int facts = history.facts().size();
-        return new Verdict(plan, finished, operations, facts, violations, voided, reached, took);
+        int entries = history.entries().size();
+        return new Verdict(plan, finished, operations, entries, violations, inconclusive, reached, took);
     }
 
     /** Whether files or a disk were damaged; latent damage may stop a peer long after this run. */
     boolean damaged() {
-        return !excused.isEmpty();
+        return !mayExit.isEmpty();
     }
 
     History history() {
         return recorder.history();
     }
 
-    private Recorder begin(FaultContext arena) {
+    private Recorder begin(FaultContext context) {
         boolean used = cluster.started();
         if (used) {
-            cluster.forgetPast();
+            cluster.clearProcessHistory();
         } else {
-            plan.faults().forEach(fault -> fault.prepare(arena));
+            plan.faults().forEach(fault -> fault.prepare(context));
             cluster.start();
             log.accept("started");
         }
@@ -107,7 +107,7 @@ final class Run {
         return used ? StoreReset.wipe(cluster.peers(), peer -> {}) : new Recorder();
     }
 
-    private void withTraffic(FaultContext arena) {
+    private void withTraffic(FaultContext context) {
         try (Workload workload = Workload.everything(cluster::peers, random.nextLong(), recorder)) {
             clients = workload;
             workload.start();
@@ -119,11 +119,11 @@ final class Run {
                 if (fault != plan.faults().get(0)) {
                     Await.pause(Duration.ofMillis(random.nextInt(BETWEEN_FAULTS_MILLIS_MAX)));
                 }
-                costly |= fault.costsData();
+                costly |= fault.mayLoseData();
                 if (costly) {
-                    cluster.awaitWhole();
+                    cluster.awaitFaultTolerant();
                 }
-                strike(fault, arena);
+                inject(fault, context);
                 if (fault.isDisaster() && !violations.isEmpty()) {
                     // The final steps would only time out, waiting for revisions that this cluster does not have.
                     return;
@@ -132,12 +132,12 @@ final class Run {
             heal();
             Await.pause(TRAFFIC_AFTER);
             workload.stopWriting();
-            if (LeaseEndCheck.isDue(plan.seed())) {
-                violations.addAll(LeaseEndCheck.violations(cluster.peers().get(0), recorder));
-                log.accept("looked at how leases end");
+            if (LeaseExpiryCheck.isDue(plan.seed())) {
+                violations.addAll(LeaseExpiryCheck.violations(cluster.peers().get(0), recorder));
+                log.accept("checked that leases expire");
             }
-            Finish finish = new Finish(cluster, workload, recorder);
-            finish.play();
+            FinalPhase finish = new FinalPhase(cluster, workload, recorder);
+            finish.run();
             finished = true;
             finish.late().forEach(what -> violations.add(Verdict.LATE + what));
         }
@@ -152,18 +152,18 @@ final class Run {
                 return true;
             }
         }
-        voided = "only " + rate + " operations/s before the fault, " + rateMin + " are needed";
+        inconclusive = "only " + rate + " operations/s before the fault, " + rateMin + " are needed";
         return false;
     }
 
-    private void strike(Fault fault, FaultContext arena) {
+    private void inject(Fault fault, FaultContext context) {
         long began = System.nanoTime();
         log.accept("fault: " + fault);
         int before = reached.size();
         try {
-            fault.strike(arena);
+            fault.inject(context);
         } finally {
-            recorder.note(new io.cairn.chaos.history.Fact.InjectedFault(
+            recorder.record(new io.cairn.chaos.history.HistoryEntry.InjectedFault(
                     plan.kinds().get(plan.faults().indexOf(fault)),
                     cluster.peers().stream().map(PeerUnderTest::name).toList().toString(),
                     fault + " " + reached.subList(before, reached.size()),
@@ -176,10 +176,10 @@ final class Run {
         cluster.network().heal();
         cluster.peers().forEach(PeerUnderTest::resume);
         cluster.peers().stream().filter(peer -> !peer.alive()).forEach(PeerUnderTest::start);
-        recorder.note(
+        recorder.record(
                 new Healed(cluster.peers().stream().map(PeerUnderTest::name).toList(), System.nanoTime()));
         log.accept("healed");
-        cluster.awaitWhole();
-        log.accept("all ready, and one may fail");
+        cluster.awaitFaultTolerant();
+        log.accept("all peers are ready and one failure is tolerated");
     }
 }

@@ -1,15 +1,16 @@
 package io.cairn.chaos.run;
 
-import io.cairn.chaos.history.Fact;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
 import io.cairn.chaos.history.HistoryWriter;
-import io.cairn.common.DurableFiles;
+import io.cairn.testkit.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.LocalTime;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
@@ -55,7 +56,7 @@ final class RunDirectory {
         try {
             Files.writeString(
                     directory.resolve(LOG),
-                    LocalTime.now().truncatedTo(ChronoUnit.MILLIS) + " " + line + "\n",
+                    LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + " " + line + "\n",
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         } catch (IOException e) {
@@ -66,15 +67,15 @@ final class RunDirectory {
     void keep(Verdict verdict, History history) throws IOException {
         verdict.violations().forEach(this::log);
         try (HistoryWriter writer = new HistoryWriter(directory.resolve(HISTORY))) {
-            for (Fact fact : history.facts()) {
-                writer.write(fact);
+            for (HistoryEntry entry : history.entries()) {
+                writer.write(entry);
             }
         }
         List<String> page = TimelinePage.of(verdict, history);
         Files.write(directory.resolve("timeline.html"), page);
     }
 
-    void remove() throws IOException {
-        DurableFiles.delete(directory);
+    void remove() {
+        Directories.delete(directory);
     }
 }

@@ -25,7 +25,7 @@ final class Testbed implements AutoCloseable {
      * Does not start the cluster.
      *
      * @param first the first run's plan
-     * @param rateMin operations per second below which a run is void
+     * @param rateMin operations per second below which a run is inconclusive
      * @param cluster the cluster in the given directory
      */
     Testbed(Plan first, long rateMin, ClusterUnderTest cluster, Path directory, RunDirectory files) {
@@ -47,20 +47,20 @@ final class Testbed implements AutoCloseable {
     }
 
     /** Whether the cluster is healthy and suitable for the plan. */
-    boolean suits(Plan plan) {
+    boolean canRun(Plan plan) {
         return !over
                 && !damaged
                 && runs < RUNS_MAX
                 && plan.peers() == cluster.peers().size()
-                && plan.faults().stream().allMatch(fault -> fault.canStrike(cluster));
+                && plan.faults().stream().allMatch(fault -> fault.canInject(cluster));
     }
 
     /** Runs the plan. On a violation, closes the cluster and keeps all its files. */
-    Verdict play(Plan plan) throws IOException {
+    Verdict run(Plan plan) throws IOException {
         runs++;
         files.log("seed " + plan.seed() + ": " + plan.faults());
         Run run = new Run(plan, rateMin, cluster, files::log);
-        Verdict verdict = run.play();
+        Verdict verdict = run.run();
         damaged = run.damaged();
         if (!verdict.violations().isEmpty()) {
             over = true;

@@ -1,11 +1,11 @@
 package io.cairn.chaos.run;
 
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.Healed;
-import io.cairn.chaos.history.Fact.InjectedFault;
-import io.cairn.chaos.history.Fact.PeerSample;
-import io.cairn.chaos.history.Fact.WatchTold;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.Healed;
+import io.cairn.chaos.history.HistoryEntry.InjectedFault;
+import io.cairn.chaos.history.HistoryEntry.PeerSample;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class TimelinePage {
     private TimelinePage(Verdict verdict, History history) {
         this.verdict = verdict;
         this.history = history;
-        this.zero = history.facts().stream()
+        this.zero = history.entries().stream()
                 .mapToLong(TimelinePage::at)
                 .filter(at -> at != 0)
                 .min()
@@ -46,11 +46,11 @@ final class TimelinePage {
         return new TimelinePage(verdict, history).lines();
     }
 
-    private static long at(Fact fact) {
-        if (fact instanceof Invocation operation) {
+    private static long at(HistoryEntry entry) {
+        if (entry instanceof Invocation operation) {
             return operation.called();
         }
-        return fact instanceof PeerSample sample ? sample.at() : 0;
+        return entry instanceof PeerSample sample ? sample.at() : 0;
     }
 
     private List<String> lines() {
@@ -62,16 +62,17 @@ final class TimelinePage {
                 .forEach(operation -> clients.computeIfAbsent(operation.client(), key -> new ArrayList<>())
                         .add(operation));
         clients.values().forEach(operations -> operations.forEach(this::bar));
-        history.all(WatchTold.class).forEach(this::tick);
+        history.all(WatchReceived.class).forEach(this::tick);
         int height = TOP + ROW * (rows.size() + 1);
         List<String> page = new ArrayList<>();
         page.add("<!DOCTYPE html><meta charset=utf-8><title>seed "
                 + verdict.plan().seed() + "</title>");
         page.add("<style>body{font:13px sans-serif}text{font:11px sans-serif}.ok{fill:#4a8}.unknown{fill:#e90}"
-                + ".refused{fill:#999}.fault{fill:#d33;opacity:.15}.leader{fill:#36c}.told{stroke:#84c}</style>");
+                + ".refused{fill:#999}.fault{fill:#d33;opacity:.15}.leader{fill:#36c}.events{stroke:#84c}</style>");
         page.add("<h1>seed " + verdict.plan().seed() + ": "
                 + escaped(verdict.plan().faults().toString()) + "</h1>");
-        page.add("<p>Green: answered, grey: refused, orange: nobody knows. Point at a bar to read it.</p><ul>");
+        page.add(
+                "<p>Green: acknowledged, grey: rejected, orange: outcome unknown. Hover over a bar for details.</p><ul>");
         verdict.violations().stream().limit(VIOLATIONS_MAX).forEach(v -> page.add("<li>" + escaped(v)));
         page.add("</ul><svg width=" + (int) (x(end) + LEFT) + " height=" + height + ">");
         page.addAll(shapes);
@@ -166,12 +167,12 @@ final class TimelinePage {
         return escaped(text.length() > TITLE_MAX ? text.substring(0, TITLE_MAX) + " ..." : text);
     }
 
-    private void tick(WatchTold told) {
-        if (told.response().getEventsCount() > 0) {
+    private void tick(WatchReceived received) {
+        if (received.response().getEventsCount() > 0) {
             int row = row("watches");
-            double x = x(seconds(told.at()));
+            double x = x(seconds(received.at()));
             shapes.add(String.format(
-                    Locale.ROOT, "<line class=told x1=%.1f x2=%.1f y1=%d y2=%d />", x, x, y(row), y(row) + BAR));
+                    Locale.ROOT, "<line class=events x1=%.1f x2=%.1f y1=%d y2=%d />", x, x, y(row), y(row) + BAR));
         }
     }
 

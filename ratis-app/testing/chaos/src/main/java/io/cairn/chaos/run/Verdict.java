@@ -12,18 +12,18 @@ import java.util.stream.Collectors;
  * @param plan the run's plan
  * @param finished whether the run completed, with its faults injected and everything checked
  * @param operations the number of acknowledged operations
- * @param facts the number of recorded facts
+ * @param entries the number of history entries
  * @param violations descriptions, each prefixed with the guarantee's name and a colon; empty if there were none
- * @param voided why the run is inconclusive; empty if it is conclusive
+ * @param inconclusive why the run is inconclusive; empty if it is conclusive
  * @param reached the crash points at which peers exited
  */
 record Verdict(
         Plan plan,
         boolean finished,
         long operations,
-        long facts,
+        long entries,
         List<String> violations,
-        String voided,
+        String inconclusive,
         List<String> reached,
         Duration took) {
     /** The prefix for timeouts. */
@@ -46,6 +46,6 @@ record Verdict(
     }
 
     boolean clean() {
-        return violations.isEmpty() && voided.isEmpty();
+        return violations.isEmpty() && inconclusive.isEmpty();
     }
 }

@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.Event;
 import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.WatchTold;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
 import java.util.List;
 import java.util.Optional;
@@ -28,15 +28,15 @@ class AgreementCheckTest {
     private static List<Evidence> begun() {
         return LongStream.range(20_000, 20_000 + HISTORIES)
                 .mapToObj(seed -> {
-                    List<Fact> facts = Simulation.legal(seed).facts();
-                    return Evidence.of(History.of(facts.subList(0, facts.size() * 3 / 4)));
+                    List<HistoryEntry> entries = Simulation.legal(seed).entries();
+                    return Evidence.of(History.of(entries.subList(0, entries.size() * 3 / 4)));
                 })
                 .toList();
     }
 
     private static Set<String> promises(History history) {
         return Checks.checkUnfinished(history, LegalHistoriesTest.BOUNDS).stream()
-                .map(Violation::promise)
+                .map(Violation::guarantee)
                 .filter(AGREEMENT::contains)
                 .collect(Collectors.toSet());
     }
@@ -55,55 +55,55 @@ class AgreementCheckTest {
     }
 
     @Test
-    void shouldFindARevisionThatTwoWereToldTheyMade() {
+    void shouldFindARevisionAcknowledgedToTwoWrites() {
         expectCaught(mutant -> {
             Optional<Invocation> one = mutant.anyAcknowledged(AgreementCheckTest::isPut);
             Optional<Invocation> other = mutant.anyAcknowledged(op -> isPut(op) && op != one.orElse(null));
             return other.map(second -> {
-                PutResponse same = ((PutResponse) Answers.of(second).orElseThrow())
+                PutResponse same = ((PutResponse) Responses.of(second).orElseThrow())
                         .toBuilder()
                                 .setHeader(SimRequests.header(MutatedHistory.revision(one.orElseThrow())))
                                 .build();
-                return mutant.with(second, MutatedHistory.answered(second, same));
+                return mutant.with(second, MutatedHistory.withResponse(second, same));
             });
         });
     }
 
     private static boolean isPut(Invocation op) {
-        return Answers.of(op).filter(PutResponse.class::isInstance).isPresent();
+        return Responses.of(op).filter(PutResponse.class::isInstance).isPresent();
     }
 
     @Test
-    void shouldFindTwoWatchesThatWereToldDifferentEvents() {
-        expectCaught(mutant -> toldTwice(mutant).map(told -> {
-            WatchResponse.Builder other = told.response().toBuilder();
+    void shouldFindTwoWatchesThatReceivedDifferentEvents() {
+        expectCaught(mutant -> toldTwice(mutant).map(received -> {
+            WatchResponse.Builder other = received.response().toBuilder();
             other.getEventsBuilder(0).getKvBuilder().setKey(ByteString.copyFromUtf8("elsewhere"));
-            return mutant.with(told, MutatedHistory.told(told, other));
+            return mutant.with(received, MutatedHistory.received(received, other));
         }));
     }
 
     /** A response to an all-keys watch whose first revision another such watch also received. */
-    private static Optional<WatchTold> toldTwice(MutatedHistory mutant) {
+    private static Optional<WatchReceived> toldTwice(MutatedHistory mutant) {
         Set<Long> everything = mutant.evidence.watches().stream()
-                .filter(WatchStory::isOfEverything)
-                .map(story -> story.opened().stream())
+                .filter(WatchHistory::coversAllKeys)
+                .map(recorded -> recorded.opened().stream())
                 .collect(Collectors.toSet());
-        List<WatchTold> told = mutant.history().all(WatchTold.class).stream()
+        List<WatchReceived> received = mutant.history().all(WatchReceived.class).stream()
                 .filter(t -> everything.contains(t.stream()) && t.response().getEventsCount() > 0)
                 .filter(t -> !t.response().getFragment())
                 .toList();
-        return mutant.any(told.stream()
+        return mutant.any(received.stream()
                 .filter(one ->
-                        told.stream().anyMatch(other -> other.stream() != one.stream() && has(other, first(one))))
+                        received.stream().anyMatch(other -> other.stream() != one.stream() && has(other, first(one))))
                 .toList());
     }
 
-    private static long first(WatchTold told) {
-        return told.response().getEvents(0).getKv().getModRevision();
+    private static long first(WatchReceived received) {
+        return received.response().getEvents(0).getKv().getModRevision();
     }
 
-    private static boolean has(WatchTold told, long revision) {
-        return told.response().getEventsList().stream()
+    private static boolean has(WatchReceived received, long revision) {
+        return received.response().getEventsList().stream()
                 .map(Event::getKv)
                 .anyMatch(kv -> kv.getModRevision() == revision);
     }

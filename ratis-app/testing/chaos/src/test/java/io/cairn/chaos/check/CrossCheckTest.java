@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
-import io.cairn.chaos.check.AnswerChecks.ReadCheck;
-import io.cairn.chaos.check.AnswerChecks.WriteCheck;
 import io.cairn.chaos.check.OrderChecks.RealTimeCheck;
 import io.cairn.chaos.check.Register.RegisterStep;
 import io.cairn.chaos.check.ReplicationChecks.LogCheck;
+import io.cairn.chaos.check.ResponseChecks.ReadCheck;
+import io.cairn.chaos.check.ResponseChecks.WriteCheck;
 import io.cairn.chaos.history.History;
 import io.cairn.chaos.history.Invocation;
 import java.util.List;
@@ -44,7 +44,7 @@ class CrossCheckTest {
     }
 
     @Test
-    void shouldNotAlarmByKeyWhereNothingIsWrongByRevision() {
+    void shouldPassThePerKeyCheckWhenTheRevisionChecksPass() {
         int alarms = 0;
         for (var mutation : OperationMutations.all().entrySet()) {
             for (long seed = FIRST_SEED; seed < FIRST_SEED + 10; seed++) {
@@ -72,13 +72,13 @@ class CrossCheckTest {
         return mutant.anyAcknowledged(op -> overwritten(mutant, op).findAny().isPresent())
                 .map(op -> {
                     long revision = mutant.any(overwritten(mutant, op).toList()).orElseThrow() - 1;
-                    RangeResponse answer = (RangeResponse)
+                    RangeResponse result = (RangeResponse)
                             new ModelExecution(mutant.evidence.timeline().at(revision), revision + 1).run(op.request());
                     return mutant.with(
                             op,
-                            MutatedHistory.answered(
+                            MutatedHistory.withResponse(
                                     op,
-                                    answer.toBuilder()
+                                    result.toBuilder()
                                             .setHeader(SimRequests.header(MutatedHistory.revision(op)))
                                             .build()));
                 });
@@ -93,7 +93,7 @@ class CrossCheckTest {
         }
         return mutant.evidence.writers().operations().entrySet().stream()
                 .filter(w ->
-                        Answers.of(w.getValue()).isPresent() && w.getValue().returned() < read.called())
+                        Responses.of(w.getValue()).isPresent() && w.getValue().returned() < read.called())
                 .map(java.util.Map.Entry::getKey)
                 .filter(r -> mutant.evidence.timeline().at(r - 1).get(range.getKey()) != null)
                 .filter(r -> mutant.evidence.log().at(r).stream()

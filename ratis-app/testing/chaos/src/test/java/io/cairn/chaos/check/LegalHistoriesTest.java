@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.cairn.chaos.check.Checks.Bounds;
-import io.cairn.chaos.history.Fact;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -21,7 +21,7 @@ class LegalHistoriesTest {
     private static final long FIRST_SEED = Long.getLong("cairn.check.seed", 1);
 
     @Test
-    void shouldNeverAlarm() {
+    void shouldPassEveryLegalHistory() {
         long operations = LongStream.range(FIRST_SEED, FIRST_SEED + HISTORIES)
                 .map(seed -> {
                     var history = Simulation.legal(seed);
@@ -33,10 +33,10 @@ class LegalHistoriesTest {
     }
 
     @Test
-    void shouldNotAlarmBecauseARunBrokeOff() {
+    void shouldPassAnUnfinishedLegalHistory() {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++) {
-            List<Fact> facts = Simulation.legal(seed).facts();
-            History begun = History.of(facts.subList(0, new Random(seed).nextInt(facts.size())));
+            List<HistoryEntry> entries = Simulation.legal(seed).entries();
+            History begun = History.of(entries.subList(0, new Random(seed).nextInt(entries.size())));
             String which = "seed " + seed;
             assertEquals(List.of(), Checks.checkUnfinished(begun, BOUNDS), which);
         }

@@ -25,13 +25,13 @@ class MatchingTest {
 
     /** If an unknown-outcome delete is matched to a lease expiry, its own revision is left unexplained (seed 6). */
     @Test
-    void shouldGiveWhatIsScarceToWhatComesFirst() {
+    void shouldGiveAContestedOperationToTheFirstRevision() {
         Invocation only = deletion(1);
         assertEquals(Map.of(35L, only), new Matching(List.of(35L, 27L), List.of(only), (r, op) -> true).pairs());
     }
 
     @Test
-    void shouldMoveAnOperationToMakeRoomForAnother() {
+    void shouldReassignAnOperationToMatchAnotherRevision() {
         Invocation any = deletion(1);
         Invocation late = deletion(2);
         Matching matching = new Matching(List.of(27L, 35L), List.of(any, late), (r, op) -> op == any || r == 27);

@@ -2,11 +2,12 @@ package io.cairn.chaos.check;
 
 import com.google.protobuf.Message;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.WatchTold;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
+import io.cairn.chaos.history.Revisions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,8 +35,8 @@ final class MutatedHistory {
         return evidence.history();
     }
 
-    /** A random fact of the given kind that matches the predicate. */
-    <F extends Fact> Optional<F> any(Class<F> kind, Predicate<F> fits) {
+    /** A random entry of the given kind that matches the predicate. */
+    <F extends HistoryEntry> Optional<F> any(Class<F> kind, Predicate<F> fits) {
         return any(history().all(kind).stream().filter(fits).toList());
     }
 
@@ -44,40 +45,40 @@ final class MutatedHistory {
     }
 
     Optional<Invocation> anyAcknowledged(Predicate<Invocation> fits) {
-        return any(Invocation.class, op -> Answers.of(op).isPresent() && fits.test(op));
+        return any(Invocation.class, op -> Responses.of(op).isPresent() && fits.test(op));
     }
 
-    Optional<WatchTold> anyTold(Predicate<WatchResponse> fits) {
-        return any(WatchTold.class, told -> fits.test(told.response()));
+    Optional<WatchReceived> anyTold(Predicate<WatchResponse> fits) {
+        return any(WatchReceived.class, received -> fits.test(received.response()));
     }
 
-    /** The history with other facts in place of one. */
-    History with(Fact old, Fact... instead) {
-        List<Fact> facts = new ArrayList<>();
-        for (Fact fact : history().facts()) {
-            if (fact == old) {
-                facts.addAll(List.of(instead));
+    /** The history with other entries in place of one. */
+    History with(HistoryEntry old, HistoryEntry... instead) {
+        List<HistoryEntry> entries = new ArrayList<>();
+        for (HistoryEntry entry : history().entries()) {
+            if (entry == old) {
+                entries.addAll(List.of(instead));
             } else {
-                facts.add(fact);
+                entries.add(entry);
             }
         }
-        return History.of(facts);
+        return History.of(entries);
     }
 
-    History map(UnaryOperator<Fact> change) {
-        return History.of(history().facts().stream().map(change).toList());
+    History map(UnaryOperator<HistoryEntry> change) {
+        return History.of(history().entries().stream().map(change).toList());
     }
 
     /** The next message with events on the same stream. */
-    Optional<WatchTold> after(WatchTold told) {
-        return history().all(WatchTold.class).stream()
-                .filter(t -> t.stream() == told.stream() && t.response().getEventsCount() > 0)
-                .dropWhile(t -> t != told)
+    Optional<WatchReceived> after(WatchReceived received) {
+        return history().all(WatchReceived.class).stream()
+                .filter(t -> t.stream() == received.stream() && t.response().getEventsCount() > 0)
+                .dropWhile(t -> t != received)
                 .skip(1)
                 .findFirst();
     }
 
-    static Invocation answered(Invocation op, Message response) {
+    static Invocation withResponse(Invocation op, Message response) {
         return timed(op, new Completion.Acknowledged(response), op.called(), op.returned());
     }
 
@@ -86,11 +87,11 @@ final class MutatedHistory {
                 op.id(), op.client(), op.connection(), op.peer(), op.request(), called, returned, outcome);
     }
 
-    static WatchTold told(WatchTold old, WatchResponse.Builder response) {
-        return new WatchTold(old.stream(), response.build(), old.at());
+    static WatchReceived received(WatchReceived old, WatchResponse.Builder response) {
+        return new WatchReceived(old.stream(), response.build(), old.at());
     }
 
     static long revision(Invocation op) {
-        return Answers.of(op).map(Answers::revision).orElseThrow();
+        return Responses.of(op).map(Revisions::of).orElseThrow();
     }
 }

@@ -33,9 +33,9 @@ class MutationsTest {
             Map.entry("read of a wrong version", Set.of("reads")),
             Map.entry("read from the future", Set.of("reads")),
             Map.entry("read before the write was called", Set.of("real time")),
-            Map.entry("wrong previous value of a put", Set.of("answers")),
-            Map.entry("wrong count of deleted keys", Set.of("answers", "writes", "reads")),
-            Map.entry("txn that took the other branch", Set.of("answers", "writes", "reads")),
+            Map.entry("wrong previous value of a put", Set.of("responses")),
+            Map.entry("wrong count of deleted keys", Set.of("responses", "writes", "reads")),
+            Map.entry("txn that took the other branch", Set.of("responses", "writes", "reads")),
             Map.entry("connection that goes back", Set.of("connection")),
             Map.entry("read of what was compacted", Set.of("compaction")),
             Map.entry("refused as compacted", Set.of("compaction")),
@@ -44,11 +44,11 @@ class MutationsTest {
             Map.entry("lease gone early", Set.of("lease")),
             Map.entry("lease that outlives its time", Set.of("lease")),
             Map.entry("ENDS_A_LEASE_EARLY", Set.of("lease")),
-            Map.entry("revision that no watch was told of", Set.of("log", "writes")),
-            Map.entry("revision that nobody wrote", Set.of("writes")),
+            Map.entry("revision that no watch received", Set.of("log", "writes")),
+            Map.entry("revision without a writer", Set.of("writes")),
             Map.entry("unequal hash", Set.of("hash")),
             Map.entry("peer that has not compacted", Set.of("hash")),
-            Map.entry("peer that serves nobody after the healing", Set.of("liveness")));
+            Map.entry("peer that serves no client after the healing", Set.of("liveness")));
 
     private static final Map<String, MutatedHistory.Mutation> MUTATIONS = new LinkedHashMap<>();
 
@@ -113,7 +113,7 @@ class MutationsTest {
 
     private static boolean isCaught(String what, History broken) {
         return Checks.check(broken, LegalHistoriesTest.BOUNDS).stream()
-                .anyMatch(violation -> promises(what).contains(violation.promise()));
+                .anyMatch(violation -> promises(what).contains(violation.guarantee()));
     }
 
     private static void assertEnough(String what, int made, int caught, String missed) {
@@ -123,7 +123,7 @@ class MutationsTest {
     }
 
     @Test
-    void shouldNotBlameWhatItDidNotBreak() {
+    void shouldNotReportGuaranteesThatAMutationLeavesIntact() {
         for (Evidence legal : LEGAL) {
             assertFalse(legal.history().operations().isEmpty());
             assertTrue(Checks.check(legal.history(), LegalHistoriesTest.BOUNDS).isEmpty());

@@ -11,8 +11,8 @@ import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.TxnResponse;
-import io.cairn.chaos.history.Fact;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.time.Duration;
@@ -60,18 +60,18 @@ final class OperationMutations {
 
     private static Optional<History> staleRead(MutatedHistory mutant) {
         return mutant.anyAcknowledged(
-                        op -> isPlainRead(op) && mutant.evidence.sightings().before(op.called()) > 2)
+                        op -> isPlainRead(op) && mutant.evidence.observed().before(op.called()) > 2)
                 .map(op -> {
-                    long seen = mutant.evidence.sightings().before(op.called());
+                    long seen = mutant.evidence.observed().before(op.called());
                     long revision = seen - 1 - mutant.random.nextInt((int) Math.min(3, seen - 1));
-                    return mutant.with(op, MutatedHistory.answered(op, readAt(mutant, op, revision)));
+                    return mutant.with(op, MutatedHistory.withResponse(op, readAt(mutant, op, revision)));
                 });
     }
 
     private static Optional<History> oldValue(MutatedHistory mutant) {
         return mutant.anyAcknowledged(op -> isPlainRead(op)
-                        && !old(mutant, op).equals(Answers.of(op).orElseThrow()))
-                .map(op -> mutant.with(op, MutatedHistory.answered(op, old(mutant, op))));
+                        && !old(mutant, op).equals(Responses.of(op).orElseThrow()))
+                .map(op -> mutant.with(op, MutatedHistory.withResponse(op, old(mutant, op))));
     }
 
     private static RangeResponse old(MutatedHistory mutant, Invocation op) {
@@ -82,7 +82,7 @@ final class OperationMutations {
     }
 
     private static Optional<RangeResponse> range(Invocation op) {
-        return Answers.of(op).filter(RangeResponse.class::isInstance).map(RangeResponse.class::cast);
+        return Responses.of(op).filter(RangeResponse.class::isInstance).map(RangeResponse.class::cast);
     }
 
     private static Optional<History> lacksKey(MutatedHistory mutant) {
@@ -91,7 +91,7 @@ final class OperationMutations {
                 .map(op -> {
                     RangeResponse.Builder less = range(op).orElseThrow().toBuilder();
                     less.removeKvs(mutant.random.nextInt(less.getKvsCount())).setCount(less.getCount() - 1);
-                    return mutant.with(op, MutatedHistory.answered(op, less.build()));
+                    return mutant.with(op, MutatedHistory.withResponse(op, less.build()));
                 });
     }
 
@@ -102,22 +102,22 @@ final class OperationMutations {
                     RangeResponse.Builder wrong = range(op).orElseThrow().toBuilder();
                     KeyValue.Builder kv = wrong.getKvsBuilder(mutant.random.nextInt(wrong.getKvsCount()));
                     kv.setVersion(kv.getVersion() + 1);
-                    return mutant.with(op, MutatedHistory.answered(op, wrong.build()));
+                    return mutant.with(op, MutatedHistory.withResponse(op, wrong.build()));
                 });
     }
 
     private static Optional<History> future(MutatedHistory mutant) {
         return mutant.anyAcknowledged(OperationMutations::isPlainRead).map(op -> {
             long beyond = mutant.evidence.log().last() + 1;
-            return mutant.with(op, MutatedHistory.answered(op, readAt(mutant, op, beyond)));
+            return mutant.with(op, MutatedHistory.withResponse(op, readAt(mutant, op, beyond)));
         });
     }
 
     private static Optional<History> writtenLater(MutatedHistory mutant) {
-        return mutant.anyAcknowledged(op -> Answers.changed(Answers.of(op).orElseThrow())
-                        && mutant.evidence.sightings().first(MutatedHistory.revision(op)) < op.returned())
+        return mutant.anyAcknowledged(op -> Responses.changed(Responses.of(op).orElseThrow())
+                        && mutant.evidence.observed().first(MutatedHistory.revision(op)) < op.returned())
                 .map(op -> {
-                    long called = mutant.evidence.sightings().first(MutatedHistory.revision(op)) + 1;
+                    long called = mutant.evidence.observed().first(MutatedHistory.revision(op)) + 1;
                     return mutant.with(
                             op, MutatedHistory.timed(op, op.outcome(), called, Math.max(called, op.returned())));
                 });
@@ -130,11 +130,11 @@ final class OperationMutations {
                                 && op.outcome() instanceof Completion.Unknown
                                 && !mutant.evidence.writers().operations().containsValue(op))
                 .map(op -> {
-                    long revision = mutant.evidence.sightings().before(op.returned()) + mutant.random.nextInt(2);
+                    long revision = mutant.evidence.observed().before(op.returned()) + mutant.random.nextInt(2);
                     PutResponse lie = PutResponse.newBuilder()
                             .setHeader(SimRequests.header(revision))
                             .build();
-                    return mutant.with(op, MutatedHistory.answered(op, lie));
+                    return mutant.with(op, MutatedHistory.withResponse(op, lie));
                 });
     }
 
@@ -153,13 +153,13 @@ final class OperationMutations {
         if (one.isEmpty() || other.isEmpty()) {
             return Optional.empty();
         }
-        Fact first = MutatedHistory.answered(one.get(), withRevisionOf(one.get(), other.get()));
-        Fact second = MutatedHistory.answered(other.get(), withRevisionOf(other.get(), one.get()));
+        HistoryEntry first = MutatedHistory.withResponse(one.get(), withRevisionOf(one.get(), other.get()));
+        HistoryEntry second = MutatedHistory.withResponse(other.get(), withRevisionOf(other.get(), one.get()));
         return Optional.of(mutant.map(f -> f == one.get() ? first : f == other.get() ? second : f));
     }
 
     private static PutResponse withRevisionOf(Invocation op, Invocation other) {
-        PutResponse response = (PutResponse) Answers.of(op).orElseThrow();
+        PutResponse response = (PutResponse) Responses.of(op).orElseThrow();
         return response.toBuilder()
                 .setHeader(SimRequests.header(MutatedHistory.revision(other)))
                 .build();
@@ -168,37 +168,37 @@ final class OperationMutations {
     private static Optional<History> previous(MutatedHistory mutant) {
         return mutant.anyAcknowledged(op -> op.request() instanceof PutRequest put && put.getPrevKv())
                 .map(op -> {
-                    PutResponse.Builder put = ((PutResponse) Answers.of(op).orElseThrow()).toBuilder();
+                    PutResponse.Builder put = ((PutResponse) Responses.of(op).orElseThrow()).toBuilder();
                     if (put.hasPrevKv() && mutant.random.nextBoolean()) {
                         put.clearPrevKv();
                     } else {
                         put.getPrevKvBuilder().setVersion(put.getPrevKv().getVersion() + 1);
                     }
-                    return mutant.with(op, MutatedHistory.answered(op, put.build()));
+                    return mutant.with(op, MutatedHistory.withResponse(op, put.build()));
                 });
     }
 
     private static Optional<History> deleted(MutatedHistory mutant) {
-        return mutant.anyAcknowledged(op -> Answers.of(op).orElseThrow() instanceof DeleteRangeResponse)
+        return mutant.anyAcknowledged(op -> Responses.of(op).orElseThrow() instanceof DeleteRangeResponse)
                 .map(op -> {
                     DeleteRangeResponse right =
-                            (DeleteRangeResponse) Answers.of(op).orElseThrow();
+                            (DeleteRangeResponse) Responses.of(op).orElseThrow();
                     long wrong = right.getDeleted() > 0 && mutant.random.nextBoolean() ? 0 : right.getDeleted() + 1;
                     return mutant.with(
                             op,
-                            MutatedHistory.answered(
+                            MutatedHistory.withResponse(
                                     op, right.toBuilder().setDeleted(wrong).build()));
                 });
     }
 
     private static Optional<History> otherBranch(MutatedHistory mutant) {
-        return mutant.anyAcknowledged(op -> Answers.of(op).orElseThrow() instanceof TxnResponse)
+        return mutant.anyAcknowledged(op -> Responses.of(op).orElseThrow() instanceof TxnResponse)
                 .map(op -> {
-                    TxnResponse right = (TxnResponse) Answers.of(op).orElseThrow();
+                    TxnResponse right = (TxnResponse) Responses.of(op).orElseThrow();
                     TxnResponse wrong = right.toBuilder()
                             .setSucceeded(!right.getSucceeded())
                             .build();
-                    return mutant.with(op, MutatedHistory.answered(op, wrong));
+                    return mutant.with(op, MutatedHistory.withResponse(op, wrong));
                 });
     }
 
@@ -206,14 +206,14 @@ final class OperationMutations {
         return mutant.anyAcknowledged(op -> op.request() instanceof RangeRequest range
                         && range.getSerializable()
                         && newestBefore(mutant, op) > 2)
-                .map(op ->
-                        mutant.with(op, MutatedHistory.answered(op, readAt(mutant, op, newestBefore(mutant, op) - 1))));
+                .map(op -> mutant.with(
+                        op, MutatedHistory.withResponse(op, readAt(mutant, op, newestBefore(mutant, op) - 1))));
     }
 
     private static long newestBefore(MutatedHistory mutant, Invocation op) {
         return mutant.history().operations().stream()
                 .filter(o -> o.connection() == op.connection() && o.returned() < op.called())
-                .filter(o -> Answers.of(o).isPresent() && Answers.isOfKeys(o.request()))
+                .filter(o -> Responses.of(o).isPresent() && Responses.isKeyValue(o.request()))
                 .mapToLong(MutatedHistory::revision)
                 .max()
                 .orElse(0);
@@ -236,7 +236,7 @@ final class OperationMutations {
                     op.called() - 1,
                     new Completion.Acknowledged(CompactionResponse.newBuilder()
                             .setHeader(SimRequests.header(
-                                    mutant.evidence.sightings().before(op.called())))
+                                    mutant.evidence.observed().before(op.called())))
                             .build()));
             return Optional.of(mutant.with(op, compaction, op));
         });
@@ -255,7 +255,7 @@ final class OperationMutations {
         return mutant.anyAcknowledged(op -> op.request() instanceof RangeRequest range
                         && range.getRevision() > 0
                         && range.getRevision() >= from
-                        && range.getRevision() <= mutant.evidence.sightings().before(op.called()))
+                        && range.getRevision() <= mutant.evidence.observed().before(op.called()))
                 .map(op -> {
                     Completion wrong = new Completion.Refused("OUT_OF_RANGE", text);
                     return mutant.with(op, MutatedHistory.timed(op, wrong, op.called(), op.returned()));
@@ -263,27 +263,27 @@ final class OperationMutations {
     }
 
     private static Optional<History> leaseGone(MutatedHistory mutant) {
-        Map<Long, LeaseStory> leases = LeaseStory.all(mutant.history());
-        return mutant.anyAcknowledged(op -> Answers.of(op).orElseThrow() instanceof LeaseKeepAliveResponse kept
+        Map<Long, LeaseHistory> leases = LeaseHistory.all(mutant.history());
+        return mutant.anyAcknowledged(op -> Responses.of(op).orElseThrow() instanceof LeaseKeepAliveResponse kept
                         && kept.getTTL() > 0
                         && leases.get(kept.getID()).granted < op.called()
                         && leases.get(kept.getID()).revoked > op.returned()
                         && isSafeWithout(op, kept.getID(), mutant))
                 .map(op -> {
                     LeaseKeepAliveResponse right =
-                            (LeaseKeepAliveResponse) Answers.of(op).orElseThrow();
+                            (LeaseKeepAliveResponse) Responses.of(op).orElseThrow();
                     return mutant.with(
                             op,
-                            MutatedHistory.answered(
+                            MutatedHistory.withResponse(
                                     op, right.toBuilder().setTTL(0).build()));
                 });
     }
 
-    /** Whether another acknowledged renewal kept the lease alive until this one was answered. */
+    /** Whether another acknowledged renewal kept the lease alive until this one was acknowledged. */
     private static boolean isSafeWithout(Invocation op, long id, MutatedHistory mutant) {
         History without = mutant.with(op);
-        LeaseStory story = LeaseStory.all(without).get(id);
-        return story != null && story.safeUntil > op.returned();
+        LeaseHistory recorded = LeaseHistory.all(without).get(id);
+        return recorded != null && recorded.safeUntil > op.returned();
     }
 
     /** Someone reads the last state again a minute later, and the keys of a lease are still there. */

@@ -3,8 +3,8 @@ package io.cairn.chaos.check;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.chaos.history.Fact.PeerSample;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry.PeerSample;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class PeerCheckTest {
     }
 
     @Test
-    void shouldFindATermThatARestartTookBack() {
+    void shouldFindATermThatDecreasedAcrossARestart() {
         List<Violation> found = check(
                 sample(1, 1, 7, 100, 1), sample(1, 1, 7, 150, 2.5), sample(2, 1, 0, 0, 4), sample(2, 1, 6, 90, 5));
         assertEquals(1, found.size(), found::toString);
@@ -30,19 +30,19 @@ class PeerCheckTest {
     }
 
     @Test
-    void shouldFindItAlsoWhenAProcessInBetweenWasTooShortToBeSeenInATerm() {
+    void shouldFindADecreasedTermDespiteAShortLivedProcessInBetween() {
         List<Violation> found = check(
                 sample(1, 1, 7, 100, 1), sample(1, 1, 7, 150, 2.5), sample(2, 1, 7, 150, 4), sample(3, 1, 6, 90, 5));
         assertEquals(1, found.size(), found::toString);
     }
 
     @Test
-    void shouldLetAPeerForgetWithItsDirectory() {
+    void shouldAllowALowerTermAfterAWipe() {
         assertEquals(List.of(), check(sample(1, 1, 7, 100, 1), sample(1, 1, 7, 150, 2.5), sample(2, 2, 3, 10, 5)));
     }
 
     @Test
-    void shouldLetAPeerForgetATermInWhichItAnsweredNobodyYet() {
+    void shouldAllowLosingATermInWhichThePeerNeverResponded() {
         assertEquals(
                 List.of(),
                 check(

@@ -2,9 +2,9 @@ package io.cairn.chaos.check;
 
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.RangeRequest;
-import io.cairn.chaos.history.Fact.PeerHash;
-import io.cairn.chaos.history.Fact.PeerSample;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry.PeerHash;
+import io.cairn.chaos.history.HistoryEntry.PeerSample;
 import io.cairn.chaos.history.Invocation;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -27,7 +27,7 @@ final class PeerMutations {
         all.put("log beyond its bound", PeerMutations::tooLarge);
         all.put("unequal hash", PeerMutations::unequal);
         all.put("peer that has not compacted", PeerMutations::notCompacted);
-        all.put("peer that serves nobody after the healing", PeerMutations::dead);
+        all.put("peer that serves no client after the healing", PeerMutations::dead);
         return all;
     }
 
@@ -87,7 +87,7 @@ final class PeerMutations {
 
     private static Optional<History> dead(MutatedHistory mutant) {
         String peer = "n" + mutant.random.nextInt(3);
-        return Optional.of(History.of(mutant.history().facts().stream()
+        return Optional.of(History.of(mutant.history().entries().stream()
                 .filter(f ->
                         !(f instanceof Invocation op && op.peer().equals(peer) && op.request() instanceof RangeRequest))
                 .map(f -> f instanceof Invocation op && op.peer().equals(peer) && isWrite(op)

@@ -13,13 +13,13 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.FirstState;
-import io.cairn.chaos.history.Fact.Restored;
-import io.cairn.chaos.history.Fact.WatchClosed;
-import io.cairn.chaos.history.Fact.WatchOpened;
-import io.cairn.chaos.history.Fact.WatchTold;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.FirstState;
+import io.cairn.chaos.history.HistoryEntry.Restored;
+import io.cairn.chaos.history.HistoryEntry.WatchClosed;
+import io.cairn.chaos.history.HistoryEntry.WatchOpened;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ class RestoreChecksTest {
     private static final KeyValue A_AGAIN = kv("a", 2, 4, 2);
     private static final long IN_FIRST_TIMELINE = 0;
 
-    private final List<Fact> facts = new ArrayList<>();
+    private final List<HistoryEntry> entries = new ArrayList<>();
     private long now;
     private long witness;
 
@@ -93,7 +93,7 @@ class RestoreChecksTest {
     @Test
     void shouldFindAPeerThatBeganWithOtherKeys() {
         restore(IN_FIRST_TIMELINE, 2, 3, FIRST, A, B);
-        facts.add(new FirstState("n2", FIRST, keys(FIRST, A), ++now));
+        entries.add(new FirstState("n2", FIRST, keys(FIRST, A), ++now));
 
         assertBroken("agreement");
     }
@@ -101,20 +101,20 @@ class RestoreChecksTest {
     @Test
     void shouldFindAPeerThatBeganAtAnotherRevision() {
         restore(3, FIRST, A, B);
-        facts.add(new FirstState("n2", FIRST + 1, keys(FIRST + 1, A, B), ++now));
+        entries.add(new FirstState("n2", FIRST + 1, keys(FIRST + 1, A, B), ++now));
 
         assertBroken("agreement");
     }
 
     @Test
-    void shouldFindARevisionThatTwoRestoresGaveOut() {
+    void shouldFindARevisionThatTwoRestoresIssued() {
         restore(3, FIRST, A, B);
         put(kv("c", FIRST + 1, FIRST + 1, 1));
         restore(3, FIRST, A, B);
         put(kv("d", FIRST + 1, FIRST + 1, 1));
 
-        assertBroken("revisions", "list again");
-        assertTrue(violations().toString().contains("given out by two clusters"));
+        assertBroken("revisions", "relist");
+        assertTrue(violations().toString().contains("issued by two clusters"));
     }
 
     @Test
@@ -122,13 +122,13 @@ class RestoreChecksTest {
         restore(3, SECOND, A, B);
         restore(2, FIRST, A);
 
-        assertBroken("revisions", "list again");
+        assertBroken("revisions", "relist");
         assertTrue(violations().toString().contains("went back from " + SECOND + " to " + FIRST));
     }
 
     @Test
     void shouldCountARevisionThatNoWatchDelivered() {
-        answer(
+        acknowledge(
                 request(A),
                 PutResponse.newBuilder().setHeader(SimRequests.header(FIRST)).build());
         restore(3, FIRST, A, B);
@@ -137,31 +137,31 @@ class RestoreChecksTest {
     }
 
     @Test
-    void shouldFindAResumedWatchThatGoesOn() {
+    void shouldFindAResumedWatchThatReceivesEvents() {
         restore(3, FIRST, A, B);
         long resumed = watch(5, FIRST);
         KeyValue c = kv("c", FIRST + 1, FIRST + 1, 1);
         put(c);
         tell(resumed, response(FIRST + 1).addEvents(Event.newBuilder().setKv(c)));
 
-        assertBroken("list again");
+        assertBroken("relist");
     }
 
     @Test
-    void shouldFindAResumedWatchThatIsToldOfProgress() {
+    void shouldFindAResumedWatchThatReceivesProgress() {
         restore(3, FIRST, A, B);
         tell(watch(5, FIRST), response(FIRST));
 
-        assertBroken("list again");
+        assertBroken("relist");
     }
 
     @Test
     void shouldFindAResumedWatchThatStaysSilent() {
         restore(3, FIRST, A, B);
         long resumed = watch(5, FIRST);
-        assertBroken("list again");
+        assertBroken("relist");
 
-        facts.add(new WatchClosed(resumed, "left", false, ++now));
+        entries.add(new WatchClosed(resumed, "left", false, ++now));
         assertBroken();
     }
 
@@ -170,7 +170,7 @@ class RestoreChecksTest {
         restore(3, FIRST, A, B);
         get("b", 3, FIRST, B);
 
-        assertBroken("list again");
+        assertBroken("relist");
     }
 
     @Test
@@ -179,34 +179,35 @@ class RestoreChecksTest {
         restore(3, FIRST, A, B);
         assertBroken("reads", "register");
 
-        facts.removeIf(fact -> fact instanceof Invocation op && op.request() instanceof RangeRequest);
+        entries.removeIf(entry -> entry instanceof Invocation op && op.request() instanceof RangeRequest);
         get("a", 0, FIRST, A_AGAIN);
         assertBroken("reads", "register");
     }
 
     @Test
-    void shouldNotAlarmWheneverAClusterIsDestroyed() {
+    void shouldPassWheneverAClusterIsDestroyed() {
         for (long seed = 0; seed < 300; seed++) {
-            List<Fact> legal = Simulation.legal(seed).facts();
+            List<HistoryEntry> legal = Simulation.legal(seed).entries();
             List<Invocation> operations = History.of(legal).operations();
             now = operations.get(new Random(seed).nextInt(operations.size())).returned();
-            facts.clear();
+            entries.clear();
             legal.forEach(this::addIfBeforeNow);
-            facts.add(new Restored("nothing", IN_FIRST_TIMELINE, 0, 0, ++now));
+            entries.add(new Restored("nothing", IN_FIRST_TIMELINE, 0, 0, ++now));
 
             assertEquals(List.of(), violations(), "seed " + seed);
         }
     }
 
     /** Requests in flight get no response, and all streams end. */
-    private void addIfBeforeNow(Fact fact) {
-        if (fact instanceof Invocation op && op.called() <= now) {
+    private void addIfBeforeNow(HistoryEntry entry) {
+        if (entry instanceof Invocation op && op.called() <= now) {
             Completion lost = new Completion.Unknown("UNAVAILABLE", "");
-            facts.add(op.returned() <= now ? op : MutatedHistory.timed(op, lost, op.called(), now));
-        } else if (fact instanceof WatchOpened opened && opened.at() <= now) {
-            facts.addAll(List.of(opened, new WatchClosed(opened.stream(), "UNAVAILABLE", false, now)));
-        } else if (fact instanceof WatchTold told && told.at() <= now || fact instanceof Fact.Began) {
-            facts.add(fact);
+            entries.add(op.returned() <= now ? op : MutatedHistory.timed(op, lost, op.called(), now));
+        } else if (entry instanceof WatchOpened opened && opened.at() <= now) {
+            entries.addAll(List.of(opened, new WatchClosed(opened.stream(), "UNAVAILABLE", false, now)));
+        } else if (entry instanceof WatchReceived received && received.at() <= now
+                || entry instanceof HistoryEntry.Began) {
+            entries.add(entry);
         }
     }
 
@@ -215,11 +216,11 @@ class RestoreChecksTest {
     }
 
     private Set<String> broken() {
-        return violations().stream().map(Violation::promise).collect(Collectors.toSet());
+        return violations().stream().map(Violation::guarantee).collect(Collectors.toSet());
     }
 
     private List<Violation> violations() {
-        return Checks.check(History.of(facts), LegalHistoriesTest.BOUNDS);
+        return Checks.check(History.of(entries), LegalHistoriesTest.BOUNDS);
     }
 
     private void restore(long saved, long first, KeyValue... state) {
@@ -227,15 +228,15 @@ class RestoreChecksTest {
     }
 
     private void restore(long taken, long revisionMin, long revisionMax, long first, KeyValue... state) {
-        facts.add(new WatchClosed(witness, "UNAVAILABLE", false, ++now));
-        facts.add(new Restored("a backup", taken, revisionMin, revisionMax, ++now));
-        facts.add(new FirstState("n1", first, keys(first, state), ++now));
+        entries.add(new WatchClosed(witness, "UNAVAILABLE", false, ++now));
+        entries.add(new Restored("a backup", taken, revisionMin, revisionMax, ++now));
+        entries.add(new FirstState("n1", first, keys(first, state), ++now));
         witness = watch(first + 1, first);
     }
 
     private void put(KeyValue kv) {
         long revision = kv.getModRevision();
-        answer(
+        acknowledge(
                 request(kv),
                 PutResponse.newBuilder().setHeader(SimRequests.header(revision)).build());
         tell(witness, response(revision).addEvents(Event.newBuilder().setKv(kv)));
@@ -248,17 +249,17 @@ class RestoreChecksTest {
                 .build();
     }
 
-    private void get(String key, long asked, long current, KeyValue found) {
-        answer(
+    private void get(String key, long requested, long current, KeyValue found) {
+        acknowledge(
                 RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
-                        .setRevision(asked)
+                        .setRevision(requested)
                         .build(),
                 keys(current, found));
     }
 
-    private void answer(Message request, Message response) {
-        facts.add(new Invocation(now, 0, now, "n1", request, ++now, ++now, new Completion.Acknowledged(response)));
+    private void acknowledge(Message request, Message response) {
+        entries.add(new Invocation(now, 0, now, "n1", request, ++now, ++now, new Completion.Acknowledged(response)));
     }
 
     /** Opens a watch of all keys and returns its stream. */
@@ -269,13 +270,13 @@ class RestoreChecksTest {
                 .setRangeEnd(ModelRange.EVERYTHING.end())
                 .setStartRevision(start)
                 .build();
-        facts.add(new WatchOpened(stream, 0, 0, "n1", request, now));
+        entries.add(new WatchOpened(stream, 0, 0, "n1", request, now));
         tell(stream, response(current).setCreated(true));
         return stream;
     }
 
     private void tell(long stream, WatchResponse.Builder response) {
-        facts.add(new WatchTold(stream, response.build(), ++now));
+        entries.add(new WatchReceived(stream, response.build(), ++now));
     }
 
     private static WatchResponse.Builder response(long revision) {

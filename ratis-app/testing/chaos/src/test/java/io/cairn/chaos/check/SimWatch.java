@@ -5,10 +5,10 @@ import io.cairn.api.etcd.Event;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.WatchClosed;
-import io.cairn.chaos.history.Fact.WatchOpened;
-import io.cairn.chaos.history.Fact.WatchTold;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.WatchClosed;
+import io.cairn.chaos.history.HistoryEntry.WatchOpened;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -22,18 +22,18 @@ final class SimWatch {
     private final String prefix;
     private final SimStore store;
     private final Random random;
-    private final List<Fact> facts;
+    private final List<HistoryEntry> entries;
     private long stream;
     private long next;
 
     /** @param prefix of the keys that it watches; empty for all */
-    SimWatch(int watcher, int peer, String prefix, SimStore store, Random random, List<Fact> facts) {
+    SimWatch(int watcher, int peer, String prefix, SimStore store, Random random, List<HistoryEntry> entries) {
         this.watcher = watcher;
         this.peer = peer;
         this.prefix = prefix;
         this.store = store;
         this.random = random;
-        this.facts = facts;
+        this.entries = entries;
         this.next = store.revision();
     }
 
@@ -52,12 +52,12 @@ final class SimWatch {
                 .setStartRevision(next)
                 .setWatchId(WATCH)
                 .build();
-        facts.add(new WatchOpened(stream, WATCH, watcher, "n" + peer, request, at));
+        entries.add(new WatchOpened(stream, WATCH, watcher, "n" + peer, request, at));
         tell(response(applied).setCreated(true), at);
     }
 
     void close(long at) {
-        facts.add(new WatchClosed(stream, "UNAVAILABLE", false, at));
+        entries.add(new WatchClosed(stream, "UNAVAILABLE", false, at));
     }
 
     /** Delivers all events up to a revision, in one or more responses. */
@@ -95,6 +95,6 @@ final class SimWatch {
     }
 
     private void tell(WatchResponse.Builder response, long at) {
-        facts.add(new WatchTold(stream, response.build(), at));
+        entries.add(new WatchReceived(stream, response.build(), at));
     }
 }

@@ -11,16 +11,16 @@ import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.Began;
-import io.cairn.chaos.history.Fact.Healed;
-import io.cairn.chaos.history.Fact.InjectedFault;
-import io.cairn.chaos.history.Fact.PeerHash;
-import io.cairn.chaos.history.Fact.PeerSample;
-import io.cairn.chaos.history.Fact.WatchClosed;
-import io.cairn.chaos.history.Fact.WatchOpened;
-import io.cairn.chaos.history.Fact.WatchTold;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.Began;
+import io.cairn.chaos.history.HistoryEntry.Healed;
+import io.cairn.chaos.history.HistoryEntry.InjectedFault;
+import io.cairn.chaos.history.HistoryEntry.PeerHash;
+import io.cairn.chaos.history.HistoryEntry.PeerSample;
+import io.cairn.chaos.history.HistoryEntry.WatchClosed;
+import io.cairn.chaos.history.HistoryEntry.WatchOpened;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class Simulation {
     private final SimStore store;
     private final SimRequests requests;
     private final SimLeases leases;
-    private final List<Fact> facts = new ArrayList<>();
+    private final List<HistoryEntry> entries = new ArrayList<>();
     private final List<SimWatch> watches = new ArrayList<>();
     private final PriorityQueue<Later> later = new PriorityQueue<>(Comparator.comparingLong(Later::at));
     private final long[] applied = new long[PEERS];
@@ -78,13 +78,13 @@ final class Simulation {
         store = new SimStore(1 + (int) (seed % EARLIER_REVISIONS_MAX));
         Arrays.fill(applied, store.revision());
         compacted = store.revision() - 1;
-        facts.add(new Began(store.revision(), now));
+        entries.add(new Began(store.revision(), now));
         earlierRun();
         requests = new SimRequests(random, 2 + random.nextInt(5));
         leases = new SimLeases(random);
         for (int peer = 0; peer < PEERS; peer++) {
-            watches.add(new SimWatch(peer, peer, "", store, random, facts));
-            watches.add(new SimWatch(PEERS + peer, peer, "k1", store, random, facts));
+            watches.add(new SimWatch(peer, peer, "", store, random, entries));
+            watches.add(new SimWatch(PEERS + peer, peer, "k1", store, random, entries));
         }
         watches.forEach(w -> w.open(streams++, applied[w.peer], now));
     }
@@ -96,12 +96,12 @@ final class Simulation {
                     .setKey(ByteString.copyFromUtf8("k1"))
                     .setSerializable(true)
                     .build();
-            RangeResponse answer = RangeResponse.newBuilder()
+            RangeResponse result = RangeResponse.newBuilder()
                     .setHeader(SimRequests.header(store.revision() - 1))
                     .addKvs(KeyValue.newBuilder().setKey(old.getKey()).setVersion(1))
                     .setCount(1)
                     .build();
-            facts.add(new Invocation(ids++, CLIENTS, connections++, "n0", old, now, now + MILLI, done(answer)));
+            entries.add(new Invocation(ids++, CLIENTS, connections++, "n0", old, now, now + MILLI, done(result)));
         }
     }
 
@@ -129,30 +129,30 @@ final class Simulation {
             peers();
         }
         calm();
-        facts.sort(Comparator.comparingLong(Simulation::time));
-        return History.of(facts);
+        entries.sort(Comparator.comparingLong(Simulation::time));
+        return History.of(entries);
     }
 
-    /** When a fact is recorded. As in a real run, operations are recorded on completion. */
-    private static long time(Fact fact) {
-        if (fact instanceof Invocation op) {
+    /** When an entry is recorded. As in a real run, operations are recorded on completion. */
+    private static long time(HistoryEntry entry) {
+        if (entry instanceof Invocation op) {
             return op.returned();
-        } else if (fact instanceof WatchTold told) {
-            return told.at();
-        } else if (fact instanceof WatchOpened opened) {
+        } else if (entry instanceof WatchReceived received) {
+            return received.at();
+        } else if (entry instanceof WatchOpened opened) {
             return opened.at();
-        } else if (fact instanceof WatchClosed closed) {
+        } else if (entry instanceof WatchClosed closed) {
             return closed.at();
-        } else if (fact instanceof PeerSample sample) {
+        } else if (entry instanceof PeerSample sample) {
             return sample.at();
-        } else if (fact instanceof PeerHash hash) {
+        } else if (entry instanceof PeerHash hash) {
             return hash.at();
-        } else if (fact instanceof Healed healed) {
+        } else if (entry instanceof Healed healed) {
             return healed.at();
-        } else if (fact instanceof Began began) {
+        } else if (entry instanceof Began began) {
             return began.at();
         }
-        return ((InjectedFault) fact).ended();
+        return ((InjectedFault) entry).ended();
     }
 
     private void operation(int client) {
@@ -211,7 +211,7 @@ final class Simulation {
         long returned = now + 1 + random.nextInt(60) * MILLI;
         freeFrom[client] = returned;
         String peer = "n" + connectedTo[client];
-        facts.add(new Invocation(ids++, client, connection[client], peer, request, called, returned, outcome));
+        entries.add(new Invocation(ids++, client, connection[client], peer, request, called, returned, outcome));
     }
 
     private SimRequests.Request request(int client) {
@@ -236,8 +236,8 @@ final class Simulation {
     }
 
     private SimRequests.Request compact() {
-        long told = watches.stream().mapToLong(SimWatch::next).min().orElseThrow() - 1;
-        long revision = Math.max(compacted, told - random.nextInt(5));
+        long received = watches.stream().mapToLong(SimWatch::next).min().orElseThrow() - 1;
+        long revision = Math.max(compacted, received - random.nextInt(5));
         compacted = Math.max(compacted, revision);
         return new SimRequests.Request(
                 CompactionRequest.newBuilder().setRevision(revision).build(),
@@ -268,7 +268,7 @@ final class Simulation {
 
     private void sample(int peer) {
         long index = 10 + applied[peer] * 2;
-        facts.add(new PeerSample("n" + peer, 1, 1, peer == leader, term, applied[peer], index, index, 1000, now));
+        entries.add(new PeerSample("n" + peer, 1, 1, peer == leader, term, applied[peer], index, index, 1000, now));
     }
 
     /** The final phase: every peer catches up, serves requests, and reports its hash. */
@@ -278,8 +278,8 @@ final class Simulation {
         while (!later.isEmpty()) {
             later.poll().effect.on(store);
         }
-        facts.add(new InjectedFault("none", "", "", now, now));
-        facts.add(new Healed(List.of("n0", "n1", "n2"), now));
+        entries.add(new InjectedFault("none", "", "", now, now));
+        entries.add(new Healed(List.of("n0", "n1", "n2"), now));
         for (int client = 0; client < PEERS; client++) {
             now += 100 * MILLI;
             connectedTo[client] = client;
@@ -295,7 +295,7 @@ final class Simulation {
             watch.tellUpTo(store.revision(), now);
         }
         for (int peer = 0; peer < PEERS; peer++) {
-            facts.add(new PeerHash("n" + peer, store.revision(), compacted, 77 + store.revision(), now));
+            entries.add(new PeerHash("n" + peer, store.revision(), compacted, 77 + store.revision(), now));
             sample(peer);
         }
     }

@@ -16,12 +16,12 @@ import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchResponse;
 import io.cairn.chaos.check.OrderChecks.StartCheck;
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.Began;
-import io.cairn.chaos.history.Fact.PeerStarted;
-import io.cairn.chaos.history.Fact.WatchOpened;
-import io.cairn.chaos.history.Fact.WatchTold;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.Began;
+import io.cairn.chaos.history.HistoryEntry.PeerStarted;
+import io.cairn.chaos.history.HistoryEntry.WatchOpened;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.time.Duration;
@@ -42,15 +42,15 @@ class StartCheckTest {
     private static final RangeRequest LOCAL =
             RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();
 
-    private final List<Fact> facts = new ArrayList<>(List.of(new Began(1, 0)));
+    private final List<HistoryEntry> entries = new ArrayList<>(List.of(new Began(1, 0)));
 
     private static long at(double second) {
         return Duration.ofMillis((long) (second * 1_000)).toNanos();
     }
 
-    private void ask(String peer, Message request, double second, Completion outcome) {
-        int id = facts.size();
-        facts.add(new Invocation(id, id, id, peer, request, at(second), at(second + 0.1), outcome));
+    private void invoke(String peer, Message request, double second, Completion outcome) {
+        int id = entries.size();
+        entries.add(new Invocation(id, id, id, peer, request, at(second), at(second + 0.1), outcome));
     }
 
     private static Completion read(long revision) {
@@ -64,22 +64,22 @@ class StartCheckTest {
             PutResponse done = PutResponse.newBuilder()
                     .setHeader(SimRequests.header(revision))
                     .build();
-            ask("n1", PutRequest.newBuilder().setKey(KEY).build(), revision, new Completion.Acknowledged(done));
+            invoke("n1", PutRequest.newBuilder().setKey(KEY).build(), revision, new Completion.Acknowledged(done));
         }
     }
 
     private void restart(boolean alone) {
-        facts.add(new PeerStarted("n2", 2, alone, at(RESTART)));
+        entries.add(new PeerStarted("n2", 2, alone, at(RESTART)));
     }
 
-    private void watch(long start, double second, WatchResponse.Builder... told) {
+    private void watch(long start, double second, WatchResponse.Builder... received) {
         WatchCreateRequest request = WatchCreateRequest.newBuilder()
                 .setKey(KEY)
                 .setStartRevision(start)
                 .build();
-        facts.add(new WatchOpened(STREAM, 0, 1, "n2", request, at(second)));
-        for (WatchResponse.Builder response : told) {
-            facts.add(new WatchTold(STREAM, response.build(), at(second)));
+        entries.add(new WatchOpened(STREAM, 0, 1, "n2", request, at(second)));
+        for (WatchResponse.Builder response : received) {
+            entries.add(new WatchReceived(STREAM, response.build(), at(second)));
         }
     }
 
@@ -95,11 +95,11 @@ class StartCheckTest {
     }
 
     private void assertInnocent() {
-        assertEquals(List.of(), new StartCheck().check(Evidence.of(History.of(facts))));
+        assertEquals(List.of(), new StartCheck().check(Evidence.of(History.of(entries))));
     }
 
     private void assertGuilty(String what) {
-        List<Violation> found = new StartCheck().check(Evidence.of(History.of(facts)));
+        List<Violation> found = new StartCheck().check(Evidence.of(History.of(entries)));
         assertEquals(1, found.size(), found::toString);
         assertTrue(found.get(0).what().contains(what), found::toString);
     }
@@ -108,31 +108,30 @@ class StartCheckTest {
     void shouldFindAReadOlderThanWhatWasAcknowledgedBeforeTheStart() {
         writes(2, LAST);
         restart(false);
-        ask("n2", LOCAL, 25, read(ACKNOWLEDGED - 1));
-        assertGuilty(
-                "answered at revision 19, but before this process was started clients had been told of revision 20");
+        invoke("n2", LOCAL, 25, read(ACKNOWLEDGED - 1));
+        assertGuilty("responded at revision 19, but before this process was started clients had seen revision 20");
     }
 
     @Test
-    void shouldFindAnEmptyPeerThatSaysThereIsNoSuchKey() {
+    void shouldFindAnEmptyPeerThatReportsAKeyAsMissing() {
         writes(2, LAST);
-        facts.add(new PeerStarted("n4", 1, false, at(RESTART)));
-        ask("n4", LOCAL, 25, read(1));
-        assertGuilty("answered at revision 1,");
+        entries.add(new PeerStarted("n4", 1, false, at(RESTART)));
+        invoke("n4", LOCAL, 25, read(1));
+        assertGuilty("responded at revision 1,");
     }
 
     @Test
     void shouldLetAPeerBeBehindWhatWasAcknowledgedSince() {
         writes(2, LAST);
         restart(false);
-        ask("n2", LOCAL, 35, read(ACKNOWLEDGED));
+        invoke("n2", LOCAL, 35, read(ACKNOWLEDGED));
         assertInnocent();
     }
 
     @Test
     void shouldLetTheProcessBeforeBeBehind() {
         writes(2, LAST);
-        ask("n2", LOCAL, RESTART - 0.2, read(5));
+        invoke("n2", LOCAL, RESTART - 0.2, read(5));
         restart(false);
         assertInnocent();
     }
@@ -140,27 +139,27 @@ class StartCheckTest {
     @Test
     void shouldExpectNothingOfAPeerThatRanBeforeTheRun() {
         writes(2, LAST);
-        ask("n3", LOCAL, 25, read(5));
+        invoke("n3", LOCAL, 25, read(5));
         assertInnocent();
     }
 
     @Test
     void shouldExpectWhatTheRunBeganWith() {
-        facts.set(0, new Began(ACKNOWLEDGED, 0));
+        entries.set(0, new Began(ACKNOWLEDGED, 0));
         restart(false);
-        ask("n2", LOCAL, 25, read(ACKNOWLEDGED - 1));
-        assertGuilty("answered at revision 19,");
+        invoke("n2", LOCAL, 25, read(ACKNOWLEDGED - 1));
+        assertGuilty("responded at revision 19,");
     }
 
     @Test
-    void shouldFindAKnownRevisionThatIsSaidToBeOfTheFuture() {
+    void shouldFindAKnownRevisionRejectedAsFuture() {
         writes(2, LAST);
         restart(false);
         Completion refused = new Completion.Refused("OUT_OF_RANGE", "etcdserver: mvcc: " + CompactionCheck.FUTURE);
-        ask("n2", LOCAL.toBuilder().setRevision(ACKNOWLEDGED + 1).build(), 25, refused);
+        invoke("n2", LOCAL.toBuilder().setRevision(ACKNOWLEDGED + 1).build(), 25, refused);
         assertInnocent();
-        ask("n2", LOCAL.toBuilder().setRevision(ACKNOWLEDGED).build(), 25, refused);
-        assertGuilty("revision 20 is of the future");
+        invoke("n2", LOCAL.toBuilder().setRevision(ACKNOWLEDGED).build(), 25, refused);
+        assertGuilty("revision 20 was rejected as a future revision");
     }
 
     @Test
@@ -168,14 +167,14 @@ class StartCheckTest {
         writes(2, LAST);
         compact(10);
         restart(false);
-        ask("n2", LOCAL.toBuilder().setRevision(10).build(), 25, read(LAST));
+        invoke("n2", LOCAL.toBuilder().setRevision(10).build(), 25, read(LAST));
         assertInnocent();
-        ask("n2", LOCAL.toBuilder().setRevision(9).build(), 25, read(LAST));
+        invoke("n2", LOCAL.toBuilder().setRevision(9).build(), 25, read(LAST));
         assertGuilty("read revision 9");
     }
 
     private void compact(long revision) {
-        ask(
+        invoke(
                 "n1",
                 CompactionRequest.newBuilder().setRevision(revision).build(),
                 15,
@@ -185,11 +184,11 @@ class StartCheckTest {
     }
 
     @Test
-    void shouldFindAWatchFromNowThatIsToldOfThePast() {
+    void shouldFindAWatchFromNowThatReceivesOldEvents() {
         writes(2, LAST);
         restart(false);
         watch(0, 25, created(4), event(5), event(LAST));
-        assertGuilty("a watch from now on began at revision 5");
+        assertGuilty("a watch from the current revision began at revision 5");
     }
 
     @Test
@@ -197,7 +196,7 @@ class StartCheckTest {
         writes(2, LAST);
         restart(false);
         watch(0, 25, created(25), event(ACKNOWLEDGED));
-        assertGuilty("a watch from now on began at revision 20");
+        assertGuilty("a watch from the current revision began at revision 20");
     }
 
     @Test
@@ -209,7 +208,7 @@ class StartCheckTest {
     }
 
     @Test
-    void shouldLetAWatchAskForThePast() {
+    void shouldAllowAWatchFromAPastRevision() {
         writes(2, LAST);
         compact(10);
         restart(false);
@@ -218,19 +217,19 @@ class StartCheckTest {
     }
 
     @Test
-    void shouldFindAWatchThatIsToldWhatWasCompactedBeforeTheStart() {
+    void shouldFindAWatchThatReceivesEventsCompactedBeforeTheStart() {
         writes(2, LAST);
         compact(10);
         restart(false);
         watch(9, 25, created(LAST), event(9));
-        assertGuilty("a watch was told of revision 9");
+        assertGuilty("a watch received revision 9");
     }
 
     @Test
     void shouldLetAPeerThatFindsNoMajorityServeWhatItHas() {
         writes(2, 20);
         restart(true);
-        ask("n2", LOCAL, 28, read(3));
+        invoke("n2", LOCAL, 28, read(3));
         // The other peers recover only just before the read.
         writes(27, LAST);
         assertInnocent();
@@ -240,7 +239,7 @@ class StartCheckTest {
     void shouldNotExcuseAPeerWhoseMajorityWasThere() {
         writes(2, LAST);
         restart(true);
-        ask("n2", LOCAL, 28, read(3));
-        assertGuilty("answered at revision 3,");
+        invoke("n2", LOCAL, 28, read(3));
+        assertGuilty("responded at revision 3,");
     }
 }

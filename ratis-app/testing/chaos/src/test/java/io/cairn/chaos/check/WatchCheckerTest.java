@@ -95,7 +95,7 @@ class WatchCheckerTest {
     }
 
     @Test
-    void shouldAcceptWhatIsFaultless() {
+    void shouldAcceptAValidRecording() {
         assertEquals(List.of(), check(faultless));
         List<WatchResponse> fragments = new ArrayList<>(faultless);
         WatchResponse whole = fragments.remove(1);
@@ -105,7 +105,7 @@ class WatchCheckerTest {
     }
 
     @Test
-    void shouldFindWhatIsMissing() {
+    void shouldFindMissingEvents() {
         assertFound("reliable", responses -> {
             responses.remove(1);
             return responses;
@@ -119,7 +119,7 @@ class WatchCheckerTest {
     }
 
     @Test
-    void shouldFindWhatCameTwiceOrTooLate() {
+    void shouldFindDuplicateAndReorderedEvents() {
         assertFound("unique", responses -> {
             responses.add(2, responses.get(1));
             return responses;
@@ -137,7 +137,7 @@ class WatchCheckerTest {
     }
 
     @Test
-    void shouldFindARevisionInPieces() {
+    void shouldFindASplitRevision() {
         assertFound("atomic", replace(1, r -> r.removeEvents(1)));
         assertFound("unique", responses -> {
             WatchResponse whole = responses.remove(1);
@@ -149,7 +149,7 @@ class WatchCheckerTest {
     }
 
     @Test
-    void shouldFindWhatNobodyAskedFor() {
+    void shouldFindUnrequestedEvents() {
         assertFound("atomic", replace(2, r -> r.setHeader(r.getHeader()).addAllEvents(truth.at(8))));
         assertFound(
                 "content",
@@ -196,7 +196,7 @@ class WatchCheckerTest {
     }
 
     @Test
-    void shouldFindLifeAfterTheEnd() {
+    void shouldFindResponsesAfterCancellation() {
         assertFound("canceled", replace(3, r -> r.setCanceled(true)));
         assertFound("compacted", replace(3, r -> r.setCanceled(true).setCompactRevision(5)));
     }

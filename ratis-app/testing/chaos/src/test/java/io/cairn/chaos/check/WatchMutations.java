@@ -4,9 +4,9 @@ import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.Event;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.chaos.history.Fact;
-import io.cairn.chaos.history.Fact.WatchTold;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,9 +21,9 @@ final class WatchMutations {
 
     static Map<String, MutatedHistory.Mutation> all() {
         Map<String, MutatedHistory.Mutation> all = new LinkedHashMap<>();
-        all.put("dropped watch response", m -> followed(m).map(told -> m.with(told)));
+        all.put("dropped watch response", m -> followed(m).map(received -> m.with(received)));
         all.put("dropped watch event", WatchMutations::droppedEvent);
-        all.put("duplicated watch response", m -> followed(m).map(told -> m.with(told, told, told)));
+        all.put("duplicated watch response", m -> followed(m).map(received -> m.with(received, received, received)));
         all.put("reordered watch responses", WatchMutations::reordered);
         all.put("late watch event", WatchMutations::late);
         all.put("split atomic group", WatchMutations::split);
@@ -31,36 +31,36 @@ final class WatchMutations {
         all.put("progress at no revision", WatchMutations::progressAtNone);
         all.put("wrong previous value in an event", WatchMutations::wrongPrevious);
         all.put("missing previous value in an event", WatchMutations::missingPrevious);
-        all.put("creation told as a change", WatchMutations::notCreated);
+        all.put("creation reported as a change", WatchMutations::notCreated);
         all.put("event of another value", WatchMutations::otherValue);
         all.put("header behind its events", WatchMutations::headerBehind);
         all.put("events after the end", WatchMutations::afterEnd);
         all.put("ended as compacted too early", WatchMutations::endedEarly);
-        all.put("revision that no watch was told of", WatchMutations::hole);
-        all.put("revision that nobody wrote", WatchMutations::invented);
+        all.put("revision that no watch received", WatchMutations::hole);
+        all.put("revision without a writer", WatchMutations::invented);
         return all;
     }
 
     /** An unfragmented response with events that is not its stream's last: the client noticed nothing at the time. */
-    private static Optional<WatchTold> followed(MutatedHistory mutant) {
+    private static Optional<WatchReceived> followed(MutatedHistory mutant) {
         return mutant.any(
-                WatchTold.class,
-                told -> isWhole(mutant, told)
-                        && mutant.after(told)
+                WatchReceived.class,
+                received -> isWhole(mutant, received)
+                        && mutant.after(received)
                                 .filter(next -> isWhole(mutant, next))
                                 .isPresent());
     }
 
     /** Whether the response has events and is not part of a fragmented response. */
-    private static boolean isWhole(MutatedHistory mutant, WatchTold told) {
-        if (told.response().getEventsCount() == 0 || told.response().getFragment()) {
+    private static boolean isWhole(MutatedHistory mutant, WatchReceived received) {
+        if (received.response().getEventsCount() == 0 || received.response().getFragment()) {
             return false;
         }
-        WatchTold before = null;
-        for (WatchTold other : mutant.history().all(WatchTold.class)) {
-            if (other == told) {
+        WatchReceived before = null;
+        for (WatchReceived other : mutant.history().all(WatchReceived.class)) {
+            if (other == received) {
                 return before == null || !before.response().getFragment();
-            } else if (other.stream() == told.stream()) {
+            } else if (other.stream() == received.stream()) {
                 before = other;
             }
         }
@@ -69,51 +69,53 @@ final class WatchMutations {
 
     private static Optional<History> droppedEvent(MutatedHistory mutant) {
         return followed(mutant)
-                .map(told -> mutant.with(
-                        told,
-                        MutatedHistory.told(
-                                told,
-                                told.response().toBuilder()
+                .map(received -> mutant.with(
+                        received,
+                        MutatedHistory.received(
+                                received,
+                                received.response().toBuilder()
                                         .removeEvents(mutant.random.nextInt(
-                                                told.response().getEventsCount())))));
+                                                received.response().getEventsCount())))));
     }
 
     private static Optional<History> reordered(MutatedHistory mutant) {
-        return followed(mutant).map(told -> {
-            WatchTold next = mutant.after(told).orElseThrow();
-            return mutant.map(f -> f == told ? next : f == next ? told : f);
+        return followed(mutant).map(received -> {
+            WatchReceived next = mutant.after(received).orElseThrow();
+            return mutant.map(f -> f == received ? next : f == next ? received : f);
         });
     }
 
     /** Delivers an event after a progress response that covers it. */
     private static Optional<History> late(MutatedHistory mutant) {
-        return followed(mutant).map(told -> {
-            long covered = told.response().getEvents(0).getKv().getModRevision();
-            return mutant.with(told, progress(told, covered), told);
+        return followed(mutant).map(received -> {
+            long covered = received.response().getEvents(0).getKv().getModRevision();
+            return mutant.with(received, progress(received, covered), received);
         });
     }
 
-    private static WatchTold progress(WatchTold told, long revision) {
-        return MutatedHistory.told(
-                told,
+    private static WatchReceived progress(WatchReceived received, long revision) {
+        return MutatedHistory.received(
+                received,
                 WatchResponse.newBuilder()
-                        .setWatchId(told.response().getWatchId())
+                        .setWatchId(received.response().getWatchId())
                         .setHeader(ResponseHeader.newBuilder().setRevision(revision)));
     }
 
     private static Optional<History> split(MutatedHistory mutant) {
-        return mutant.any(WatchTold.class, told -> isWhole(mutant, told) && cut(told.response()) > 0)
-                .map(told -> {
-                    List<Event> events = told.response().getEventsList();
-                    int cut = cut(told.response());
+        return mutant.any(WatchReceived.class, received -> isWhole(mutant, received) && cut(received.response()) > 0)
+                .map(received -> {
+                    List<Event> events = received.response().getEventsList();
+                    int cut = cut(received.response());
                     return mutant.with(
-                            told,
-                            MutatedHistory.told(
-                                    told,
-                                    told.response().toBuilder().clearEvents().addAllEvents(events.subList(0, cut))),
-                            MutatedHistory.told(
-                                    told,
-                                    told.response().toBuilder()
+                            received,
+                            MutatedHistory.received(
+                                    received,
+                                    received.response().toBuilder()
+                                            .clearEvents()
+                                            .addAllEvents(events.subList(0, cut))),
+                            MutatedHistory.received(
+                                    received,
+                                    received.response().toBuilder()
                                             .clearEvents()
                                             .addAllEvents(events.subList(cut, events.size()))));
                 });
@@ -131,15 +133,15 @@ final class WatchMutations {
     }
 
     private static Optional<History> earlyProgress(MutatedHistory mutant) {
-        return followed(mutant).map(told -> {
-            List<Event> next = mutant.after(told).orElseThrow().response().getEventsList();
+        return followed(mutant).map(received -> {
+            List<Event> next = mutant.after(received).orElseThrow().response().getEventsList();
             long ahead = next.get(next.size() - 1).getKv().getModRevision();
-            return mutant.with(told, told, progress(told, ahead));
+            return mutant.with(received, received, progress(received, ahead));
         });
     }
 
     private static Optional<History> progressAtNone(MutatedHistory mutant) {
-        return followed(mutant).map(told -> mutant.with(told, told, progress(told, 0)));
+        return followed(mutant).map(received -> mutant.with(received, received, progress(received, 0)));
     }
 
     private interface Change {
@@ -148,17 +150,18 @@ final class WatchMutations {
 
     /** Changes one event that matches the predicate. */
     private static Optional<History> event(MutatedHistory mutant, Predicate<Event> fits, Change change) {
-        return mutant.anyTold(r -> r.getEventsList().stream().anyMatch(fits)).map(told -> {
-            List<Event> events = new ArrayList<>(told.response().getEventsList());
+        return mutant.anyTold(r -> r.getEventsList().stream().anyMatch(fits)).map(received -> {
+            List<Event> events = new ArrayList<>(received.response().getEventsList());
             int at = 0;
             while (!fits.test(events.get(at))) {
                 at++;
             }
             events.set(at, change.on(events.get(at).toBuilder()).build());
             return mutant.with(
-                    told,
-                    MutatedHistory.told(
-                            told, told.response().toBuilder().clearEvents().addAllEvents(events)));
+                    received,
+                    MutatedHistory.received(
+                            received,
+                            received.response().toBuilder().clearEvents().addAllEvents(events)));
         });
     }
 
@@ -171,25 +174,25 @@ final class WatchMutations {
 
     private static Optional<History> missingPrevious(MutatedHistory mutant) {
         return mutant.any(
-                        WatchTold.class,
-                        told -> told.response().getEventsList().stream()
-                                .anyMatch(e -> hasPreviousForSure(mutant, told, e)))
-                .map(told -> {
-                    WatchResponse.Builder response = told.response().toBuilder();
+                        WatchReceived.class,
+                        received -> received.response().getEventsList().stream()
+                                .anyMatch(e -> hasPreviousForSure(mutant, received, e)))
+                .map(received -> {
+                    WatchResponse.Builder response = received.response().toBuilder();
                     for (Event.Builder event : response.getEventsBuilderList()) {
-                        if (hasPreviousForSure(mutant, told, event.build())) {
+                        if (hasPreviousForSure(mutant, received, event.build())) {
                             event.clearPrevKv();
                         }
                     }
-                    return mutant.with(told, MutatedHistory.told(told, response));
+                    return mutant.with(received, MutatedHistory.received(received, response));
                 });
     }
 
     /** Whether the event has a previous value that cannot have been compacted before delivery. */
-    private static boolean hasPreviousForSure(MutatedHistory mutant, WatchTold told, Event event) {
+    private static boolean hasPreviousForSure(MutatedHistory mutant, WatchReceived received, Event event) {
         return event.hasPrevKv()
                 && mutant.history().operations().stream()
-                        .filter(op -> op.called() <= told.at())
+                        .filter(op -> op.called() <= received.at())
                         .noneMatch(op -> op.request() instanceof CompactionRequest compaction
                                 && compaction.getRevision() >= event.getKv().getModRevision());
     }
@@ -210,19 +213,23 @@ final class WatchMutations {
     }
 
     private static Optional<History> headerBehind(MutatedHistory mutant) {
-        return mutant.any(WatchTold.class, told -> isWhole(mutant, told)).map(told -> {
-            long first = told.response().getEvents(0).getKv().getModRevision();
-            ResponseHeader behind =
-                    ResponseHeader.newBuilder().setRevision(first - 1).build();
-            return mutant.with(
-                    told, MutatedHistory.told(told, told.response().toBuilder().setHeader(behind)));
-        });
+        return mutant.any(WatchReceived.class, received -> isWhole(mutant, received))
+                .map(received -> {
+                    long first = received.response().getEvents(0).getKv().getModRevision();
+                    ResponseHeader behind =
+                            ResponseHeader.newBuilder().setRevision(first - 1).build();
+                    return mutant.with(
+                            received,
+                            MutatedHistory.received(
+                                    received, received.response().toBuilder().setHeader(behind)));
+                });
     }
 
     private static Optional<History> afterEnd(MutatedHistory mutant) {
-        return followed(mutant).map(told -> {
-            WatchResponse.Builder end = progress(told, 0).response().toBuilder().setCanceled(true);
-            return mutant.with(told, MutatedHistory.told(told, end), told);
+        return followed(mutant).map(received -> {
+            WatchResponse.Builder end =
+                    progress(received, 0).response().toBuilder().setCanceled(true);
+            return mutant.with(received, MutatedHistory.received(received, end), received);
         });
     }
 
@@ -235,22 +242,24 @@ final class WatchMutations {
                 .min()
                 .orElse(Long.MIN_VALUE);
         return mutant.any(
-                        WatchTold.class,
-                        told -> told.at() < first
-                                && isWhole(mutant, told)
-                                && told.response().getEvents(0).getKv().getModRevision() < compacted)
-                .map(told -> {
-                    WatchResponse.Builder end = progress(told, 0).response().toBuilder()
+                        WatchReceived.class,
+                        received -> received.at() < first
+                                && isWhole(mutant, received)
+                                && received.response().getEvents(0).getKv().getModRevision() < compacted)
+                .map(received -> {
+                    WatchResponse.Builder end = progress(received, 0).response().toBuilder()
                             .setCanceled(true)
                             .setCompactRevision(compacted);
-                    return without(mutant.with(told, MutatedHistory.told(told, end)), told);
+                    return without(mutant.with(received, MutatedHistory.received(received, end)), received);
                 });
     }
 
     /** Removes the responses that follow {@code last} on its stream. */
-    private static History without(History history, WatchTold last) {
-        return History.of(history.facts().stream()
-                .filter(f -> !(f instanceof WatchTold told && told.stream() == last.stream() && told.at() > last.at()))
+    private static History without(History history, WatchReceived last) {
+        return History.of(history.entries().stream()
+                .filter(f -> !(f instanceof WatchReceived received
+                        && received.stream() == last.stream()
+                        && received.at() > last.at()))
                 .toList());
     }
 
@@ -258,15 +267,15 @@ final class WatchMutations {
         long began = mutant.evidence.began();
         long hole =
                 began + 1 + mutant.random.nextInt((int) (mutant.evidence.log().last() - began));
-        return Optional.of(mutant.map(fact -> {
-            if (!(fact instanceof WatchTold told)) {
-                return fact;
+        return Optional.of(mutant.map(entry -> {
+            if (!(entry instanceof WatchReceived received)) {
+                return entry;
             }
-            List<Event> left = told.response().getEventsList().stream()
+            List<Event> left = received.response().getEventsList().stream()
                     .filter(e -> e.getKv().getModRevision() != hole)
                     .toList();
-            return MutatedHistory.told(
-                    told, told.response().toBuilder().clearEvents().addAllEvents(left));
+            return MutatedHistory.received(
+                    received, received.response().toBuilder().clearEvents().addAllEvents(left));
         }));
     }
 
@@ -277,17 +286,17 @@ final class WatchMutations {
         Event again = log.at(log.last()).get(0);
         Event.Builder event = again.toBuilder().setPrevKv(again.getKv());
         event.getKvBuilder().setModRevision(revision).setVersion(again.getKv().getVersion() + 1);
-        List<Fact> facts = new ArrayList<>(mutant.history().facts());
-        for (WatchStory story : mutant.evidence.watches()) {
-            if (!story.closed() && story.isOfEverything()) {
+        List<HistoryEntry> entries = new ArrayList<>(mutant.history().entries());
+        for (WatchHistory recorded : mutant.evidence.watches()) {
+            if (!recorded.closed() && recorded.coversAllKeys()) {
                 WatchResponse response = WatchResponse.newBuilder()
-                        .setWatchId(story.opened().watch())
+                        .setWatchId(recorded.opened().watch())
                         .setHeader(ResponseHeader.newBuilder().setRevision(revision))
                         .addEvents(event)
                         .build();
-                facts.add(new WatchTold(story.opened().stream(), response, Long.MAX_VALUE));
+                entries.add(new WatchReceived(recorded.opened().stream(), response, Long.MAX_VALUE));
             }
         }
-        return Optional.of(History.of(facts));
+        return Optional.of(History.of(entries));
     }
 }

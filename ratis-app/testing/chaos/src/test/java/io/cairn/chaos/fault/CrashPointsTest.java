@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 
 class CrashPointsTest {
     @Test
-    void shouldComeToEveryStepOfARunningCluster() {
+    void shouldDrawEveryCrashPointOfARunningCluster() {
         Set<CrashPoint> drawn = EnumSet.noneOf(CrashPoint.class);
         for (long seed = 0; seed < 500; seed++) {
-            add(drawn, CrashPoints.draw(new Random(seed), CrashWay.OF_A_RUNNING_CLUSTER, true));
+            add(drawn, CrashPoints.draw(new Random(seed), CrashTrigger.OF_A_RUNNING_CLUSTER, true));
         }
         assertEquals(EnumSet.range(CrashPoint.TERM_WRITTEN, CrashPoint.BACKUP_PART_SENT), without(drawn));
     }
@@ -29,9 +29,9 @@ class CrashPointsTest {
     }
 
     @Test
-    void shouldKeepToSnapshotsWhenAskedTo() {
+    void shouldDrawOnlySnapshotCrashPointsOnRequest() {
         for (long seed = 0; seed < 100; seed++) {
-            for (CrashPoints.Step step : CrashPoints.draw(new Random(seed), CrashWay.SNAPSHOTS, false)
+            for (CrashPoints.Step step : CrashPoints.draw(new Random(seed), CrashTrigger.SNAPSHOTS, false)
                     .steps()) {
                 assertTrue(
                         step.point().name().matches("(SNAPSHOT|RETIRE|PURGE|INSTALL).*"), "seed " + seed + ": " + step);
@@ -40,7 +40,7 @@ class CrashPointsTest {
     }
 
     @Test
-    void shouldSayTheStepAsThePropertyWantsIt() {
+    void shouldFormatAStepAsTheSystemPropertyExpects() {
         assertEquals("PURGED@1", new CrashPoints.Step(CrashPoint.PURGED, 1).toString());
     }
 }

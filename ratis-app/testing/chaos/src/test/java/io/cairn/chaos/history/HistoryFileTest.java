@@ -12,17 +12,17 @@ import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.chaos.history.Fact.Began;
-import io.cairn.chaos.history.Fact.FirstState;
-import io.cairn.chaos.history.Fact.Healed;
-import io.cairn.chaos.history.Fact.InjectedFault;
-import io.cairn.chaos.history.Fact.PeerHash;
-import io.cairn.chaos.history.Fact.PeerSample;
-import io.cairn.chaos.history.Fact.PeerStarted;
-import io.cairn.chaos.history.Fact.Restored;
-import io.cairn.chaos.history.Fact.WatchClosed;
-import io.cairn.chaos.history.Fact.WatchOpened;
-import io.cairn.chaos.history.Fact.WatchTold;
+import io.cairn.chaos.history.HistoryEntry.Began;
+import io.cairn.chaos.history.HistoryEntry.FirstState;
+import io.cairn.chaos.history.HistoryEntry.Healed;
+import io.cairn.chaos.history.HistoryEntry.InjectedFault;
+import io.cairn.chaos.history.HistoryEntry.PeerHash;
+import io.cairn.chaos.history.HistoryEntry.PeerSample;
+import io.cairn.chaos.history.HistoryEntry.PeerStarted;
+import io.cairn.chaos.history.HistoryEntry.Restored;
+import io.cairn.chaos.history.HistoryEntry.WatchClosed;
+import io.cairn.chaos.history.HistoryEntry.WatchOpened;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class HistoryFileTest {
             .build();
 
     /** One of each kind. */
-    private static final List<Fact> FACTS = List.of(
+    private static final List<HistoryEntry> ENTRIES = List.of(
             new Invocation(1, 2, 3, "n1", PUT, -5, 9, new Completion.Acknowledged(DONE)),
             new Invocation(2, 2, 3, "n1", PUT, 1L << 62, Long.MAX_VALUE, new Completion.Unknown("UNAVAILABLE", "gone")),
             new Invocation(
@@ -65,7 +65,7 @@ class HistoryFileTest {
                     "n2",
                     WatchCreateRequest.newBuilder().setPrevKv(true).build(),
                     3),
-            new WatchTold(
+            new WatchReceived(
                     4, WatchResponse.newBuilder().setWatchId(1).setCreated(true).build(), 4),
             new WatchClosed(4, "UNAVAILABLE: bye", true, 5),
             new PeerHash("n3", 17, -1, 4235783168L, 6),
@@ -84,24 +84,24 @@ class HistoryFileTest {
     void shouldReadWhatItWrote() throws IOException {
         Path file = directory.resolve("history.jsonl");
         try (HistoryWriter writer = new HistoryWriter(file)) {
-            for (Fact fact : FACTS) {
-                writer.write(fact);
+            for (HistoryEntry entry : ENTRIES) {
+                writer.write(entry);
             }
         }
-        assertEquals(FACTS.size(), Files.readAllLines(file).size());
+        assertEquals(ENTRIES.size(), Files.readAllLines(file).size());
         History history = HistoryReader.read(file);
-        assertEquals(FACTS, history.facts());
-        assertEquals(FACTS.subList(0, 3), history.operations());
+        assertEquals(ENTRIES, history.entries());
+        assertEquals(ENTRIES.subList(0, 3), history.operations());
     }
 
     @Test
-    void shouldTryEveryKindOfFact() {
-        Set<Class<?>> tried = FACTS.stream().map(Object::getClass).collect(Collectors.toSet());
-        assertEquals(Set.copyOf(Arrays.asList(Fact.class.getPermittedSubclasses())), tried);
+    void shouldCoverEveryKindOfEntry() {
+        Set<Class<?>> tried = ENTRIES.stream().map(Object::getClass).collect(Collectors.toSet());
+        assertEquals(Set.copyOf(Arrays.asList(HistoryEntry.class.getPermittedSubclasses())), tried);
     }
 
     @Test
-    void shouldNameTheLineThatIsNoFact() throws IOException {
+    void shouldNameTheLineOfAnInvalidEntry() throws IOException {
         for (String broken : List.of(
                 "{\"fact\":\"Healed\"",
                 "{\"fact\":\"Healed\"}",
@@ -112,7 +112,7 @@ class HistoryFileTest {
                 "{\"fact\":\"WatchTold\",\"stream\":1,\"response\":{\"message\":\"PutRequest\",\"body\":{}},\"at\":1}",
                 "{\"fact\":\"Healed\",\"peers\":[],\"at\":\"soon\"}")) {
             Path file = directory.resolve("broken.jsonl");
-            Files.writeString(file, FactJson.line(new Healed(List.of(), 1)) + "\n" + broken + "\n");
+            Files.writeString(file, HistoryJson.line(new Healed(List.of(), 1)) + "\n" + broken + "\n");
             IOException refused = assertThrows(IOException.class, () -> HistoryReader.read(file), broken);
             assertTrue(refused.getMessage().contains("line 2"), refused::getMessage);
         }

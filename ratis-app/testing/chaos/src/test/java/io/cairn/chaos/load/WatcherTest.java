@@ -8,8 +8,8 @@ import io.cairn.api.etcd.WatchRequest;
 import io.cairn.api.etcd.WatchResponse;
 import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.PeerUnderTest;
-import io.cairn.chaos.history.Fact.WatchOpened;
-import io.cairn.chaos.history.Fact.WatchTold;
+import io.cairn.chaos.history.HistoryEntry.WatchOpened;
+import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Loopback;
 import io.cairn.testkit.Network;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests watchers against a peer that creates each watch and immediately drops it, but keeps connections open. */
 class WatcherTest {
-    private static final Duration WITHIN = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final long HAPPENED = 7;
     private static final int STAYING = 1;
     private static final int MOVING = 2;
@@ -46,12 +46,12 @@ class WatcherTest {
 
     private static final class Forgetful extends WatchGrpc.WatchImplBase {
         @Override
-        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
+        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(WatchRequest request) {
                     if (request.hasCreateRequest()) {
-                        answers.onNext(WatchResponse.newBuilder()
+                        responses.onNext(WatchResponse.newBuilder()
                                 .setWatchId(request.getCreateRequest().getWatchId())
                                 .setCreated(true)
                                 .build());
@@ -63,7 +63,7 @@ class WatcherTest {
 
                 @Override
                 public void onCompleted() {
-                    answers.onCompleted();
+                    responses.onCompleted();
                 }
             };
         }
@@ -99,21 +99,22 @@ class WatcherTest {
 
     private boolean isOpen(int watcher) {
         Set<Long> own = streams(watcher);
-        return recorder.history().all(WatchTold.class).stream().anyMatch(told -> own.contains(told.stream()));
+        return recorder.history().all(WatchReceived.class).stream()
+                .anyMatch(received -> own.contains(received.stream()));
     }
 
     @Test
-    void shouldNotHideThatItsPeerHasForgottenIt() {
+    void shouldNotHideThatItsPeerDroppedTheWatch() {
         recorder.saw(HAPPENED);
         try (Watcher staying = watcher(STAYING, 0);
                 Watcher moving = watcher(MOVING, -1)) {
-            Await.until("it watches", WITHIN, () -> {
+            Await.until("it watches", TIMEOUT, () -> {
                 staying.act();
                 return isOpen(STAYING);
             });
             int opened = streams(STAYING).size();
             // By then the pinned watcher, which started earlier, has been idle for even longer.
-            Await.until("the other has left a stream that was made", WITHIN, () -> {
+            Await.until("the other has left a stream that was made", TIMEOUT, () -> {
                 boolean before = isOpen(MOVING);
                 int streams = streams(MOVING).size();
                 moving.act();
@@ -122,7 +123,7 @@ class WatcherTest {
             staying.act();
             staying.act();
             assertEquals(opened, streams(STAYING).size(), "left a stream, and went on where no one looks");
-            assertFalse(staying.next() > HAPPENED, "knows what nobody told it");
+            assertFalse(staying.next() > HAPPENED, "advanced past events that it never received");
         }
     }
 }

@@ -79,7 +79,7 @@ class RewritingTest {
     }
 
     @Test
-    void shouldRefuseWhatIsGoneOrNotTheOnlyOne() {
+    void shouldRejectAMissingOrOverloadedTarget() {
         assertTrue(wrong(Victim.class.getName(), "question").contains("has 0 methods question"));
         assertTrue(wrong(Victim.class.getName(), "twice").contains("has 2 methods twice"));
         assertTrue(wrong("io.cairn.Nowhere", "answer").contains("no class io.cairn.Nowhere"));
@@ -93,7 +93,7 @@ class RewritingTest {
     }
 
     @Test
-    void shouldNotStartAPeerWithAMutantThatThereIsNot() {
+    void shouldNotStartAPeerWithAnUnknownMutant() {
         assertThrows(IllegalArgumentException.class, () -> Mutants.named("godzilla"));
         assertEquals("reply-before-commit", Mutants.named("reply-before-commit").name());
     }

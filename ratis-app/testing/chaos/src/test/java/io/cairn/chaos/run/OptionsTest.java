@@ -32,32 +32,32 @@ class OptionsTest {
                         50,
                         5,
                         true,
-                        Subject.CAIRN,
+                        SystemUnderTest.CAIRN,
                         2,
                         "reply-before-commit"),
                 options);
     }
 
     @Test
-    void shouldGoOnAsLongAsTheMinutesLastWhenNoNumberOfRunsIsGiven() {
+    void shouldNotLimitTheRunsWhenOnlyMinutesAreGiven() {
         assertEquals(
                 Integer.MAX_VALUE, Options.of(HOME, DIRECTORY, "--minutes", "1").runs());
         assertEquals(10, Options.of(HOME, DIRECTORY).runs());
     }
 
     @Test
-    void shouldBreakEtcdOnlyInWaysThatItHas() {
+    void shouldUseOnlyFaultsThatEtcdSupports() {
         Options options = Options.of(HOME, DIRECTORY, "--system", "etcd", "--seed", "1");
-        assertEquals(Subject.ETCD, options.system());
+        assertEquals(SystemUnderTest.ETCD, options.system());
         options.faults().forEach(name -> Faults.make(name, new Random(0)));
         assertFalse(options.faults().contains("wipe"));
-        assertEquals("scripts/dev/chaos.sh --runs 1 --seed 1 --system etcd", options.again(1, 1));
+        assertEquals("scripts/dev/chaos.sh --runs 1 --seed 1 --system etcd", options.commandToRepeat(1, 1));
         assertTrue(wrong("--system", "etcd", "--faults", "wipe").contains("pause-leader"));
-        assertEquals("no system redis; there are cairn, etcd", wrong("--system", "redis"));
+        assertEquals("unknown system redis; expected one of: cairn, etcd", wrong("--system", "redis"));
     }
 
     @Test
-    void shouldSayWhatIsWrong() {
+    void shouldExplainInvalidFlags() {
         assertTrue(wrong("--faults", "earthquake").contains("kill-leader"), "lists what there is");
         assertTrue(wrong("--mutant", "godzilla").contains("read-without-barrier"), "lists what there is");
         assertEquals("--runs needs a number, not many", wrong("--runs", "many"));
@@ -75,25 +75,25 @@ class OptionsTest {
     void shouldPrintTheLineThatRepeatsARun() {
         assertEquals(
                 "scripts/dev/chaos.sh --runs 1 --seed 44",
-                Options.of(HOME, DIRECTORY, "--seed", "42").again(44, 44));
+                Options.of(HOME, DIRECTORY, "--seed", "42").commandToRepeat(44, 44));
         assertEquals(
                 "scripts/dev/chaos.sh --runs 1 --seed 42 --secure",
-                Options.of(HOME, DIRECTORY, "--secure").again(42, 42));
+                Options.of(HOME, DIRECTORY, "--secure").commandToRepeat(42, 42));
         assertEquals(
                 "scripts/dev/chaos.sh --runs 1 --seed 42 --peers 3",
-                Options.of(HOME, DIRECTORY, "--peers", "3").again(42, 42));
+                Options.of(HOME, DIRECTORY, "--peers", "3").commandToRepeat(42, 42));
         assertEquals(
                 "scripts/dev/chaos.sh --runs 1 --seed 42 --rate 30",
-                Options.of(HOME, DIRECTORY, "--rate", "30").again(42, 42));
+                Options.of(HOME, DIRECTORY, "--rate", "30").commandToRepeat(42, 42));
         assertEquals(
                 "scripts/dev/chaos.sh --runs 1 --seed 42 --faults wipe,loss",
-                Options.of(HOME, DIRECTORY, "--faults", "wipe,loss").again(42, 42));
+                Options.of(HOME, DIRECTORY, "--faults", "wipe,loss").commandToRepeat(42, 42));
     }
 
     @Test
-    void shouldRepeatWithARunThoseThatItsPeersHadBeenThrough() {
+    void shouldRepeatEarlierRunsOnTheSameCluster() {
         assertEquals(
                 "scripts/dev/chaos.sh --runs 4 --seed 41",
-                Options.of(HOME, DIRECTORY, "--seed", "40").again(41, 44));
+                Options.of(HOME, DIRECTORY, "--seed", "40").commandToRepeat(41, 44));
     }
 }

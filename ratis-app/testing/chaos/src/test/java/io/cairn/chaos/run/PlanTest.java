@@ -20,8 +20,8 @@ class PlanTest {
     private static final Set<Network.Capability> ALL = EnumSet.allOf(Network.Capability.class);
 
     @Test
-    void shouldLookAtTheEndsOfLeasesBesideEveryFault() {
-        assertNotEquals(0, Faults.names().size() % LeaseEndCheck.ONE_RUN_IN);
+    void shouldCheckLeaseExpiryWithEveryFault() {
+        assertNotEquals(0, Faults.names().size() % LeaseExpiryCheck.ONE_RUN_IN);
     }
 
     @Test
@@ -54,7 +54,7 @@ class PlanTest {
     }
 
     @Test
-    void shouldTakeTheNextKindInsteadOfOneThatTheNetworkCannotDo() {
+    void shouldReplaceAnUnsupportedFaultWithTheNextOne() {
         List<String> names = List.of("wipe", "loss", "kill-all");
         for (long seed = 0; seed < 100; seed++) {
             Plan here = Plan.of(seed, names, Set.of(), ANY_SIZE, false);
@@ -87,14 +87,14 @@ class PlanTest {
     }
 
     @Test
-    void shouldNameWhatIsNotPossible() {
+    void shouldListUnsupportedFaults() {
         List<String> names = List.of("wipe", "loss", "kill-all");
-        assertEquals(List.of("loss"), Plan.leftOut(names, Set.of()));
-        assertEquals(List.of(), Plan.leftOut(names, ALL));
+        assertEquals(List.of("loss"), Plan.unsupported(names, Set.of()));
+        assertEquals(List.of(), Plan.unsupported(names, ALL));
     }
 
     @Test
-    void shouldSayWhenNothingIsPossible() {
+    void shouldFailWhenNoFaultIsSupported() {
         assertThrows(IllegalArgumentException.class, () -> Plan.of(1, List.of("loss"), Set.of(), ANY_SIZE, false));
     }
 

@@ -26,7 +26,7 @@ class RunDirectoryTest {
     }
 
     @Test
-    void shouldKeepWhatAFailedRunLeftWhenItIsPlayedAgain() throws IOException {
+    void shouldKeepAFailedRunsFilesWhenItIsRepeated() throws IOException {
         Path run = directory.resolve("run-7");
         Verdict failed = new Verdict(
                 Plan.of(7, List.of("kill-all"), Set.of(), 3, false),

@@ -26,16 +26,16 @@ class TestbedTest {
     }
 
     @Test
-    void shouldTakeOnlyRunsThatItsPeersAreMadeFor() throws IOException {
+    void shouldAcceptOnlyPlansThatItsClusterSupports() throws IOException {
         Path directory = home.resolve("run-7");
         RunDirectory files = RunDirectory.make(directory);
         ClusterUnderTest cluster =
                 new ClusterUnderTest(directory, home, new Loopback(Fault.PEERS), List.of(), List.of(), null);
         try (Testbed testbed = new Testbed(plan("kill-all", Fault.PEERS), RATE, cluster, directory, files)) {
-            assertTrue(testbed.suits(plan("kill-all", Fault.PEERS)));
-            assertFalse(testbed.suits(plan("kill-all", Plan.PEERS_MAX)));
-            assertFalse(testbed.suits(plan("power-loss-all", Fault.PEERS)), "they have no disks of their own");
-            assertFalse(testbed.suits(plan("clock", Fault.PEERS)), "they have no clocks of their own");
+            assertTrue(testbed.canRun(plan("kill-all", Fault.PEERS)));
+            assertFalse(testbed.canRun(plan("kill-all", Plan.PEERS_MAX)));
+            assertFalse(testbed.canRun(plan("power-loss-all", Fault.PEERS)), "they have no disks of their own");
+            assertFalse(testbed.canRun(plan("clock", Fault.PEERS)), "they have no clocks of their own");
         }
         assertFalse(Files.exists(directory), "nothing is left of what went well");
     }

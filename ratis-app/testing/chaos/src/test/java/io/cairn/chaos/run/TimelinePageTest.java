@@ -3,8 +3,8 @@ package io.cairn.chaos.run;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.etcd.RangeRequest;
-import io.cairn.chaos.history.Fact.InjectedFault;
 import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry.InjectedFault;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.time.Duration;
@@ -16,7 +16,7 @@ class TimelinePageTest {
     private static final long MILLISECOND = 1_000_000;
 
     @Test
-    void shouldShowFaultsOperationsAndWhatIsWrong() {
+    void shouldShowFaultsOperationsAndViolations() {
         Invocation operation = new Invocation(
                 1,
                 7,

@@ -1,0 +1,88 @@
+package io.cairn.chaos.check;
+
+import io.cairn.api.etcd.CompactionRequest;
+import io.cairn.chaos.history.HistoryEntry.PeerStarted;
+import io.cairn.chaos.history.Invocation;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/** What each process must have caught up with before serving clients. */
+final class StartRequirements {
+    /** A process tries to reach a majority for at least this long before serving without one. */
+    private static final Duration POLLS_FOR = Duration.ofSeconds(5);
+
+    /** A majority that served for this much of that period counts as available, rather than still forming. */
+    private static final Duration SEEN_FOR = Duration.ofSeconds(2);
+
+    /**
+     * What one process must know at startup.
+     *
+     * @param revision the latest revision any client had seen
+     * @param compacted revisions below this are no longer readable
+     */
+    record Requirement(PeerStarted started, long revision, long compacted) {
+        /** Human-readable suffix for the description of a wrong response. */
+        String text() {
+            return ", but before this process was started clients had seen revision " + revision
+                    + (compacted > 0 ? " and a compaction at " + compacted : "");
+        }
+    }
+
+    private final Map<String, NavigableMap<Long, Requirement>> byTime = new HashMap<>();
+
+    StartRequirements(Evidence evidence) {
+        for (PeerStarted started : evidence.history().all(PeerStarted.class)) {
+            boolean mayExit = started.alone()
+                    && !couldFindMajority(started, evidence.history().operations());
+            long revision = Math.max(evidence.began(), evidence.observed().before(started.at()));
+            byTime.computeIfAbsent(started.peer(), peer -> new TreeMap<>())
+                    .put(
+                            started.at(),
+                            mayExit
+                                    ? new Requirement(started, 0, 0)
+                                    : new Requirement(started, revision, compacted(started, evidence)));
+        }
+    }
+
+    /**
+     * What the process running at the call time had to know. If a new process started just afterwards and handled the
+     * call, the result is too lenient for it.
+     */
+    Optional<Requirement> of(String peer, long called) {
+        return Optional.ofNullable(byTime.getOrDefault(peer, new TreeMap<>()).floorEntry(called))
+                .map(Map.Entry::getValue);
+    }
+
+    private static long compacted(PeerStarted started, Evidence evidence) {
+        return evidence.history().operations().stream()
+                .filter(op -> op.returned() < started.at() && Responses.of(op).isPresent())
+                .filter(op -> op.request() instanceof CompactionRequest)
+                .mapToLong(op -> ((CompactionRequest) op.request()).getRevision())
+                .max()
+                .orElse(0);
+    }
+
+    /** Whether a majority served other peers' clients while this process sought one, before its first response. */
+    private static boolean couldFindMajority(PeerStarted started, List<Invocation> operations) {
+        OptionalLong first = operations.stream()
+                .filter(op -> op.peer().equals(started.peer()) && op.called() > started.at())
+                .filter(op -> Responses.of(op).isPresent())
+                .mapToLong(Invocation::returned)
+                .min();
+        long served = first.orElse(started.at());
+        LongSummaryStatistics elsewhere = operations.stream()
+                .filter(op -> !op.peer().equals(started.peer()) && Responses.isLinearizable(op.request()))
+                .filter(op -> op.called() > served - POLLS_FOR.toNanos() && op.returned() < served)
+                .filter(op -> Responses.of(op).isPresent())
+                .mapToLong(Invocation::returned)
+                .summaryStatistics();
+        return elsewhere.getCount() > 1 && elsewhere.getMax() - elsewhere.getMin() >= SEEN_FOR.toNanos();
+    }
+}

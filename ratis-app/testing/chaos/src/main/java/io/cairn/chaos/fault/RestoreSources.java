@@ -1,0 +1,148 @@
+package io.cairn.chaos.fault;
+
+import com.google.gson.JsonObject;
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.etcd.SnapshotRequest;
+import io.cairn.api.etcd.SnapshotResponse;
+import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.cluster.CommandLine;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.fault.Fault.Target;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Shell;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** Takes the copies of a cluster's state that one disaster restores from, under load. Not thread-safe. */
+final class RestoreSources {
+    private static final Duration TIMEOUT = ClusterUnderTest.READY_TIMEOUT;
+
+    private final FaultContext context;
+    private final Path directory;
+    private final List<Copy> saved = new ArrayList<>();
+
+    /** A snapshot file does not name its cluster, so backups from before and after its restore look unrelated. */
+    private boolean lineageKnown = true;
+
+    /**
+     * A backup, a snapshot file or a surviving directory. It holds the state at one revision, which may be known only
+     * within bounds.
+     *
+     * @param command the words of the command that makes data directories from it
+     * @param taken a time at which the cluster that it is a copy of was running
+     */
+    record Copy(String command, Path path, long taken, long revisionMin, long revisionMax) {}
+
+    RestoreSources(FaultContext context) {
+        this.context = context;
+        try {
+            this.directory = Files.createTempDirectory(context.cluster().directory(), "disaster-");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Runs {@code cairn backup save} against any peer. All backups share one location. */
+    Copy save() {
+        Copy copy = take("a backup is saved", () -> {
+            try {
+                JsonObject output = context.cluster().cli().json(context.peer(Target.ANY), "backup save", location());
+                long revision = output.get("revision").getAsLong();
+                return Optional.of(backup(Path.of(output.get("path").getAsString()), revision, revision));
+            } catch (CommandLine.Failed e) {
+                // A peer declines if compactions keep overtaking its snapshots.
+                context.log("retrying: " + e.getMessage());
+                return Optional.empty();
+            }
+        });
+        saved.add(copy);
+        return copy;
+    }
+
+    private Path location() {
+        return directory.resolve("backups");
+    }
+
+    private static Copy backup(Path path, long revisionMin, long revisionMax) {
+        return new Copy("backup restore", path, System.nanoTime(), revisionMin, revisionMax);
+    }
+
+    Copy oldest() {
+        return saved.get(0);
+    }
+
+    /** Any saved backup but this one. */
+    Copy otherThan(Copy copy) {
+        List<Copy> others = saved.stream().filter(other -> !other.equals(copy)).toList();
+        return others.get(context.random().nextInt(others.size()));
+    }
+
+    /** What an operator gives the command: for the newest backup only the location, so that the command must find it. */
+    Path argument(Copy copy) {
+        boolean newest = !saved.isEmpty() && copy.equals(saved.get(saved.size() - 1));
+        return newest && lineageKnown ? location() : copy.path();
+    }
+
+    Copy snapshotFile() {
+        lineageKnown = false;
+        return take("a snapshot file is saved", () -> {
+            PeerUnderTest peer = context.peer(Target.ANY);
+            Path file = Files.createTempFile(directory, "snapshot-", ".db");
+            long before = peer.client().status().getRevision();
+            Iterator<SnapshotResponse> parts =
+                    peer.client().maintenance(TIMEOUT).snapshot(SnapshotRequest.getDefaultInstance());
+            try (OutputStream out = Files.newOutputStream(file)) {
+                while (parts.hasNext()) {
+                    parts.next().getBlob().writeTo(out);
+                }
+            }
+            return Optional.of(backup(file, before, peer.client().status().getRevision()));
+        });
+    }
+
+    /**
+     * Kills a follower and copies its directory. A recovery keeps entries that were never committed, and no client can
+     * tell what they should be; so this is repeated unless the leader goes on to commit all that the follower has.
+     */
+    Copy survivor() {
+        return take("a follower's directory survives", () -> {
+            context.cluster().peers().stream().filter(peer -> !peer.alive()).forEach(PeerUnderTest::start);
+            context.cluster().awaitFaultTolerant();
+            PeerUnderTest leader = context.cluster().awaitLeader();
+            PeerUnderTest follower = context.oneOf(context.cluster().others(leader));
+            PeerStatusResponse before = leader.client().status();
+            Await.until(follower.name() + " follows", TIMEOUT, () -> follower.hasApplied(before.getRevision() + 1));
+            follower.kill();
+            long last = leader.client().status().getIndex();
+            Await.until(
+                    "entry " + last + " is followed by another",
+                    TIMEOUT,
+                    () -> leader.client().status().getApplied() > last);
+            PeerStatusResponse after = leader.client().status();
+            if (after.getTerm() != before.getTerm() || before.getLeaderId() != before.getId()) {
+                return Optional.empty();
+            }
+            Path copy = Files.createTempDirectory(directory, follower.name() + "-");
+            Shell.run("cp -a '" + follower.data() + "/.' '" + copy + "'");
+            return Optional.of(
+                    new Copy("recover commit", copy, System.nanoTime(), before.getRevision() + 1, after.getRevision()));
+        });
+    }
+
+    /** Retries until there is a copy, then lets clients write more, so that the next copy differs and some is lost. */
+    private Copy take(String what, Callable<Optional<Copy>> attempt) {
+        Copy copy = Await.value(what, attempt, Optional::isPresent).orElseThrow();
+        context.log(what + ": " + copy);
+        context.clients().get().awaitWritesAfter(copy.revisionMax());
+        return copy;
+    }
+}

@@ -1,0 +1,40 @@
+package io.cairn.chaos.run;
+
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.load.FinalReads;
+import io.cairn.chaos.load.Recorder;
+import io.cairn.chaos.load.Workload;
+import io.cairn.testkit.Await;
+import java.time.Duration;
+import java.util.List;
+
+/** Checks that unrenewed leases expire. This takes a full TTL, so only some runs do it. */
+final class LeaseExpiryCheck {
+    /** Must not divide the number of faults, so that every fault gets its turn. */
+    static final int ONE_RUN_IN = 5;
+
+    /** A new leader resets every lease to its full TTL. */
+    private static final Duration TIMEOUT =
+            Workload.leaseTtlMax().multipliedBy(2).plus(Duration.ofSeconds(30));
+
+    private LeaseExpiryCheck() {}
+
+    static boolean isDue(long seed) {
+        return Math.floorMod(seed, ONE_RUN_IN) == 0;
+    }
+
+    /** Call after all faults are healed and clients have stopped granting and renewing leases. */
+    static List<String> violations(PeerUnderTest peer, Recorder recorder) {
+        FinalReads finalReads = new FinalReads(recorder);
+        try {
+            Await.until(
+                    "every lease has expired",
+                    TIMEOUT,
+                    () -> finalReads.leases(peer).filter(List::isEmpty).isPresent());
+            return List.of();
+        } catch (Await.Overdue e) {
+            return List.of("lease: " + e.getMessage() + "; left: "
+                    + finalReads.leases(peer).orElse(List.of()));
+        }
+    }
+}
