@@ -26,6 +26,7 @@ class ArchitectureTest {
     static void importClasses() {
         all = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("-tests.jar"))
                 .importPackages(
                         "io.cairn.common", "io.cairn.statemachine", "io.cairn.log", "io.cairn.etcd", "io.cairn.server");
     }
