@@ -128,6 +128,6 @@ class OverviewCollectorTest {
                 .build()
                 .toByteArray();
         PeerResponse answer = PeerResponse.parseFrom(service.handle(request).get(60, TimeUnit.SECONDS));
-        assertEquals(overview("n1"), answer.getOverview());
+        assertEquals(overview("n1"), PeerOverview.parseFrom(answer.getOverview()));
     }
 }
