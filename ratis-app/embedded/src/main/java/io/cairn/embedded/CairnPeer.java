@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,12 +47,14 @@ public final class CairnPeer implements AutoCloseable {
 
     private final PeerConfig config;
     private final Peer peer;
+    private final MirroredRegistry metrics;
     private final Stop stop;
     private boolean closed;
 
-    private CairnPeer(PeerConfig config, Peer peer, Stop stop) {
+    private CairnPeer(PeerConfig config, Peer peer, MirroredRegistry metrics, Stop stop) {
         this.config = config;
         this.peer = peer;
+        this.metrics = metrics;
         this.stop = stop;
         stop.done.thenRun(() -> DaemonThreads.start("halt", this::halt));
     }
@@ -98,6 +101,11 @@ public final class CairnPeer implements AutoCloseable {
     /** This peer's client endpoints, as {@code host:port}; never empty. */
     public List<String> endpoints() {
         return config.etcd().clients().listen().stream().map(HostPort::hostPort).toList();
+    }
+
+    /** The registry with this peer's metrics: the one passed to {@link Builder#metrics}, or else one of its own. */
+    public MetricRegistry metrics() {
+        return metrics.mirror();
     }
 
     /** Whether this peer has caught up and serves clients. */
@@ -163,7 +171,9 @@ public final class CairnPeer implements AutoCloseable {
     private synchronized void end(Runnable how) {
         if (!closed) {
             closed = true;
-            how.run();
+            try (metrics) {
+                how.run();
+            }
         }
     }
 
@@ -179,6 +189,7 @@ public final class CairnPeer implements AutoCloseable {
     public static final class Builder {
         private final Map<String, String> settings = new LinkedHashMap<>();
         private @Nullable StateMachine application;
+        private @Nullable MetricRegistry registry;
         private Consumer<String> onStop = why -> {};
 
         private Builder(String name, Path data) {
@@ -205,6 +216,15 @@ public final class CairnPeer implements AutoCloseable {
         }
 
         /**
+         * Sets the registry in which the peer's metrics appear, under {@code cairn.<name>}, until it is closed. Peers with
+         * different names can share one.
+         */
+        public Builder metrics(MetricRegistry registry) {
+            this.registry = registry;
+            return this;
+        }
+
+        /**
          * Sets a callback that receives the reason when the peer has to stop: a lost disk, corrupt files, removal from
          * the cluster, or a non-deterministic state machine. Runs on one of the peer's threads and must not block. The
          * peer closes itself afterwards.
@@ -226,13 +246,24 @@ public final class CairnPeer implements AutoCloseable {
                     .toArray(String[]::new);
             try {
                 PeerConfig config = PeerConfigReader.read(flags, Map.of(), LOG::warn, DataDirectory::earlierStart);
-                Stop stop = new Stop(onStop);
-                return new CairnPeer(
-                        config, Peer.start(config, application, new MetricRegistry(), stop::because), stop);
+                return start(config);
             } catch (ConfigException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             } catch (StartRefusedException e) {
                 throw new IllegalStateException(e.getMessage(), e);
+            }
+        }
+
+        private CairnPeer start(PeerConfig config) throws StartRefusedException {
+            var metrics = new MirroredRegistry(
+                    Objects.requireNonNullElseGet(registry, MetricRegistry::new),
+                    config.log().name());
+            Stop stop = new Stop(onStop);
+            try {
+                return new CairnPeer(config, Peer.start(config, application, metrics, stop::because), metrics, stop);
+            } catch (StartRefusedException | RuntimeException | Error e) {
+                metrics.close();
+                throw e;
             }
         }
     }

@@ -12,14 +12,12 @@ import io.cairn.etcd.http.HttpEndpoints;
 import io.cairn.etcd.http.HttpHandler;
 import io.cairn.etcd.http.HttpOptions;
 import io.cairn.etcd.metrics.BudgetGauges;
-import io.cairn.etcd.metrics.MetricsPage;
 import io.cairn.etcd.overview.OverviewCollector;
 import io.cairn.etcd.overview.OwnOverview;
 import io.cairn.etcd.port.ClientServer;
 import io.cairn.etcd.rpc.ClientAddresses;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.log.peer.PeerNetwork;
-import io.cairn.log.ratis.metrics.RatisRegistries;
 import io.cairn.tls.endpoint.LiveCredentials;
 import io.cairn.tls.endpoint.TlsEndpoint;
 import java.io.IOException;
@@ -27,7 +25,6 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +53,7 @@ final class ServerPorts {
                 metricsBudgets,
                 context.peer(),
                 context.reads(),
-                new MetricsPage(host.metrics(), List.of(RatisRegistries::open)),
+                host.metrics(),
                 new StatusPage(services.admin()),
                 overview);
         resources.push(() -> http.close(HTTP_GRACE_PERIOD));

@@ -1,11 +1,11 @@
 package io.cairn.etcd.http;
 
+import com.codahale.metrics.MetricRegistry;
 import com.google.gson.JsonObject;
 import io.cairn.api.admin.Role;
 import io.cairn.common.Version;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.etcd.budget.PortBudgets;
-import io.cairn.etcd.metrics.MetricsPage;
 import io.cairn.etcd.metrics.PrometheusText;
 import io.cairn.etcd.rpc.EtcdVersion;
 import io.cairn.etcd.rpc.PeerInfo;
@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -60,13 +61,16 @@ public final class HttpEndpoints {
             PortBudgets budgets,
             PeerInfo peer,
             Reads reads,
-            MetricsPage metrics,
+            MetricRegistry metrics,
             Supplier<String> status,
             Supplier<CompletableFuture<String>> cluster) {
         probes(peer, new Health(peer, reads)).forEach((path, source) -> pages.put(path, new Page(source)));
         pages.put("/version", new Page(request -> new Page.Answer(OK, Page.JSON, versions())));
         pages.put("/status", new Page(request -> new Page.Answer(OK, Page.JSON, status.get())));
-        pages.put("/metrics", new Page(request -> new Page.Answer(OK, PrometheusText.CONTENT_TYPE, metrics.text())));
+        pages.put(
+                "/metrics",
+                new Page(request ->
+                        new Page.Answer(OK, PrometheusText.CONTENT_TYPE, PrometheusText.of(List.of(metrics)))));
         prompt.put("/cluster", new SharedPage(cluster));
         server = new HttpServer(this::handle, budgets, 0);
     }

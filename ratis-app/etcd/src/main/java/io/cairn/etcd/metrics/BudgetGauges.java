@@ -1,10 +1,10 @@
 package io.cairn.etcd.metrics;
 
-import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.etcd.budget.Budget;
 import io.cairn.etcd.budget.PortBudgets;
+import io.cairn.log.metrics.ComputedCounter;
 import io.cairn.log.metrics.MetricName;
 
 /** How much of each budget the clients of a port hold. */
@@ -19,12 +19,8 @@ public final class BudgetGauges {
             Gauge<Long> limit = budget::limit;
             registry.register(MetricName.of("cairn_budget_used_bytes", labels), used);
             registry.register(MetricName.of("cairn_budget_limit_bytes", labels), limit);
-            registry.register(MetricName.of("cairn_budget_shortages_total", labels), new Counter() {
-                @Override
-                public long getCount() {
-                    return budget.shortages();
-                }
-            });
+            registry.register(
+                    MetricName.of("cairn_budget_shortages_total", labels), new ComputedCounter(budget::shortages));
         }
     }
 }

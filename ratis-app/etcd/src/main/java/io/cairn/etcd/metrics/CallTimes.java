@@ -2,7 +2,7 @@ package io.cairn.etcd.metrics;
 
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.log.metrics.Buckets;
+import io.cairn.log.metrics.BucketTimer;
 import io.cairn.log.metrics.MetricName;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +24,11 @@ public record CallTimes(List<Long> upToMicros, List<Long> counts, long totalMicr
 
     /** Reads {@code grpc_server_handling_seconds} for these unary methods. Thread-safe. */
     public static CallTimes of(MetricRegistry registry, String service, String... methods) {
-        List<Buckets> found = new ArrayList<>();
+        List<BucketTimer> found = new ArrayList<>();
         for (String method : methods) {
             Metric metric = registry.getMetrics().get(nameOf(service, method));
-            if (metric instanceof Buckets buckets) {
-                found.add(buckets);
+            if (metric instanceof BucketTimer timer) {
+                found.add(timer);
             }
         }
         return found.isEmpty() ? new CallTimes(List.of(), List.of(), 0) : sum(found);
@@ -41,21 +41,21 @@ public record CallTimes(List<Long> upToMicros, List<Long> counts, long totalMicr
     }
 
     /** All have the same bounds. */
-    private static CallTimes sum(List<Buckets> all) {
-        Buckets first = all.get(0);
+    private static CallTimes sum(List<BucketTimer> all) {
+        BucketTimer first = all.get(0);
         List<Long> bounds = new ArrayList<>();
         List<Long> counts = new ArrayList<>();
-        for (int i = 0; i <= first.size(); i++) {
+        for (int i = 0; i <= first.buckets(); i++) {
             int bucket = i;
             counts.add(all.stream().mapToLong(b -> b.countIn(bucket)).sum());
-            if (i < first.size()) {
+            if (i < first.buckets()) {
                 bounds.add(micros(first.boundSeconds(i)));
             }
         }
         return new CallTimes(
                 bounds,
                 counts,
-                micros(all.stream().mapToDouble(Buckets::sumSeconds).sum()));
+                micros(all.stream().mapToDouble(BucketTimer::sumSeconds).sum()));
     }
 
     private static long micros(double seconds) {

@@ -1,6 +1,5 @@
 package io.cairn.etcd.metrics;
 
-import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.PeerStatusResponse;
@@ -10,6 +9,7 @@ import io.cairn.etcd.space.StoreSize;
 import io.cairn.log.DiskSpace;
 import io.cairn.log.Reads;
 import io.cairn.log.UnavailableException;
+import io.cairn.log.metrics.ComputedCounter;
 import io.cairn.log.metrics.MetricName;
 import io.cairn.statemachine.store.View;
 import java.util.Locale;
@@ -106,12 +106,7 @@ public final class PeerGauges {
     }
 
     private void counter(String name, ToLongFunction<PeerStatusResponse> value) {
-        registry.register(name, new Counter() {
-            @Override
-            public long getCount() {
-                return value.applyAsLong(peer.status());
-            }
-        });
+        registry.register(name, new ComputedCounter(() -> value.applyAsLong(peer.status())));
     }
 
     /** Omitted while the peer has no readable state. */

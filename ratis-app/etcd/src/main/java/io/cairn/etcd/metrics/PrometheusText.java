@@ -8,7 +8,7 @@ import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
-import io.cairn.log.metrics.Buckets;
+import io.cairn.log.metrics.BucketTimer;
 import io.cairn.log.metrics.MetricName;
 import java.util.Collection;
 import java.util.Map;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * whichever registry, are grouped under one type, as the format demands.
  *
  * <p>A counter or gauge is a counter when its name ends in {@code _total}; others may go down. Meters become counters,
- * timers (in seconds) and histograms become summaries, {@link Buckets} become histograms. Gauges whose value is neither
+ * {@link BucketTimer}s histograms, and other timers (in seconds) and histograms summaries. Gauges whose value is neither
  * a number nor a boolean, or cannot be read, are left out.
  */
 public final class PrometheusText {
@@ -51,13 +51,13 @@ public final class PrometheusText {
         } else if (metric instanceof Meter meter) {
             String total = family.endsWith("_total") ? family : family + "_total";
             sample(family(total, "counter"), total, labels, meter.getCount());
+        } else if (metric instanceof BucketTimer timer) {
+            addHistogram(family, labels, timer);
         } else if (metric instanceof Timer timer) {
             String seconds = family.endsWith("_seconds") ? family : family + "_seconds";
             addSummary(seconds, labels, timer.getSnapshot(), timer.getCount(), NANOS_PER_SECOND);
         } else if (metric instanceof Histogram histogram) {
             addSummary(family, labels, histogram.getSnapshot(), histogram.getCount(), 1);
-        } else if (metric instanceof Buckets buckets) {
-            addHistogram(family, labels, buckets);
         }
     }
 
@@ -93,17 +93,17 @@ public final class PrometheusText {
         sample(out, family + "_count", labels, count);
     }
 
-    private void addHistogram(String family, String labels, Buckets buckets) {
+    private void addHistogram(String family, String labels, BucketTimer timer) {
         StringBuilder out = family(family, "histogram");
         long upTo = 0;
-        for (int i = 0; i < buckets.size(); i++) {
-            upTo += buckets.countIn(i);
-            String bound = number(buckets.boundSeconds(i));
+        for (int i = 0; i < timer.buckets(); i++) {
+            upTo += timer.countIn(i);
+            String bound = number(timer.boundSeconds(i));
             sample(out, family + "_bucket", joined(labels, "le=\"" + bound + "\""), upTo);
         }
-        upTo += buckets.countIn(buckets.size());
+        upTo += timer.countIn(timer.buckets());
         sample(out, family + "_bucket", joined(labels, "le=\"+Inf\""), upTo);
-        sample(out, family + "_sum", labels, buckets.sumSeconds());
+        sample(out, family + "_sum", labels, timer.sumSeconds());
         sample(out, family + "_count", labels, upTo);
     }
 
@@ -129,12 +129,12 @@ public final class PrometheusText {
         return labels.isEmpty() ? last : labels + "," + last;
     }
 
-    /** Whole numbers without exponent: people read this page too. */
+    /** Integers without exponent: people read this page too. */
     static String number(double value) {
         if (Double.isInfinite(value)) {
             return value > 0 ? "+Inf" : "-Inf";
         }
-        boolean whole = value == Math.rint(value) && Math.abs(value) < 1L << 53;
-        return whole ? Long.toString((long) value) : Double.toString(value);
+        boolean integer = value == Math.rint(value) && Math.abs(value) < 1L << 53;
+        return integer ? Long.toString((long) value) : Double.toString(value);
     }
 }

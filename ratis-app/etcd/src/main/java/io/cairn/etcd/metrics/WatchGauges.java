@@ -1,8 +1,8 @@
 package io.cairn.etcd.metrics;
 
-import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.log.metrics.ComputedCounter;
 import java.util.function.LongSupplier;
 
 /** Watch metrics, under etcd's names. */
@@ -22,11 +22,6 @@ public final class WatchGauges {
         registry.register("etcd_debugging_mvcc_watch_stream_total", streamsNow);
         registry.register("etcd_debugging_mvcc_watcher_total", watchesNow);
         registry.register("etcd_debugging_mvcc_slow_watcher_total", slowNow);
-        registry.register("etcd_debugging_mvcc_events_total", new Counter() {
-            @Override
-            public long getCount() {
-                return events.getAsLong();
-            }
-        });
+        registry.register("etcd_debugging_mvcc_events_total", new ComputedCounter(events));
     }
 }

@@ -3,7 +3,7 @@ package io.cairn.etcd.port;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.etcd.kv.SessionService;
-import io.cairn.log.metrics.Buckets;
+import io.cairn.log.metrics.BucketTimer;
 import io.cairn.log.metrics.MetricName;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
@@ -14,6 +14,7 @@ import io.grpc.Status;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Counts and times calls under etcd's gRPC metric names. A tracer, not an interceptor: it also sees calls that the
@@ -63,7 +64,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
             "grpc_method", full.substring(slash + 1)
         };
         Counter started = registry.counter(MetricName.of("grpc_server_started_total", labels));
-        Buckets handling = Buckets.forCalls();
+        BucketTimer handling = BucketTimer.forCalls();
         if (method.getMethodDescriptor().getType() == MethodType.UNARY) {
             registry.register(MetricName.of("grpc_server_handling_seconds", labels), handling);
         }
@@ -97,11 +98,11 @@ final class CallCounts extends ServerStreamTracer.Factory {
     private final class Method {
         private final Counter started;
         /** Exported for unary methods only: a stream's duration is up to its client. */
-        private final Buckets handling;
+        private final BucketTimer handling;
 
         private final Counter[] handled = new Counter[Status.Code.values().length];
 
-        private Method(String[] labels, Counter started, Buckets handling) {
+        private Method(String[] labels, Counter started, BucketTimer handling) {
             this.started = started;
             this.handling = handling;
             for (Status.Code code : Status.Code.values()) {
@@ -134,7 +135,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
 
         @Override
         public void streamClosed(Status status) {
-            method.handling.add(System.nanoTime() - since);
+            method.handling.update(System.nanoTime() - since, TimeUnit.NANOSECONDS);
             method.handled[status.getCode().value()].inc();
         }
     }

@@ -29,7 +29,6 @@ import io.cairn.etcd.budget.TestBudgets;
 import io.cairn.etcd.gateway.Gateway.OpenCalls;
 import io.cairn.etcd.http.ClientPort;
 import io.cairn.etcd.http.HttpEndpoints;
-import io.cairn.etcd.metrics.MetricsPage;
 import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.testkit.Await;
 import io.grpc.Context;
@@ -99,12 +98,7 @@ class GatewayTest {
                 InProcessChannelBuilder.forName(name).executor(callbacks).build());
         FakePeer peer = new FakePeer();
         endpoints = new HttpEndpoints(
-                TestBudgets.ample(),
-                peer,
-                peer,
-                new MetricsPage(new MetricRegistry(), List.of()),
-                () -> "{}",
-                CompletableFuture::new);
+                TestBudgets.ample(), peer, peer, new MetricRegistry(), () -> "{}", CompletableFuture::new);
         clientPort = new ClientPort(endpoints.forClientPort(gateway, ClientPort.guard("*"), 16 << 20));
     }
 

@@ -9,7 +9,6 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.Role;
 import io.cairn.common.Version;
 import io.cairn.etcd.budget.TestBudgets;
-import io.cairn.etcd.metrics.MetricsPage;
 import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Alarm;
@@ -47,7 +46,7 @@ class HttpEndpointsTest {
                 TestBudgets.ample(),
                 peer,
                 peer,
-                new MetricsPage(registry, List.of()),
+                registry,
                 () -> "{\"ready\": true}",
                 () -> CompletableFuture.completedFuture("{\"members\": []}"));
         endpoints.listen(address);

@@ -151,6 +151,6 @@ class PeerMetricsTest {
     }
 
     private String text() {
-        return new MetricsPage(registry, List.of()).text();
+        return PrometheusText.of(List.of(registry));
     }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.log.metrics.Buckets;
+import io.cairn.log.metrics.BucketTimer;
 import io.cairn.log.metrics.MetricName;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -72,12 +72,12 @@ class PrometheusTextTest {
 
     @Test
     void shouldWriteHistogramsWithCumulativeBuckets() {
-        Buckets buckets = Buckets.forDisk();
+        BucketTimer buckets = BucketTimer.forDisk();
         registry.register(MetricName.of("fsync_seconds", "disk", "log"), buckets);
-        buckets.add(TimeUnit.MICROSECONDS.toNanos(500));
-        buckets.add(TimeUnit.MILLISECONDS.toNanos(1));
-        buckets.add(TimeUnit.MILLISECONDS.toNanos(3));
-        buckets.add(TimeUnit.SECONDS.toNanos(10));
+        buckets.update(500, TimeUnit.MICROSECONDS);
+        buckets.update(1, TimeUnit.MILLISECONDS);
+        buckets.update(3, TimeUnit.MILLISECONDS);
+        buckets.update(10, TimeUnit.SECONDS);
         String text = text();
         assertTrue(text.startsWith("# TYPE fsync_seconds histogram\n"), text);
         assertTrue(text.contains("fsync_seconds_bucket{disk=\"log\",le=\"0.001\"} 2\n"), text);
@@ -87,7 +87,7 @@ class PrometheusTextTest {
         assertTrue(text.contains("fsync_seconds_bucket{disk=\"log\",le=\"+Inf\"} 4\n"), text);
         assertTrue(text.contains("fsync_seconds_sum{disk=\"log\"} 10.0045\n"), text);
         assertTrue(text.endsWith("fsync_seconds_count{disk=\"log\"} 4\n"), text);
-        assertEquals(4, buckets.count());
+        assertEquals(4, buckets.getCount());
     }
 
     @Test
@@ -109,7 +109,7 @@ class PrometheusTextTest {
     }
 
     @Test
-    void shouldLeaveOutWhatIsNoNumberOrCannotBeRead() {
+    void shouldLeaveOutGaugesThatAreNotNumericOrThrow() {
         gauge("text", "words");
         Gauge<Object> broken = () -> {
             throw new IllegalStateException("closing");
@@ -122,7 +122,7 @@ class PrometheusTextTest {
     }
 
     @Test
-    void shouldWriteValuesThatAreNoNumbersAsPrometheusDoes() {
+    void shouldWriteNonFiniteValuesAsPrometheusDoes() {
         assertEquals("+Inf", PrometheusText.number(Double.POSITIVE_INFINITY));
         assertEquals("-Inf", PrometheusText.number(Double.NEGATIVE_INFINITY));
         assertEquals("NaN", PrometheusText.number(Double.NaN));

@@ -15,7 +15,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.election.ElectionGrpc;
 import io.cairn.api.health.HealthGrpc;
-import io.cairn.etcd.metrics.MetricsPage;
+import io.cairn.etcd.metrics.PrometheusText;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.statemachine.FaultException;
@@ -114,7 +114,7 @@ class ClientServerTest {
                         .getCount());
         awaitCount("grpc_server_handled_total" + labels + ",grpc_code=\"OK\"}");
         awaitCount("grpc_server_handled_total" + labels + ",grpc_code=\"InvalidArgument\"}");
-        String page = new MetricsPage(server.registry, List.of()).text();
+        String page = PrometheusText.of(List.of(server.registry));
         assertTrue(page.contains("grpc_server_handling_seconds_count" + labels + "} 2\n"), page);
     }
 

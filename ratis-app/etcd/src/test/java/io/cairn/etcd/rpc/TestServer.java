@@ -30,7 +30,6 @@ import io.cairn.etcd.maintenance.ClusterService;
 import io.cairn.etcd.maintenance.HealthService;
 import io.cairn.etcd.maintenance.MaintenanceService;
 import io.cairn.etcd.metrics.KvCounts;
-import io.cairn.etcd.metrics.MetricsPage;
 import io.cairn.etcd.port.ClientServer;
 import io.cairn.etcd.port.GrpcServices;
 import io.cairn.etcd.traffic.TrafficMonitor;
@@ -143,7 +142,7 @@ public final class TestServer implements AutoCloseable {
                     PortBudgets.ofMetricsPort(TestBudgets.DISK),
                     peer,
                     peer,
-                    new MetricsPage(registry, List.of()),
+                    registry,
                     () -> "{}",
                     CompletableFuture::new);
             http.listen(anyPort);

@@ -11,18 +11,18 @@ public final class LogMetrics implements ApplyTimes {
 
     private final MetricRegistry registry;
     private final Counter leaderChanges;
-    private final Buckets storeCommits;
-    private final Buckets snapshotHoldUps;
-    private final Buckets gapsInSnapshots;
-    private final Buckets otherGaps;
+    private final BucketTimer storeCommits;
+    private final BucketTimer snapshotStalls;
+    private final BucketTimer gapsInSnapshots;
+    private final BucketTimer otherGaps;
 
     public LogMetrics(MetricRegistry registry) {
         this.registry = registry;
         leaderChanges = registry.counter("etcd_server_leader_changes_seen_total");
-        storeCommits = registry.register("etcd_disk_backend_commit_duration_seconds", Buckets.forDisk());
-        snapshotHoldUps = registry.register("cairn_snapshot_apply_held_up_seconds", Buckets.forGaps());
-        gapsInSnapshots = registry.register(MetricName.of(GAPS, "snapshot", "true"), Buckets.forGaps());
-        otherGaps = registry.register(MetricName.of(GAPS, "snapshot", "false"), Buckets.forGaps());
+        storeCommits = registry.register("etcd_disk_backend_commit_duration_seconds", BucketTimer.forDisk());
+        snapshotStalls = registry.register("cairn_snapshot_apply_held_up_seconds", BucketTimer.forGaps());
+        gapsInSnapshots = registry.register(MetricName.of(GAPS, "snapshot", "true"), BucketTimer.forGaps());
+        otherGaps = registry.register(MetricName.of(GAPS, "snapshot", "false"), BucketTimer.forGaps());
     }
 
     /** Records a leader change. */
@@ -32,17 +32,17 @@ public final class LogMetrics implements ApplyTimes {
 
     /** Records the longest gap between two applies while a snapshot was taken. */
     public void snapshotTaken(long heldUpMicros) {
-        snapshotHoldUps.add(TimeUnit.MICROSECONDS.toNanos(heldUpMicros));
+        snapshotStalls.update(heldUpMicros, TimeUnit.MICROSECONDS);
     }
 
     @Override
     public void applied(long nanos) {
-        storeCommits.add(nanos);
+        storeCommits.update(nanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public void gap(long nanos, boolean snapshot) {
-        (snapshot ? gapsInSnapshots : otherGaps).add(nanos);
+        (snapshot ? gapsInSnapshots : otherGaps).update(nanos, TimeUnit.NANOSECONDS);
     }
 
     public MetricRegistry registry() {

@@ -1,6 +1,5 @@
 package io.cairn.log.metrics;
 
-import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import java.util.function.LongSupplier;
 
@@ -16,17 +15,8 @@ public final class TransferGauges {
      * @param sent bytes sent to other peers
      */
     public static void register(MetricRegistry registry, LongSupplier fetched, LongSupplier reused, LongSupplier sent) {
-        counter(registry, "cairn_transfer_fetched_bytes_total", fetched);
-        counter(registry, "cairn_transfer_reused_bytes_total", reused);
-        counter(registry, "cairn_transfer_sent_bytes_total", sent);
-    }
-
-    private static void counter(MetricRegistry registry, String name, LongSupplier value) {
-        registry.register(name, new Counter() {
-            @Override
-            public long getCount() {
-                return value.getAsLong();
-            }
-        });
+        registry.register("cairn_transfer_fetched_bytes_total", new ComputedCounter(fetched));
+        registry.register("cairn_transfer_reused_bytes_total", new ComputedCounter(reused));
+        registry.register("cairn_transfer_sent_bytes_total", new ComputedCounter(sent));
     }
 }

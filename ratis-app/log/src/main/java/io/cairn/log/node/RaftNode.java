@@ -40,6 +40,7 @@ import io.cairn.log.propose.ProposeService;
 import io.cairn.log.propose.Proposer;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.ratis.RatisServer;
+import io.cairn.log.ratis.metrics.RatisRegistries;
 import io.cairn.log.read.LinearizableReads;
 import io.cairn.log.read.QuorumProbe;
 import io.cairn.log.read.ReadIndex;
@@ -124,6 +125,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         reads = resources.push(reads(slow));
 
         applier = applier();
+        resources.push(RatisRegistries.export(core.id(), host.metrics()));
         ratis = resources.push(ratis(host.tls()));
         // Ratis closing unannounced counts as a fault.
         resources.push(applier::stopping);

@@ -21,6 +21,11 @@ final class RatisMetricNames {
 
     private RatisMetricNames() {}
 
+    /** The id of the peer that a registry belongs to. */
+    static String peer(MetricRegistryInfo info) {
+        return info.getPrefix().replaceFirst("@.*", "");
+    }
+
     static String timer(MetricRegistryInfo info, String name) {
         return of(info, name, "_seconds");
     }
@@ -38,7 +43,7 @@ final class RatisMetricNames {
         List<String> labels = new ArrayList<>();
         int at = info.getPrefix().indexOf('@');
         labels.add("peer");
-        labels.add(at < 0 ? info.getPrefix() : info.getPrefix().substring(0, at));
+        labels.add(peer(info));
         if (at >= 0) {
             labels.add("group");
             labels.add(info.getPrefix().substring(at + 1));

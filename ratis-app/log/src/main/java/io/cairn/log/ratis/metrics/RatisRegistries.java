@@ -1,7 +1,7 @@
 package io.cairn.log.ratis.metrics;
 
 import com.codahale.metrics.MetricRegistry;
-import java.util.ArrayList;
+import io.cairn.log.ratis.convert.RaftIds;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -24,18 +24,28 @@ public final class RatisRegistries extends MetricRegistries {
     private record Counted(RatisRegistry registry, int references) {}
 
     private final Map<MetricRegistryInfo, Counted> registries = new ConcurrentHashMap<>();
+    private final Map<String, MetricRegistry> targets = new ConcurrentHashMap<>();
     private final List<Consumer<RatisMetricRegistry>> starters = new CopyOnWriteArrayList<>();
     private final List<Consumer<RatisMetricRegistry>> stoppers = new CopyOnWriteArrayList<>();
 
-    /** The registries that Ratis has open in this process; empty if it uses another implementation. */
-    public static Collection<MetricRegistry> open() {
-        List<MetricRegistry> open = new ArrayList<>();
-        if (MetricRegistries.global() instanceof RatisRegistries ours) {
+    /**
+     * Puts the metrics that Ratis creates for a peer into a registry, until the result is closed. Does nothing if the
+     * program has given Ratis another implementation.
+     */
+    public static AutoCloseable export(long peerId, MetricRegistry target) {
+        String peer = RaftIds.peerId(peerId).toString();
+        if (!(MetricRegistries.global() instanceof RatisRegistries ours)) {
+            return () -> {};
+        }
+        // Ratis does not release every registry, and would reuse those of the peer's previous start.
+        ours.registries.keySet().removeIf(info -> RatisMetricNames.peer(info).equals(peer));
+        ours.targets.put(peer, target);
+        return () -> {
+            ours.targets.remove(peer, target);
             ours.registries
                     .values()
-                    .forEach(counted -> open.add(counted.registry().metrics()));
-        }
-        return open;
+                    .removeIf(counted -> counted.registry().metrics().equals(target));
+        };
     }
 
     @Override
@@ -44,7 +54,8 @@ public final class RatisRegistries extends MetricRegistries {
             if (old != null) {
                 return new Counted(old.registry(), old.references() + 1);
             }
-            RatisRegistry registry = new RatisRegistry(info);
+            RatisRegistry registry =
+                    new RatisRegistry(info, targets.getOrDefault(RatisMetricNames.peer(info), new MetricRegistry()));
             starters.forEach(starter -> starter.accept(registry));
             return new Counted(registry, 1);
         });
@@ -58,6 +69,7 @@ public final class RatisRegistries extends MetricRegistries {
                 return new Counted(old.registry(), old.references() - 1);
             }
             stoppers.forEach(stopper -> stopper.accept(old.registry()));
+            old.registry().removeAll();
             return null;
         });
         return left == null;
@@ -98,7 +110,7 @@ public final class RatisRegistries extends MetricRegistries {
         stoppers.remove(stopper);
     }
 
-    /** Unsupported: Cairn exposes metrics only on its metrics page. */
+    /** Unsupported: reporters attach to the registry of a peer. */
     @Override
     public void enableJmxReporter() {
         throw new UnsupportedOperationException("Cairn's metrics are on /metrics, not in JMX");

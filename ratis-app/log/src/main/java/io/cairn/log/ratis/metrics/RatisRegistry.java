@@ -3,26 +3,32 @@ package io.cairn.log.ratis.metrics;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.log.metrics.Buckets;
+import com.codahale.metrics.Timer;
+import io.cairn.log.metrics.BucketTimer;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 
 /**
- * A Ratis metric registry. Timers are histograms because Ratis records about ten timings per log entry, which makes
- * sampling timers too expensive.
+ * One of Ratis' metric registries, as a part of a Dropwizard registry. Ratis records about ten timings per log entry,
+ * which makes Dropwizard's default timers too expensive.
  */
 final class RatisRegistry implements RatisMetricRegistry {
-    private final MetricRegistry metrics = new MetricRegistry();
+    private final MetricRegistry metrics;
     private final MetricRegistryInfo info;
+    private final Set<String> gauges = ConcurrentHashMap.newKeySet();
     private final Map<String, Timekeeper> timers = new ConcurrentHashMap<>();
     private final Map<String, LongCounter> counters = new ConcurrentHashMap<>();
 
-    RatisRegistry(MetricRegistryInfo info) {
+    RatisRegistry(MetricRegistryInfo info, MetricRegistry metrics) {
+        this.metrics = metrics;
         this.info = info;
     }
 
@@ -33,10 +39,10 @@ final class RatisRegistry implements RatisMetricRegistry {
     @Override
     public Timekeeper timer(String name) {
         return timers.computeIfAbsent(name, key -> {
-            boolean logSync = RatisMetricNames.isLogSync(info, key);
-            Buckets buckets = logSync ? Buckets.forDisk() : Buckets.forCalls();
-            metrics.register(RatisMetricNames.timer(info, key), buckets);
-            return () -> started(buckets);
+            Timer timer = metrics.timer(
+                    RatisMetricNames.timer(info, key),
+                    RatisMetricNames.isLogSync(info, key) ? BucketTimer::forDisk : BucketTimer::forCalls);
+            return () -> started(timer);
         });
     }
 
@@ -48,6 +54,7 @@ final class RatisRegistry implements RatisMetricRegistry {
     /** No-op if the gauge already exists: restarted Ratis components register their gauges again. */
     @Override
     public <T> void gauge(String name, Supplier<Supplier<T>> gaugeSupplier) {
+        gauges.add(name);
         metrics.gauge(RatisMetricNames.of(info, name), () -> {
             Supplier<T> value = gaugeSupplier.get();
             Gauge<T> gauge = value::get;
@@ -57,9 +64,14 @@ final class RatisRegistry implements RatisMetricRegistry {
 
     @Override
     public boolean remove(String name) {
+        gauges.remove(name);
         counters.remove(name);
         boolean removed = metrics.remove(RatisMetricNames.of(info, name));
         return timers.remove(name) != null ? metrics.remove(RatisMetricNames.timer(info, name)) : removed;
+    }
+
+    void removeAll() {
+        Stream.of(gauges, timers.keySet(), counters.keySet()).forEach(names -> names.forEach(this::remove));
     }
 
     @Override
@@ -67,11 +79,11 @@ final class RatisRegistry implements RatisMetricRegistry {
         return info;
     }
 
-    private static Timekeeper.Context started(Buckets buckets) {
+    private static Timekeeper.Context started(Timer timer) {
         long start = System.nanoTime();
         return () -> {
             long nanos = System.nanoTime() - start;
-            buckets.add(nanos);
+            timer.update(nanos, TimeUnit.NANOSECONDS);
             return nanos;
         };
     }

@@ -8,9 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.log.metrics.Buckets;
+import io.cairn.log.metrics.BucketTimer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
@@ -26,18 +27,26 @@ class RatisRegistriesTest {
     private final RatisRegistries registries = new RatisRegistries();
 
     @Test
-    void shouldBeWhatRatisFinds() {
+    void shouldExportOnlyThePeersOwnMetricsUntilRatisReleasesThem() throws Exception {
         RatisRegistries global = assertInstanceOf(RatisRegistries.class, MetricRegistries.global());
-        global.create(SERVER).counter("numInstallSnapshot").inc();
-        List<String> names = RatisRegistries.open().stream()
-                .flatMap(open -> open.getNames().stream())
-                .toList();
-        global.remove(SERVER);
-        assertTrue(names.contains("ratis_server_numInstallSnapshot{peer=\"n1\",group=\"group-1B\"}"), names::toString);
+        MetricRegistryInfo own = info("00000000000e4901@group-1B", "ratis", "server");
+        MetricRegistry target = new MetricRegistry();
+        AutoCloseable export = RatisRegistries.export(0xe4901, target);
+        try (export) {
+            global.create(own).counter("numInstallSnapshot").inc();
+            global.create(SERVER).counter("numInstallSnapshot").inc();
+            global.remove(SERVER);
+
+            assertEquals(
+                    Set.of("ratis_server_numInstallSnapshot{peer=\"00000000000e4901\",group=\"group-1B\"}"),
+                    target.getNames());
+            global.remove(own);
+            assertEquals(Set.of(), target.getNames());
+        }
     }
 
     @Test
-    void shouldKeepARegistryAsLongAsSomebodyHoldsIt() {
+    void shouldKeepARegistryUntilItsLastReferenceIsRemoved() {
         List<String> events = new ArrayList<>();
         registries.addReporterRegistration(registry -> events.add("start"), registry -> events.add("stop"));
         RatisMetricRegistry first = registries.create(SERVER);
@@ -88,7 +97,7 @@ class RatisRegistriesTest {
         registry.gauge("queue", () -> () -> 18);
         MetricRegistry metrics = registry.metrics();
         String labels = "{peer=\"n1\",group=\"group-1B\"}";
-        assertEquals(1, ((Buckets) metrics.getMetrics().get("ratis_server_flushTime_seconds" + labels)).count());
+        assertEquals(1, ((BucketTimer) metrics.getMetrics().get("ratis_server_flushTime_seconds" + labels)).getCount());
         assertEquals(3, metrics.counter("ratis_server_flushCount" + labels).getCount());
         assertEquals(17, metrics.getGauges().get("ratis_server_queue" + labels).getValue());
     }
