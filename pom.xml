@@ -56,20 +56,30 @@
     <archunit.version>1.5.0</archunit.version>
     <jetcd.version>0.8.7</jetcd.version>
     <spring-boot.version>4.2.0</spring-boot.version>
-    <error-prone-annotations.version>2.42.0</error-prone-annotations.version>
+    <!-- The last version that runs on JDK 17. -->
+    <error-prone.version>2.42.0</error-prone.version>
+    <nullaway.version>0.14.3</nullaway.version>
 
     <!-- Test classes that run at once. Unit tests mostly wait for timeouts, real peers mostly compute. -->
     <test.forks.unit>6</test.forks.unit>
     <test.forks.integration>3</test.forks.integration>
     <!-- Tests end before the optimizing compiler has paid for the CPU that it takes from them. -->
     <test.jvm.small>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm.small>
-    <!-- JVM flags for tests; the profile at the end adds some. -->
+    <!-- JVM flags for tests; the jdk24 profile adds some. -->
     <test.jvm.flags>${test.jvm.small}</test.jvm.flags>
+    <!-- Set by JaCoCo in the coverage profile. -->
+    <test.jvm.agent />
     <!-- JUnit tags to skip; scripts/test.sh sets it to "slow", unless it is to run all. -->
     <test.excluded.tags />
     <!-- Failsafe itself does not heed -DskipTests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <!-- Skips the tar.gz and the Debian package, which the scripts of a checkout do not need. -->
+    <skipPackages>false</skipPackages>
+    <!-- True in the modules that are not published. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
+    <!-- Javadoc's checks in the release profile. -->
+    <doclint>all,-missing</doclint>
   </properties>
 
   <dependencyManagement>
@@ -339,7 +349,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${error-prone-annotations.version}</version>
+        <version>${error-prone.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
@@ -381,6 +391,8 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
           <configuration>
+            <!-- With maven.test.skip, test jars are built empty: Maven resolves them even then. -->
+            <skip>false</skip>
             <archive>
               <manifestEntries>
                 <!-- Each module names itself; without this, its name would come from that of the file. -->
@@ -402,7 +414,7 @@
             <forkCount>${test.forks.unit}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <!-- The number is filled in here only: as a system property variable it would be empty. -->
-            <argLine>${test.jvm.flags} -Dcairn.fork=${surefire.forkNumber} -Dcairn.forks=${test.forks.unit}</argLine>
+            <argLine>@{test.jvm.agent} ${test.jvm.flags} -Dcairn.fork=${surefire.forkNumber} -Dcairn.forks=${test.forks.unit}</argLine>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
           </configuration>
         </plugin>
@@ -414,7 +426,7 @@
             <forkCount>${test.forks.integration}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <!-- The number is filled in here only: as a system property variable it would be empty. -->
-            <argLine>${test.jvm.flags} -Dcairn.fork=${surefire.forkNumber} -Dcairn.forks=${test.forks.integration}</argLine>
+            <argLine>@{test.jvm.agent} ${test.jvm.flags} -Dcairn.fork=${surefire.forkNumber} -Dcairn.forks=${test.forks.integration}</argLine>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
           </configuration>
         </plugin>
@@ -427,6 +439,21 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.8.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <version>2.7.1</version>
         </plugin>
         <plugin>
           <groupId>org.vafer</groupId>
@@ -491,6 +518,151 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Error Prone and NullAway on the main code: mvn -Plint compile. They need the exports in .mvn/jvm.config. -->
+      <id>lint</id>
+      <build>
+        <!-- Separate, so that it can run beside a normal build, and never takes unchecked classes for up to date. -->
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <annotationProcessorPaths>
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${error-prone.version}</version>
+                    </path>
+                    <path>
+                      <groupId>com.uber.nullaway</groupId>
+                      <artifactId>nullaway</artifactId>
+                      <version>${nullaway.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                  <!-- Appended to -Werror, so every finding fails the build. -->
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>
+                      -Xplugin:ErrorProne
+                      -XepExcludedPaths:.*/generated-sources/.*
+                      -XepOpt:NullAway:OnlyNullMarked=true
+                      <!-- Records carry encoded bytes without copying them. -->
+                      -Xep:ArrayRecordComponent:OFF
+                      <!-- ofSeconds(60) is written in the unit that the docs and flags use. -->
+                      -Xep:CanonicalDuration:OFF
+                      <!-- Ordinals index arrays of counters, and order phases. -->
+                      -Xep:EnumOrdinal:OFF
+                      <!-- It reports every chain that ends in whenComplete, which is where failures are handled. -->
+                      -Xep:FutureReturnValueIgnored:OFF
+                      <!-- It asks for an annotation of Error Prone on deprecated methods. -->
+                      -Xep:InlineMeSuggester:OFF
+                      <!-- A comment may consist of only a @param, @return or @throws. -->
+                      -Xep:MissingSummary:OFF
+                      <!-- It asks for parentheses wherever "and" meets "or". -->
+                      -Xep:OperatorPrecedence:OFF
+                      <!-- It asks for Guava's Splitter, and Cairn's code does not use Guava. -->
+                      -Xep:StringSplitter:OFF
+                    </arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Tests of all modules record into one file. Afterwards: mvn -Pcoverage jacoco:report -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <configuration>
+              <destFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</destFile>
+              <dataFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</dataFile>
+              <propertyName>test.jvm.agent</propertyName>
+              <includes>
+                <include>io/cairn/**</include>
+              </includes>
+              <!-- Generated by protoc. -->
+              <excludes>
+                <exclude>io/cairn/api/**</exclude>
+                <exclude>io/cairn/log/proto/**</exclude>
+              </excludes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Used by scripts/dev/release.sh. ratis-app/pom.xml adds the SBOM and the third-party notices. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <configuration>
+              <skipSource>${maven.deploy.skip}</skipSource>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <skip>${maven.deploy.skip}</skip>
+              <!-- On the class path: the jars are only automatic modules. -->
+              <legacyMode>true</legacyMode>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <notimestamp>true</notimestamp>
+              <quiet>true</quiet>
+              <bottom>Licensed under the Apache License 2.0.</bottom>
+              <additionalJOptions>
+                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              </additionalJOptions>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- JDK 24 and newer warn about native code and Unsafe, which RocksDB and Netty use. -->
       <id>jdk24</id>

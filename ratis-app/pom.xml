@@ -14,7 +14,11 @@
   <artifactId>cairn-app</artifactId>
   <packaging>pom</packaging>
   <name>Cairn distribution</name>
-  <description>Everything a peer and its operator need, in one folder</description>
+  <description>Everything a peer and its operator need, in one directory</description>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
 
   <modules>
     <module>common</module>
@@ -64,7 +68,7 @@
         </configuration>
         <executions>
           <execution>
-            <id>folder</id>
+            <id>directory</id>
             <phase>package</phase>
             <goals>
               <goal>single</goal>
@@ -72,7 +76,7 @@
             <configuration>
               <finalName>cairn</finalName>
               <descriptors>
-                <descriptor>src/assembly/folder.xml</descriptor>
+                <descriptor>src/assembly/directory.xml</descriptor>
               </descriptors>
             </configuration>
           </execution>
@@ -83,6 +87,7 @@
               <goal>single</goal>
             </goals>
             <configuration>
+              <skipAssembly>${skipPackages}</skipAssembly>
               <finalName>cairn-${project.version}</finalName>
               <descriptors>
                 <descriptor>src/assembly/archive.xml</descriptor>
@@ -102,6 +107,7 @@
               <goal>jdeb</goal>
             </goals>
             <configuration>
+              <skip>${skipPackages}</skip>
               <deb>${project.build.directory}/cairn_${project.version}_all.deb</deb>
               <controlDir>${project.basedir}/src/debian/control</controlDir>
               <!-- Nearly all of it is jars. -->
@@ -109,11 +115,11 @@
               <skipPOMs>false</skipPOMs>
               <attach>false</attach>
               <dataSet>
-                <!-- Without what peers that ran from this folder left there. -->
+                <!-- Without what peers that ran from this directory left there. -->
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/cairn</src>
-                  <includes>LICENSE,README.md,conf/**,docs/**,lib/**</includes>
+                  <includes>LICENSE,*.md,THIRD-PARTY.txt,sbom.cdx.json,conf/**,docs/**,lib/**</includes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/cairn</prefix>
@@ -175,4 +181,55 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Both files describe the dependencies of this module, which are the distribution's lib/. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <outputName>sbom.cdx</outputName>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipNotDeployed>false</skipNotDeployed>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <acceptPomPackaging>true</acceptPomPackaging>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <fileTemplate>${project.basedir}/src/assembly/third-party.ftl</fileTemplate>
+                  <excludedGroups>^io\.cairn$</excludedGroups>
+                  <includedScopes>compile,runtime</includedScopes>
+                  <failOnMissing>true</failOnMissing>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

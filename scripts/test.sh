@@ -1,20 +1,21 @@
 #!/usr/bin/env bash
 # Runs the tests: test.sh [--quick | --all]
-# Without an argument, what CI runs for each push: build, unit and cluster tests, then the scripts, the README and a minute
-# of chaos. CONTRIBUTING.md has a table.
-#   --quick   only the build and the unit tests: needs a JDK and Maven, but neither root nor the ports of a cluster
-#   --all     also the tests tagged "slow", the container image, the chart on Kubernetes, backups in S3, moving from and to etcd, and a
-#             long chaos campaign (CHAOS_MINUTES, 45 by default)
+# Without an argument, what CI runs for each push: static checks, build, unit and cluster tests, then the scripts, the README
+# and a minute of chaos. Installs Cairn's artifacts in the local Maven repository. CONTRIBUTING.md has a table.
+#   --quick   only static checks, build and unit tests: needs a JDK and Maven, but neither root nor the ports of a cluster
+#   --all     also the tests tagged "slow", a coverage report, the release artifacts, the container image, the chart on
+#             Kubernetes, backups in S3, migration from and to etcd, and a long chaos campaign (CHAOS_MINUTES, 45 by default)
 # CAIRN_ETCD_BIN, a directory with etcd and etcdctl, adds the tests that compare with etcd.
-# OLDER_ETCD, the directory that dev/test/older-etcd.sh prints, repeats those of moving from etcd with 3.4 to 3.6.
+# OLDER_ETCD, the directory that dev/test/older-etcd.sh prints, repeats those of migration with etcd 3.4 to 3.6.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
 readonly USAGE="usage: test.sh [--quick | --all]"
 readonly SLOWEST_CLASSES=15
+readonly DEV=$CAIRN_HOME/scripts/dev
 
-# section NAME: ends the one before; times has what each took.
+# section NAME: ends the previous section, and records its duration in times.
 times=()
 name=
 section() {
@@ -31,12 +32,21 @@ slowest_classes() {
     | awk -v most="$SLOWEST_CLASSES" 'NR <= most { printf "%5d s  %s\n", $1, $2 }'
 }
 
-# start_beside NAME...: runs these tests of the scripts in the background, and keeps their output for later.
+# Counts the tests of all modules, but only in their own JVMs: peers that run as processes are not measured.
+coverage_report() {
+  (cd "$CAIRN_HOME" && mvn -B -q -Pcoverage jacoco:report)
+  find "$CAIRN_HOME" -path '*/target/site/jacoco/jacoco.csv' | sort | while read -r report; do
+    awk -F, -v page="${report%/*}/index.html" 'NR > 1 { missed += $8; covered += $9 }
+      END { if (covered + missed) printf "%3d %% of %5d lines  %s\n", 100 * covered / (covered + missed), covered + missed, page }' "$report"
+  done
+}
+
+# start_beside COMMAND...: runs it in the background, and keeps its output for later.
 start_beside() {
   output=$(mktemp)
-  "$CAIRN_HOME/scripts/dev/test/beside.sh" "$@" >"$output" 2>&1 </dev/null &
+  "$@" >"$output" 2>&1 </dev/null &
   beside=$!
-  # If a test in the foreground fails, these still have to clean up.
+  # If a test in the foreground fails, the command still has to clean up.
   trap 'wait "$beside" || true; cat "$output"; rm -f "$output"' EXIT
 }
 
@@ -49,68 +59,64 @@ await_beside() {
 
 (($# <= 1)) || die "$USAGE" 2
 tier=${1:-push}
-maven=(mvn -B -ntp verify)
+# Formatting is checked by lint.sh.
+maven=(mvn -B -ntp -Dspotless.check.skip)
 case $tier in
   push)
-    maven+=(-Dtest.excluded.tags=slow)
+    maven+=(install -Dtest.excluded.tags=slow)
     chaos=(--minutes 1)
-    scripts_beside=(secure disk page)
-    scripts_after=(debian)
+    scripts_beside=(readme secure disk)
+    scripts_after=(debian page)
     ;;
-  --quick) maven+=(-Dtest.excluded.tags=slow -DskipITs) ;;
+  --quick) maven+=(verify -Dtest.excluded.tags=slow -DskipITs) ;;
   --all)
+    maven+=(install -Pcoverage)
+    rm -f "$CAIRN_HOME/target/jacoco.exec"
     chaos=(--minutes "${CHAOS_MINUTES:-45}")
-    scripts_beside=(secure disk host-names etcd-snapshot from-etcd image)
+    scripts_beside=(readme secure disk host-names etcd-snapshot from-etcd image)
     scripts_after=(debian page outage backup memory)
     ;;
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
   *) die "unknown argument $tier; $USAGE" 2 ;;
 esac
-command -v mvn >/dev/null || die "Maven 3.8 or newer is needed; install it (Debian: apt-get install maven)"
-find_java javac
-export JAVA_HOME
-peer_jvm_flags
-export MAVEN_OPTS="${MAVEN_FLAGS[*]} ${PEER_FLAGS[*]} ${MAVEN_OPTS:-}"
+require_maven
 [[ -z ${CAIRN_ETCD_BIN:-} ]] || maven+=("-Dcairn.etcd.bin=$(realpath -- "$CAIRN_ETCD_BIN")")
 [[ -z ${OLDER_ETCD:-} ]] || maven+=("-Dcairn.etcd.older=$(realpath -- "$OLDER_ETCD")")
 
-section "scripts: syntax"
-mapfile -t scripts < <(find "$CAIRN_HOME"/{scripts,.ci,ratis-app/src/image} -type f \( -name '*.sh' -o -name 'cairn*' -o -name run \))
-for script in "${scripts[@]}"; do
-  bash -n "$script"
-done
-if command -v shellcheck >/dev/null; then
-  shellcheck -x -P SCRIPTDIR "${scripts[@]}"
-fi
-
 section "build and tests with JDK $JAVA_MAJOR: ${maven[*]}"
+# At the lowest priority, so they use the core that is idle while Maven compiles or tests wait.
+start_beside nice -n 19 "$DEV/lint.sh"
 began=$(date +%s)
 (cd "$CAIRN_HOME" && "${maven[@]}")
-# What was changed meanwhile is not in it.
+# Use the start time: changes made during the build are not included in it.
 touch -d "@$began" "$CAIRN_DIST/.built"
 
+section "the rest of the static checks, which ran beside the build"
+await_beside
+
 if [[ $tier != --quick ]]; then
-  section "a project that uses Cairn as a library; beside it the tour of the README"
-  start_beside readme
-  "$CAIRN_HOME/scripts/dev/test/embedded.sh"
+  section "the scripts and Cairn as a library; beside them: ${scripts_beside[*]}"
   "$CAIRN_HOME/scripts/prepare.sh"
-  await_beside
-  section "the scripts; beside them: ${scripts_beside[*]}"
-  start_beside "${scripts_beside[@]}"
-  "$CAIRN_HOME/scripts/dev/test/cluster.sh"
-  "$CAIRN_HOME/scripts/dev/test/beside.sh" "${scripts_after[@]}"
+  start_beside "$DEV/test/beside.sh" "${scripts_beside[@]}"
+  "$DEV/test/embedded.sh" --installed
+  "$DEV/test/cluster.sh"
+  "$DEV/test/beside.sh" "${scripts_after[@]}"
   await_beside
   if [[ $tier == --all ]]; then
+    section "coverage"
+    coverage_report
+    section "the release artifacts"
+    "$DEV/test/release.sh"
     section "the chart on Kubernetes"
-    "$CAIRN_HOME/scripts/dev/test/kubernetes.sh"
+    "$DEV/test/kubernetes.sh"
   fi
   section "chaos"
-  # Fresh seeds each time. However slow the machine is, what is answered must be right.
-  "$CAIRN_HOME/scripts/dev/chaos.sh" --rate 30 "${chaos[@]}"
+  # Fresh seeds each time. However slow the machine is, every response must be correct.
+  "$DEV/chaos.sh" --rate 30 "${chaos[@]}"
   if [[ $tier == --all ]]; then
     # Disasters have many variants, and the campaign above draws only a few.
     section "disasters"
-    "$CAIRN_HOME/scripts/dev/chaos.sh" --rate 30 --faults disaster --runs 15
+    "$DEV/chaos.sh" --rate 30 --faults disaster --runs 15
   fi
 fi
 

@@ -17,6 +17,8 @@
 
   <properties>
     <java.module.name>io.cairn.api</java.module.name>
+    <!-- Mostly generated code. -->
+    <doclint>none</doclint>
   </properties>
 
   <dependencies>

@@ -143,16 +143,24 @@ build_user() {
   say "process $pid"
 }
 
-# In a subshell, so that the JDK that builds does not decide which Java runs.
-build() (
+# Exports JAVA_HOME and MAVEN_OPTS for mvn.
+require_maven() {
   command -v mvn >/dev/null || die "Maven 3.8 or newer is needed to build; install it (Debian: apt-get install maven)"
   find_java javac
-  export JAVA_HOME
-  say "building with JDK $JAVA_MAJOR (the first time Maven fetches what it needs: some minutes) ..."
   peer_jvm_flags
+  export JAVA_HOME MAVEN_OPTS="${MAVEN_FLAGS[*]} ${PEER_FLAGS[*]} ${MAVEN_OPTS:-}"
+}
+
+# Builds only what the scripts run: no tests, no packages, no Spring starter.
+# In a subshell, so that the JDK that builds does not decide which Java runs.
+build() (
+  require_maven
+  say "building with JDK $JAVA_MAJOR (the first build downloads dependencies and takes a few minutes) ..."
   local began
   began=$(date +%s)
-  (cd "$CAIRN_HOME" && MAVEN_OPTS="${MAVEN_FLAGS[*]} ${PEER_FLAGS[*]} ${MAVEN_OPTS:-}" mvn -B -q -Dstyle.color=never -DskipTests package) || die "the build failed; what Maven said is above"
+  cd "$CAIRN_HOME" || exit
+  mvn -B -q -Dstyle.color=never -Dmaven.test.skip -DskipPackages -pl '!ratis-app/spring,!ratis-app/testing/conformance' package \
+    || die "the build failed; see Maven's output above"
   # Use the start time: changes made during the build are not included in it.
   touch -d "@$began" "$CAIRN_DIST/.built"
 )

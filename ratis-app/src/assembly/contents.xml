@@ -20,9 +20,20 @@
       <directory>..</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
+        <include>CHANGELOG.md</include>
         <include>LICENSE</include>
         <include>README.md</include>
+        <include>SECURITY.md</include>
         <include>docs/**</include>
+      </includes>
+    </fileSet>
+    <!-- Only the release profile makes these. -->
+    <fileSet>
+      <directory>${project.build.directory}</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>THIRD-PARTY.txt</include>
+        <include>sbom.cdx.json</include>
       </includes>
     </fileSet>
   </fileSets>

@@ -17,6 +17,7 @@
 
   <properties>
     <java.module.name>io.cairn.chaos</java.module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <!-- Must not depend on cairn-server, whose tests use this module. Peers run as processes. -->
@@ -95,7 +96,7 @@
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
-            <id>folder</id>
+            <id>directory</id>
             <phase>package</phase>
             <goals>
               <goal>single</goal>
@@ -105,7 +106,7 @@
               <appendAssemblyId>false</appendAssemblyId>
               <finalName>cairn-chaos</finalName>
               <descriptors>
-                <descriptor>src/assembly/folder.xml</descriptor>
+                <descriptor>src/assembly/directory.xml</descriptor>
               </descriptors>
             </configuration>
           </execution>

@@ -18,6 +18,7 @@
   <properties>
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>

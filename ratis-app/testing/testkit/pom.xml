@@ -17,6 +17,7 @@
 
   <properties>
     <java.module.name>io.cairn.testkit</java.module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>

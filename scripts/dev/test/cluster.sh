@@ -128,7 +128,7 @@ if [[ -d $examples ]]; then
   expect "the example" '^became the guide: true$' "$JAVA_HOME/bin/java" -cp "$examples:$CAIRN_DIST/lib/*" \
     io.cairn.client.examples.Example "$(endpoint n1)" "$(endpoint n2)" "$(endpoint n3)"
 else
-  say "(not built from a checkout: left out)"
+  say "(skipped: the tests are not compiled)"
 fi
 
 step "the leader is killed, and writing goes on"

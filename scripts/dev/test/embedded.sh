@@ -1,16 +1,13 @@
 #!/usr/bin/env bash
 # Tests Maven projects outside this tree: one with the dependency from docs/embedded.md and the test from the README,
-# and a Spring Boot application based on docs/client.md. Installs Cairn's artifacts for them.
+# and a Spring Boot application based on docs/client.md. Installs Cairn's artifacts for them, unless given --installed.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
-find_java javac
-export JAVA_HOME
-peer_jvm_flags
-export MAVEN_OPTS="${MAVEN_FLAGS[*]} ${PEER_FLAGS[*]} ${MAVEN_OPTS:-}"
+require_maven
 project=$(mktemp -d)
 trap 'rm -rf "$project"' EXIT
 
@@ -23,16 +20,18 @@ test_class() { sed -n '/^@CairnTest/,/^}/p' "$CAIRN_HOME/$1"; }
 [[ -n $(test_class README.md) && $(test_class README.md) == "$(test_class docs/embedded.md)" ]] \
   || die "README.md and docs/embedded.md show different tests"
 
-step "install Cairn's artifacts"
-(cd "$CAIRN_HOME" && mvn -B -q -DskipTests install -am -pl ratis-app/junit,ratis-app/spring,ratis-app/bom)
+if [[ ${1:-} != --installed ]]; then
+  step "install Cairn's artifacts"
+  (cd "$CAIRN_HOME" && mvn -B -q -DskipTests -Dspotless.check.skip install -am -pl ratis-app/junit,ratis-app/spring,ratis-app/bom)
+fi
 
-step "each jar says what it is called as a module"
-for module in statemachine ratis-app/{api,client,embedded,junit,spring}; do
-  jar=("$CAIRN_HOME/$module"/target/cairn-*.jar)
-  expect "${jar[0]}" "^io\.cairn\.$(basename "$module")(@.*)? automatic" "$JAVA_HOME/bin/jar" --describe-module --file "${jar[0]}"
+step "each jar declares its module name"
+for module in statemachine ratis-app/{common,api,tls,log,etcd,server,client,embedded,junit,spring}; do
+  jar=("$CAIRN_HOME/$module"/target/cairn-*[0-9T].jar)
+  expect "${jar[0]}" "^io\.cairn\.${module##*/}(@.*)? automatic" "$JAVA_HOME/bin/jar" --describe-module --file "${jar[0]}"
 done
 
-step "a project of its own"
+step "a standalone project"
 mkdir -p "$project/src/test/java"
 cat >"$project/pom.xml" <<XML
 <project xmlns="http://maven.apache.org/POM/4.0.0">
@@ -68,7 +67,14 @@ XML
 } >"$project/src/test/java/GreetingTest.java"
 expect "its test" 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' mvn -B -f "$project/pom.xml" test
 
-step "an application of Spring Boot, which chooses the versions of much that Cairn needs, too"
+step "its class path has no test tooling, and only artifacts of Cairn that the BOM lists"
+artifacts=$(grep -F 'name="surefire.test.class.path"' "$project"/target/surefire-reports/TEST-*.xml | grep -oE 'cairn-[^/:]*\.jar')
+for artifact in $artifacts; do
+  [[ $artifact != *-tests.jar ]] || die "$artifact is on the class path"
+  grep -qF "<artifactId>${artifact%%-[0-9]*}</artifactId>" "$CAIRN_HOME/ratis-app/bom/pom.xml" || die "$artifact is on the class path, but not in the BOM"
+done
+
+step "a Spring Boot application, whose parent POM also manages many of Cairn's dependencies"
 rm -rf "$project/src"
 mkdir -p "$project/src/test/java"
 cat >"$project/pom.xml" <<XML

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.text.ExitCode;
+import io.cairn.common.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,7 +42,7 @@ class CommandLineTest {
 
     @Test
     void shouldPrintItsVersion() {
-        assertTrue(CommandLineRun.of("--version").out().startsWith("cairn version: "));
+        assertTrue(CommandLineRun.of("--version").out().startsWith("cairn version: " + Version.current() + "\n"));
         assertEquals(
                 CommandLineRun.of("--version").out(),
                 CommandLineRun.of("version").out());

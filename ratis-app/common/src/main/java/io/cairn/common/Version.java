@@ -5,21 +5,37 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.stream.Stream;
 
-/** Cairn's version, as recorded at build time. */
+/** Identifies this build of Cairn. */
 public final class Version {
     private static final String RESOURCE = "version.properties";
+    /** Fixed, because git's own abbreviation depends on the size of the clone. */
+    private static final int COMMIT_DIGITS = 10;
 
     private Version() {}
 
-    /** For example 0.1.0. */
+    /**
+     * The release, with the commit as SemVer build metadata: {@code 0.1.0+1a2b3c4d5e}, followed by {@code .dirty} if
+     * the tree had uncommitted changes. Only the release if the build did not know its commit.
+     */
     public static String current() {
         try (InputStream in = Version.class.getResourceAsStream(RESOURCE)) {
-            Properties properties = new Properties();
-            properties.load(Objects.requireNonNull(in, RESOURCE));
-            return Objects.requireNonNull(properties.getProperty("version"));
+            Properties build = new Properties();
+            build.load(Objects.requireNonNull(in, RESOURCE));
+            return of(build);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    static String of(Properties build) {
+        String release = Objects.requireNonNull(build.getProperty("version"));
+        String dirty = Boolean.parseBoolean(build.getProperty("dirty")) ? ".dirty" : "";
+        return Stream.of(build.getProperty("commit", ""), build.getProperty("archivedCommit", ""))
+                .filter(commit -> commit.matches("\\p{XDigit}{40,}"))
+                .map(commit -> release + "+" + commit.substring(0, COMMIT_DIGITS) + dirty)
+                .findFirst()
+                .orElse(release);
     }
 }

@@ -1,9 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The distribution as a folder: what the scripts of a checkout run from. -->
+<!-- The distribution as a directory: what the scripts of a checkout run from. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
-  <id>folder</id>
+  <id>directory</id>
   <formats>
     <format>dir</format>
   </formats>

@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# Runs the static checks: lint.sh
+# Syntax and ShellCheck (if installed) for the scripts; formatting, Error Prone and NullAway for Java.
+# Compiles into target/lint, so it can run beside a build. To fix the formatting: mvn spotless:apply
+set -euo pipefail
+# shellcheck source=../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
+
+case ${1:-} in
+  '') ;;
+  -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
+  *) die "unknown argument $1; usage: lint.sh" 2 ;;
+esac
+require_maven
+cd "$CAIRN_HOME"
+
+mapfile -t scripts < <(find scripts .ci ratis-app/src/image -type f \( -name '*.sh' -o -name 'cairn*' -o -name run \))
+for script in "${scripts[@]}"; do
+  bash -n "$script"
+done
+if command -v shellcheck >/dev/null; then
+  shellcheck -x -P SCRIPTDIR "${scripts[@]}"
+fi
+
+# A build beside this one may download the same files. Without resuming, each download has its own temporary file.
+mvn -B -q -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint compile spotless:check
+say "passed: the static checks"

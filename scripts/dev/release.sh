@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# Builds the release artifacts of the commit HEAD, without uncommitted changes and without running tests: release.sh [DIRECTORY]
+# DIRECTORY (by default target/release) must not exist. It receives the tar.gz, the Debian package, the SBOM, the third-party
+# notices, SHA256SUMS, and repository/: the Maven artifacts with their sources and javadoc. Nothing is signed or uploaded.
+set -euo pipefail
+# shellcheck source=../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
+
+case ${1:-} in
+  -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
+  -*) die "unknown argument $1; usage: release.sh [DIRECTORY]" 2 ;;
+esac
+release=$(realpath -m -- "${1:-$CAIRN_HOME/target/release}")
+[[ ! -e $release ]] || die "$release exists; remove it, or name another directory"
+require_maven
+sources=$(mktemp -d)
+trap 'rm -rf "$sources"' EXIT
+
+git --git-dir="$CAIRN_HOME/.git" archive HEAD | tar --extract --directory="$sources" --no-same-owner --no-same-permissions
+cd "$sources"
+mvn -B -q -Dstyle.color=never -Prelease -Dmaven.test.skip -Dspotless.check.skip -Dmaven.install.skip \
+  -DaltDeploymentRepository="release::default::file://$sources/repository" deploy
+# Test jars only serve the other modules' tests, but Maven deploys every attached artifact.
+find repository -name '*-tests.jar*' -delete
+
+mkdir -p "$release"
+mv repository ratis-app/target/{cairn-*.tar.gz,cairn_*.deb,sbom.cdx.json,THIRD-PARTY.txt} "$release"
+cd "$release"
+sha256sum cairn* sbom.cdx.json THIRD-PARTY.txt >SHA256SUMS
+say "$release"
