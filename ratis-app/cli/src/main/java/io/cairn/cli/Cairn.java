@@ -38,6 +38,7 @@ import io.cairn.cli.traffic.HistoryCommand;
 import io.cairn.cli.traffic.RequestsCommand;
 import io.cairn.cli.traffic.TopCommand;
 import io.cairn.common.GoDuration;
+import io.cairn.common.Version;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.PrintWriter;
@@ -71,7 +72,7 @@ import picocli.CommandLine.TypeConversionException;
         description = "Command-line client and administration tool for Cairn.",
         mixinStandardHelpOptions = true,
         abbreviateSynopsis = true,
-        versionProvider = Cairn.Version.class,
+        versionProvider = Cairn.VersionCommand.class,
         scope = CommandLine.ScopeType.INHERIT,
         subcommands = {
             PutCommand.class,
@@ -106,7 +107,7 @@ import picocli.CommandLine.TypeConversionException;
             LogCommand.class,
             HashCommand.class,
             BenchCommand.class,
-            Cairn.Version.class,
+            Cairn.VersionCommand.class,
             Cairn.Completion.class
         })
 public final class Cairn extends CommandGroup implements CliCommand.Root {
@@ -202,7 +203,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     }
 
     @Command(name = "version", description = "Prints the version")
-    static final class Version implements Runnable, IVersionProvider {
+    static final class VersionCommand implements Runnable, IVersionProvider {
         /** Version of the etcd API that this command line uses. */
         private static final String API = "3.7";
 
@@ -218,9 +219,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
 
         @Override
         public String[] getVersion() {
-            // Only a jar has a manifest.
-            String version = Cairn.class.getPackage().getImplementationVersion();
-            return new String[] {"cairn version: " + (version == null ? "unpackaged" : version), "API version: " + API};
+            return new String[] {"cairn version: " + Version.current(), "API version: " + API};
         }
     }
 
