@@ -552,7 +552,7 @@
                     <arg>
                       -Xplugin:ErrorProne
                       -XepExcludedPaths:.*/generated-sources/.*
-                      -XepOpt:NullAway:OnlyNullMarked=true
+                      -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true
                       <!-- Records carry encoded bytes without copying them. -->
                       -Xep:ArrayRecordComponent:OFF
                       <!-- ofSeconds(60) is written in the unit that the docs and flags use. -->

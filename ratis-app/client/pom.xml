@@ -61,10 +61,5 @@
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

@@ -63,43 +63,6 @@
     </resources>
     <plugins>
       <plugin>
-        <!--
-          Asks git for the commit, for version.properties. Naming the git directory makes this work in a clone that
-          another user owns, and keeps git from finding a repository that merely surrounds a source archive.
-          Without git or a repository, the properties stay empty or unset.
-        -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>commit</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <exec executable="git" dir="${project.basedir}/../.." failifexecutionfails="false"
-                      outputproperty="git.commit" errorproperty="git.error" resultproperty="git.result">
-                  <arg line="--git-dir=.git rev-parse --verify HEAD" />
-                </exec>
-                <exec executable="git" dir="${project.basedir}/../.." failifexecutionfails="false"
-                      outputproperty="git.status" errorproperty="git.error" resultproperty="git.result">
-                  <arg line="--git-dir=.git --no-optional-locks status --porcelain" />
-                </exec>
-                <condition property="git.dirty" else="false">
-                  <and>
-                    <isset property="git.status" />
-                    <length string="${git.status}" when="greater" length="0" />
-                  </and>
-                </condition>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- Test fixtures, for the modules that build on this one. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -113,4 +76,52 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Finds the commit for version.properties. Naming the git directory makes it work in another user's clone. -->
+      <id>git</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../../.git</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>commit</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <exec executable="git" dir="${project.basedir}/../.." failifexecutionfails="false"
+                          outputproperty="git.commit" errorproperty="git.error" resultproperty="git.result">
+                      <arg line="--git-dir=.git rev-parse --verify HEAD" />
+                    </exec>
+                    <exec executable="git" dir="${project.basedir}/../.." failifexecutionfails="false"
+                          outputproperty="git.status" errorproperty="git.error" resultproperty="git.result">
+                      <arg line="--git-dir=.git --no-optional-locks status --porcelain" />
+                    </exec>
+                    <condition property="git.dirty" else="false">
+                      <and>
+                        <isset property="git.status" />
+                        <length string="${git.status}" when="greater" length="0" />
+                      </and>
+                    </condition>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -47,10 +47,5 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

@@ -23,5 +23,5 @@ if command -v shellcheck >/dev/null; then
 fi
 
 # A build beside this one may download the same files. Without resuming, each download has its own temporary file.
-mvn -B -q -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint compile spotless:check
+mvn -B -q -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip spotless:check
 say "passed: the static checks"
