@@ -179,7 +179,7 @@ logged_ms() { date +%s%3N -d "$(grep -F "$2" "$CAIRN_DATA/$1.log" | tail -n 1 | 
 
 fetch_ms() {
   grep -F 'fetched and verified the snapshot' "$CAIRN_DATA/$1.log" >/dev/null || { say 0; return; }
-  say $(($(logged_ms "$1" 'fetched and verified the snapshot') - $(logged_ms "$1" 'are here in own snapshots')))
+  say $(($(logged_ms "$1" 'fetched and verified the snapshot') - $(logged_ms "$1" 'reused from local snapshots')))
 }
 
 # back NAME: starts it and prints the milliseconds until it is ready.

@@ -8,6 +8,11 @@ package io.cairn.log;
  * @param reserveBytes current size of the reserve file; 0 if released or absent
  */
 public record DiskSpace(long freeBytes, long totalBytes, long reserveBytes, Level level) {
+
+    /** Whether the peer should not lead, and does not count as having space for writes. */
+    public boolean isNearlyFull() {
+        return level.compareTo(Level.REFUSING) >= 0;
+    }
     /** How a peer reacts to low disk space. Each level includes the actions of the earlier ones. */
     public enum Level {
         /** No action. */

@@ -25,6 +25,7 @@ public record Requester(ClientId client, BooleanSupplier cancellation) {
         return cancellation.getAsBoolean();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only identity distinguishes CLUSTER from LOCAL.
     public boolean isCluster() {
         return this == CLUSTER;
     }

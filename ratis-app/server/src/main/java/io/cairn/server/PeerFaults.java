@@ -28,7 +28,7 @@ public final class PeerFaults {
 
     /** Starts or stops simulating a full disk. Takes effect shortly afterwards. */
     public void fillDisk(boolean full) {
-        log.disk().seemFull(full);
+        log.disk().simulateFull(full);
     }
 
     /** Whether the peer has detected a full disk. */

@@ -1,6 +1,8 @@
 package io.cairn.common.concurrent;
 
 import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +40,48 @@ public final class SharedScheduler {
     /** Runs a task once, for example to hand a result to a periodic task without a lock. */
     public static void execute(Runnable task) {
         THREAD.execute(() -> run(task));
+    }
+
+    /** A scheduler whose tasks run on the shared thread. Closing it drops only its own tasks, and interrupts none. */
+    public static Scheduler newScheduler() {
+        return new Tasks();
+    }
+
+    private static final class Tasks implements Scheduler {
+        private final Queue<Future<?>> periodic = new ConcurrentLinkedQueue<>();
+        private volatile boolean closed;
+
+        @Override
+        public void execute(Runnable task) {
+            schedule(Duration.ZERO, task);
+        }
+
+        @Override
+        public Future<?> schedule(Duration delay, Runnable task) {
+            return THREAD.schedule(() -> runUnlessClosed(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public Future<?> every(Duration period, Runnable task) {
+            Future<?> handle = SharedScheduler.every(period, () -> runUnlessClosed(task));
+            periodic.add(handle);
+            if (closed) {
+                handle.cancel(false);
+            }
+            return handle;
+        }
+
+        private void runUnlessClosed(Runnable task) {
+            if (!closed) {
+                run(task);
+            }
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+            periodic.forEach(handle -> handle.cancel(false));
+        }
     }
 
     private static void run(Runnable task) {

@@ -2,6 +2,8 @@ package io.cairn.log.application;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.log.FailStop;
 import io.cairn.log.Proposals;
 import io.cairn.log.ReplicatedLog;
@@ -29,9 +31,14 @@ public final class Application implements AutoCloseable {
             int commandBytesMax,
             FailStop failStop) {
         Store store = log.store();
-        determinism = new DeterminismCheck(machine, log.replica().network(), failStop);
+        determinism = new DeterminismCheck(machine, log.replica().network(), failStop, SharedScheduler.newScheduler());
         submissions = new Submissions(
-                features::ask, proposals, () -> !store.entryLimits().isEmpty(), commandBytesMax);
+                features::ask,
+                proposals,
+                () -> !store.entryLimits().isEmpty(),
+                commandBytesMax,
+                Clock.SYSTEM,
+                SharedScheduler.newScheduler());
         store.use(determinism.machine());
         log.register((index, batches) -> determinism.applied(index));
         determinism.start();

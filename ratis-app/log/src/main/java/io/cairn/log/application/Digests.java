@@ -14,7 +14,7 @@ final class Digests {
     static final int KEPT = 16_384;
 
     /** Rounds that a peer waits for a third opinion: a voter that lags or restarts gets about 15 s. */
-    static final int ROUNDS_IN_DOUBT = 30;
+    static final int DISPUTE_ROUNDS_MAX = 30;
 
     private final NavigableMap<Long, Entry> entries = new TreeMap<>();
 
@@ -28,7 +28,7 @@ final class Digests {
         private final Digest own;
         private int same = 1;
         private int different;
-        private int roundsInDoubt;
+        private int disputedRounds;
 
         Entry(Digest own) {
             this.own = own;
@@ -74,12 +74,12 @@ final class Digests {
      * @param peers the number of voters, plus this peer if it is not one
      * @return the first disputed entry that a majority cannot confirm, or has not confirmed in time
      */
-    synchronized Optional<Divergence> judge(int peers) {
+    synchronized Optional<Divergence> endRound(int peers) {
         int majority = peers / 2 + 1;
         disputed.values().removeIf(entry -> entry.same >= majority);
         for (Map.Entry<Long, Entry> one : disputed.entrySet()) {
             Entry entry = one.getValue();
-            if (peers - entry.different < majority || ++entry.roundsInDoubt > ROUNDS_IN_DOUBT) {
+            if (peers - entry.different < majority || ++entry.disputedRounds > DISPUTE_ROUNDS_MAX) {
                 return Optional.of(new Divergence(one.getKey(), entry.own.firstKey()));
             }
         }

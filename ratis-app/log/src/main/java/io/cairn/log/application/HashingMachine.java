@@ -35,10 +35,10 @@ final class HashingMachine implements StateMachine {
         // If the command throws, only this marker is hashed, since nothing changes.
         add(null);
         Changes changes = new Changes(transaction, new TreeMap<>());
-        Bytes answer = machine.apply(command, changes);
-        add(answer);
+        Bytes result = machine.apply(command, changes);
+        add(result);
         changes.last().forEach(this::changed);
-        return answer;
+        return result;
     }
 
     private void changed(Bytes key, @Nullable Bytes value) {

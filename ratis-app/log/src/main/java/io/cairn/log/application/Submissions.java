@@ -1,7 +1,8 @@
 package io.cairn.log.application;
 
 import io.cairn.common.Bytes;
-import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.Proposals;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.peer.MemberFeatures.Responses;
@@ -15,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,8 @@ final class Submissions implements AutoCloseable {
     private final Proposals proposals;
     private final BooleanSupplier upgraded;
     private final int commandBytesMax;
-    private final Future<?> schedule;
+    private final Clock clock;
+    private final Scheduler scheduler;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
     /** Addresses of the members without a state machine; null until a majority has responded. */
@@ -48,17 +49,21 @@ final class Submissions implements AutoCloseable {
     private boolean polling;
     private boolean closed;
 
-    /** @param upgraded whether all members know commands that may not put */
+    /** @param upgraded whether all members support commands that may only delete */
     Submissions(
             Supplier<CompletableFuture<Responses>> features,
             Proposals proposals,
             BooleanSupplier upgraded,
-            int commandBytesMax) {
+            int commandBytesMax,
+            Clock clock,
+            Scheduler scheduler) {
         this.features = features;
         this.proposals = proposals;
         this.upgraded = upgraded;
         this.commandBytesMax = commandBytesMax;
-        this.schedule = SharedScheduler.every(POLL_INTERVAL, this::poll);
+        this.clock = clock;
+        this.scheduler = scheduler;
+        scheduler.every(POLL_INTERVAL, this::poll);
     }
 
     /** Call once this peer knows the members of its cluster. */
@@ -69,27 +74,27 @@ final class Submissions implements AutoCloseable {
 
     synchronized CompletableFuture<Outcome> submit(Bytes command) {
         if (command.length() > commandBytesMax) {
-            return refused(UnavailableException.Reason.TOO_LARGE);
+            return rejected(UnavailableException.Reason.TOO_LARGE);
         }
         if (closed) {
-            return refused(UnavailableException.Reason.STOPPED);
+            return rejected(UnavailableException.Reason.STOPPED);
         }
         if (lacking != null && waiting.isEmpty()) {
-            return propose(command);
+            return propose(command, lacking);
         }
         if (waiting.size() == WAITING_MAX) {
-            return refused(UnavailableException.Reason.TOO_MANY_REQUESTS);
+            return rejected(UnavailableException.Reason.TOO_MANY_REQUESTS);
         }
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        waiting.add(new Waiting(command, System.nanoTime() + ProposalLimits.REQUEST_TIMEOUT.toNanos(), outcome));
+        waiting.add(new Waiting(command, clock.nanoTime() + ProposalLimits.REQUEST_TIMEOUT.toNanos(), outcome));
         return outcome;
     }
 
-    private static CompletableFuture<Outcome> refused(UnavailableException.Reason reason) {
+    private static CompletableFuture<Outcome> rejected(UnavailableException.Reason reason) {
         return CompletableFuture.failedFuture(new UnavailableException(reason));
     }
 
-    private CompletableFuture<Outcome> propose(Bytes command) {
+    private CompletableFuture<Outcome> propose(Bytes command, List<String> lacking) {
         if (!lacking.isEmpty()) {
             return CompletableFuture.failedFuture(new NoStateMachineException("the member at " + lacking.get(0)));
         }
@@ -102,19 +107,19 @@ final class Submissions implements AutoCloseable {
 
     private static boolean foundNoSpace(CompletableFuture<Outcome> outcome) {
         return outcome.isCompletedExceptionally()
-                && outcome.handle((none, failure) -> failure instanceof UnavailableException refused
-                                && refused.reason() == UnavailableException.Reason.NO_SPACE)
+                && outcome.handle((none, failure) -> failure instanceof UnavailableException unavailable
+                                && unavailable.reason() == UnavailableException.Reason.NO_SPACE)
                         .join();
     }
 
     private synchronized void poll() {
-        while (!waiting.isEmpty() && System.nanoTime() - waiting.peek().deadlineNanos() >= 0) {
+        while (!waiting.isEmpty() && clock.nanoTime() - waiting.peek().deadlineNanos() >= 0) {
             waiting.remove()
                     .outcome()
                     .completeExceptionally(new UnavailableException(UnavailableException.Reason.NOT_SENT));
         }
         if (started && !polling && !closed) {
-            features.get().thenAccept(responses -> SharedScheduler.execute(() -> received(responses)));
+            features.get().thenAccept(responses -> scheduler.execute(() -> received(responses)));
             polling = true;
         }
     }
@@ -133,7 +138,7 @@ final class Submissions implements AutoCloseable {
                 .toList();
         while (!waiting.isEmpty()) {
             Waiting next = waiting.remove();
-            propose(next.command()).whenComplete((outcome, failure) -> {
+            propose(next.command(), lacking).whenComplete((outcome, failure) -> {
                 if (failure == null) {
                     next.outcome().complete(outcome);
                 } else {
@@ -146,7 +151,7 @@ final class Submissions implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        schedule.cancel(false);
+        scheduler.close();
         while (!waiting.isEmpty()) {
             waiting.remove()
                     .outcome()

@@ -1,5 +1,6 @@
 package io.cairn.log.disk;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.DiskHeadroom;
 import io.cairn.log.DiskSpace;
 import io.cairn.log.DiskSpace.Level;
@@ -20,79 +21,65 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a peer with a nearly full disk from stalling the cluster. Such a peer transfers leadership, and stops accepting
- * entries when space drops further. It is needed only if no majority has room without such peers: it then participates
+ * entries when space drops further. It is needed only if no majority has space without such peers: it then participates
  * as long as it can, and the cluster rejects writes that grow the store. The leader decides this from the periodic
  * reports of peers that are low on space. Nothing is sent while no disk is nearly full.
  */
 public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(DiskPressure.class);
 
-    private static final Duration TELL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
     /** Tolerates two lost reports. A new leader waits this long before deciding, so that all reports have arrived. */
-    private static final Duration HEARD_TIMEOUT = TELL_INTERVAL.multipliedBy(3);
+    private static final Duration REPORT_TIMEOUT = REPORT_INTERVAL.multipliedBy(3);
 
-    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     /** Clients wait during a leadership transfer, so a failed one is not retried immediately. */
-    private static final Duration HAND_OVER_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(10);
 
     private final long ownId;
-    private final Supplier<DiskSpace> space;
+
     private final MemberChanges log;
     private final PeerCalls calls;
     private final long silenceMaxMillis;
-    private final LongSupplier nanos;
+    private final Clock clock;
 
     /** Each peer's latest report to this leader. */
-    private final Map<Long, Told> told = new ConcurrentHashMap<>();
+    private final Map<Long, Report> reports = new ConcurrentHashMap<>();
 
+    private volatile DiskSpace space = new DiskSpace(0, 0, 0, Level.OK);
+
+    /** Whether the cluster depends on this peer although its disk is nearly full. */
     private volatile boolean needed;
 
     /** The leader as known to this peer, and since when. */
     private volatile Leader leader;
 
-    private boolean toldFull;
-    private long nextTell;
-    private long nextHandOver;
+    private boolean reportedFull;
+    private long nextReport;
+    private long nextTransfer;
 
-    private record Told(long atNanos, boolean full, boolean needed) {}
+    private record Report(long atNanos, boolean full, boolean needed) {}
 
     private record Leader(long id, long sinceNanos) {}
 
-    /**
-     * @param space the result of the latest disk check
-     * @param silenceMax a follower that is unresponsive for this long counts as not accepting entries
-     */
-    public DiskPressure(
-            long ownId, Supplier<DiskSpace> space, MemberChanges log, PeerCalls calls, Duration silenceMax) {
-        this(ownId, space, log, calls, silenceMax, System::nanoTime);
-    }
-
-    DiskPressure(
-            long ownId,
-            Supplier<DiskSpace> space,
-            MemberChanges log,
-            PeerCalls calls,
-            Duration silenceMax,
-            LongSupplier nanos) {
+    /** @param silenceMax a follower that is unresponsive for this long counts as not accepting entries */
+    public DiskPressure(long ownId, MemberChanges log, PeerCalls calls, Duration silenceMax, Clock clock) {
         this.ownId = ownId;
-        this.space = space;
         this.log = log;
         this.calls = calls;
         this.silenceMaxMillis = silenceMax.toMillis();
-        this.nanos = nanos;
-        this.leader = new Leader(0, nanos.getAsLong());
-        this.nextTell = leader.sinceNanos();
-        this.nextHandOver = leader.sinceNanos();
+        this.clock = clock;
+        this.leader = new Leader(0, clock.nanoTime());
+        this.nextReport = leader.sinceNanos();
+        this.nextTransfer = leader.sinceNanos();
     }
 
     @Override
@@ -102,63 +89,63 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
 
     @Override
     public boolean hasFree(long bytes) {
-        return space.get().freeBytes() >= bytes;
+        return space.freeBytes() >= bytes;
     }
 
     /** Whether this peer currently rejects entries. Thread-safe. */
-    public boolean takesNoEntries() {
-        return takesNoEntries(ownId);
+    public boolean rejectsEntries() {
+        return rejectsEntries(ownId);
     }
 
     /** Whether a peer currently rejects entries. Known for this peer, and for others while this peer is leader. */
-    public boolean takesNoEntries(long peer) {
+    public boolean rejectsEntries(long peer) {
         if (peer == ownId) {
             // A peer that knows no leader may be needed to establish a new one.
-            return space.get().level() == Level.FULL && !needed && leader.id() != ownId && leader.id() != 0;
+            return space.level() == Level.FULL && !needed && leader.id() != ownId && leader.id() != 0;
         }
-        Told last = lastOf(peer);
+        Report last = lastReport(peer);
         return last != null && last.full() && !last.needed();
     }
 
-    private @Nullable Told lastOf(long peer) {
-        Told last = told.get(peer);
-        return last != null && nanos.getAsLong() - last.atNanos() < HEARD_TIMEOUT.toNanos() ? last : null;
+    private @Nullable Report lastReport(long peer) {
+        Report last = reports.get(peer);
+        return last != null && clock.nanoTime() - last.atNanos() < REPORT_TIMEOUT.toNanos() ? last : null;
     }
 
     /** Call after each disk check. Single-threaded; never blocks. */
-    public void poll() {
-        long now = nanos.getAsLong();
+    public void update(DiskSpace measured) {
+        space = measured;
+        long now = clock.nanoTime();
         if (log.leader() != leader.id()) {
             leader = new Leader(log.leader(), now);
-            nextTell = now;
+            nextReport = now;
         }
-        Level level = space.get().level();
-        if (level.compareTo(Level.REFUSING) < 0) {
+        if (!measured.isNearlyFull()) {
             needed = false;
             return;
         }
-        boolean full = level == Level.FULL;
-        if (now - nextTell < 0 && full == toldFull) {
+        boolean full = measured.level() == Level.FULL;
+        if (now - nextReport < 0 && full == reportedFull) {
             return;
         }
-        nextTell = now + TELL_INTERVAL.toNanos();
-        toldFull = full;
+        nextReport = now + REPORT_INTERVAL.toNanos();
+        reportedFull = full;
         if (leader.id() == ownId) {
             lead(now);
         } else if (leader.id() != 0) {
-            tell(leader.id(), full);
+            report(leader.id(), full);
         }
     }
 
-    private void tell(long to, boolean full) {
+    private void report(long to, boolean full) {
         PeerRequest.Builder request =
                 PeerRequest.newBuilder().setDisk(DiskRequest.newBuilder().setFull(full));
-        calls.call(to, request, TELL_INTERVAL).whenComplete((answer, failure) -> {
+        calls.call(to, request, REPORT_INTERVAL).whenComplete((response, failure) -> {
             if (failure == null) {
                 // A stale response is corrected by the next one.
-                needed = answer.getDisk().getNeeded() && space.get().level().compareTo(Level.REFUSING) >= 0;
+                needed = response.getDisk().getNeeded() && space.isNearlyFull();
             } else {
-                LOG.debug("could not tell the leader that the disk is nearly full: {}", failure.toString());
+                LOG.debug("could not report to the leader that the disk is nearly full: {}", failure.toString());
             }
         });
     }
@@ -167,75 +154,77 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
         long sender = request.getSender();
         boolean full = request.getDisk().getFull();
-        Told before = lastOf(sender);
-        told.put(sender, new Told(nanos.getAsLong(), full, before != null && before.needed()));
-        if (!hasHeardOfAll()) {
-            throw new PeerRefusal(Refusal.Reason.NOT_READY, "does not lead, or not for long enough");
+        Report before = lastReport(sender);
+        reports.put(sender, new Report(clock.nanoTime(), full, before != null && before.needed()));
+        if (!hasAllReports()) {
+            throw new PeerRefusal(Refusal.Reason.NOT_READY, "not the leader, or elected too recently");
         }
-        boolean now = !doWithout();
-        told.put(sender, new Told(nanos.getAsLong(), full, now));
+        boolean senderNeeded = !hasHealthyMajority();
+        reports.put(sender, new Report(clock.nanoTime(), full, senderNeeded));
         return CompletableFuture.completedFuture(
-                PeerResponse.newBuilder().setDisk(DiskResponse.newBuilder().setNeeded(now)));
+                PeerResponse.newBuilder().setDisk(DiskResponse.newBuilder().setNeeded(senderNeeded)));
     }
 
-    private boolean hasHeardOfAll() {
+    private boolean hasAllReports() {
         Leader current = leader;
-        return current.id() == ownId && nanos.getAsLong() - current.sinceNanos() >= HEARD_TIMEOUT.toNanos();
+        return current.id() == ownId && clock.nanoTime() - current.sinceNanos() >= REPORT_TIMEOUT.toNanos();
     }
 
     private void lead(long now) {
-        if (!hasHeardOfAll()) {
+        if (!hasAllReports()) {
             return;
         }
-        needed = !doWithout();
-        if (!needed && now - nextHandOver >= 0) {
-            nextHandOver = now + HAND_OVER_INTERVAL.toNanos();
+        needed = !hasHealthyMajority();
+        if (!needed && now - nextTransfer >= 0) {
+            nextTransfer = now + TRANSFER_INTERVAL.toNanos();
             log.configuration().current().stream()
-                    .filter(p -> p.voter() && p.id() != ownId && hasSpace(p.id()) && answers(p.id()))
+                    .filter(p -> p.voter() && p.id() != ownId && hasSpace(p.id()) && isResponsive(p.id()))
                     .max(Comparator.comparingLong(p -> log.commitOf(p.id())))
-                    .ifPresent(this::handOver);
+                    .ifPresent(this::transferLeadership);
         }
     }
 
-    private void handOver(Participant successor) {
+    private void transferLeadership(Participant successor) {
         String name = Long.toHexString(successor.id());
-        LOG.warn("handing leadership to {}: the disk here is nearly full", name);
-        log.transfer(successor.id(), HAND_OVER_TIMEOUT).whenComplete((done, failure) -> {
+        LOG.warn("transferring leadership to {}: the local disk is nearly full", name);
+        log.transfer(successor.id(), TRANSFER_TIMEOUT).whenComplete((done, failure) -> {
             if (failure != null) {
-                LOG.warn("could not hand leadership to {}: {}", name, failure.toString());
+                LOG.warn("could not transfer leadership to {}: {}", name, failure.toString());
             }
         });
     }
 
     /**
-     * Whether a majority has room without the nearly full peers, and a majority accepts entries without the full ones.
+     * Whether a majority has space without the nearly full peers, and a majority accepts entries without the full ones.
      */
-    private boolean doWithout() {
+    private boolean hasHealthyMajority() {
         Configuration configuration = log.configuration();
-        return doWithout(configuration.current()) && (configuration.isStable() || doWithout(configuration.previous()));
+        return hasHealthyMajority(configuration.current())
+                && (configuration.isStable() || hasHealthyMajority(configuration.previous()));
     }
 
-    private boolean doWithout(List<Participant> participants) {
+    private boolean hasHealthyMajority(List<Participant> participants) {
         List<Long> voters = participants.stream()
                 .filter(Participant::voter)
                 .map(Participant::id)
                 .toList();
-        long roomy = voters.stream().filter(this::hasSpace).count();
-        long taking = voters.stream().filter(v -> !isFull(v) && answers(v)).count();
-        return 2 * Math.min(roomy, taking) > voters.size();
+        long withSpace = voters.stream().filter(this::hasSpace).count();
+        long accepting =
+                voters.stream().filter(v -> !isFull(v) && isResponsive(v)).count();
+        return 2 * Math.min(withSpace, accepting) > voters.size();
     }
 
     /** Whether a peer's disk is not nearly full, as far as is known here. Thread-safe. */
     public boolean hasSpace(long voter) {
-        return voter == ownId ? space.get().level().compareTo(Level.REFUSING) < 0 : lastOf(voter) == null;
+        return voter == ownId ? !space.isNearlyFull() : lastReport(voter) == null;
     }
 
     private boolean isFull(long voter) {
-        Told last = lastOf(voter);
-        return voter == ownId ? space.get().level() == Level.FULL : last != null && last.full();
+        Report last = lastReport(voter);
+        return voter == ownId ? space.level() == Level.FULL : last != null && last.full();
     }
 
-    private boolean answers(long voter) {
+    private boolean isResponsive(long voter) {
         return voter == ownId || log.silentMillis(voter) <= silenceMaxMillis;
     }
 }

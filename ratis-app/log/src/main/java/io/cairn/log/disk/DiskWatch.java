@@ -1,23 +1,24 @@
 package io.cairn.log.disk;
 
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.DiskSpace;
 import io.cairn.log.DiskSpace.Level;
 import io.cairn.log.DiskWatermarks;
 import io.cairn.log.FailStop;
-import io.cairn.log.SnapshotControl;
-import io.cairn.log.disk.FreeSpace.DirectoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors free disk space on its own thread. Logs level changes and triggers log purges; {@link DiskPressure} does the
- * rest. Releases the reserve as a last resort, and rebuilds it when there is room.
+ * Monitors free disk space. Logs level changes and triggers log purges; {@link DiskPressure} does the
+ * rest. Releases the reserve as a last resort, and rebuilds it when there is space.
  */
 public final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -26,15 +27,12 @@ public final class DiskWatch implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /** With this much free, checks are less frequent: a writer at 500 MB/s uses a fortieth of it between two. */
-    private static final long ROOMY_BYTES = 4L << 30;
+    private static final long AMPLE_BYTES = 4L << 30;
 
-    private static final Duration ROOMY_POLL_INTERVAL = Duration.ofMillis(200);
-
-    /** Minimum interval between snapshots taken to free space, unless the level worsens. */
-    private static final Duration PURGE_INTERVAL = Duration.ofSeconds(15);
+    private static final Duration AMPLE_POLL_INTERVAL = Duration.ofMillis(200);
 
     /** Backoff after a rebuild fails for lack of space. */
-    private static final Duration REBUILD_AFTER = Duration.ofSeconds(10);
+    private static final Duration REBUILD_BACKOFF = Duration.ofSeconds(10);
 
     /** Half a second: how long to wait for whatever is filling the disk to use up the rest. */
     private static final int WAIT_POLLS = 10;
@@ -49,70 +47,57 @@ public final class DiskWatch implements AutoCloseable {
     private final LevelRule rule;
     private final FreeSpace disk;
     private final Reserve reserve;
-    private final SnapshotControl snapshots;
-    private final LongSupplier applied;
+    private final EarlyPurge purge;
+    private final Consumer<DiskSpace> listener;
     private final FailStop failStop;
-    private final Thread thread;
-    private Runnable looked = () -> {};
+    private final Clock clock;
+    private final Scheduler scheduler;
+
+    /** Held during a poll, so that {@link #close} can wait for it. */
+    private final Lock polling = new ReentrantLock();
+
     private volatile DiskSpace space;
     private volatile boolean closed;
-    private volatile boolean purging;
-    private volatile boolean seemsFull;
+    private volatile boolean simulateFull;
     private long lastUsable = FreeSpace.UNKNOWN;
-    private int looksWhileLow;
-
-    /** A snapshot started now may run out of space, after which the store rejects writes. */
+    private int pollsWhileLow;
     private boolean fallsFast;
-
-    private long purgedAt = -1;
-    private long nextPurge = System.nanoTime();
-    private long nextBuild = System.nanoTime();
+    private long nextBuild;
 
     /**
      * Checks the disk once, so that a reading is available immediately.
      *
-     * @param applied index of the last entry that changed the state: without a newer one a snapshot frees no space
+     * @param listener receives the result of every check, the first before this constructor returns
+     * @param scheduler runs the checks, which may block; closed with this watch
      * @throws IOException if the reserve of an earlier run cannot be read or deleted
      */
     public DiskWatch(
-            DiskWatermarks marks, Path dataDir, SnapshotControl snapshots, LongSupplier applied, FailStop failStop)
-            throws IOException {
-        this(
-                marks,
-                DirectoryDisk.of(dataDir),
-                new Reserve(dataDir, marks.reserveBytes()),
-                snapshots,
-                applied,
-                failStop);
-    }
-
-    DiskWatch(
             DiskWatermarks marks,
+            Path dataDir,
             FreeSpace disk,
-            Reserve reserve,
-            SnapshotControl snapshots,
-            LongSupplier applied,
-            FailStop failStop)
+            EarlyPurge purge,
+            Consumer<DiskSpace> listener,
+            FailStop failStop,
+            Clock clock,
+            Scheduler scheduler)
             throws IOException {
         this.rule = new LevelRule(marks);
         this.disk = disk;
-        this.reserve = reserve;
-        this.snapshots = snapshots;
-        this.applied = applied;
+        this.reserve = new Reserve(dataDir, marks.reserveBytes());
+        this.purge = purge;
+        this.listener = listener;
         this.failStop = failStop;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.nextBuild = clock.nanoTime();
         this.space = new DiskSpace(disk.usableBytes(), disk.totalBytes(), reserve.held(), Level.OK);
-        this.thread = DaemonThreads.of("disk-watch", this::run);
         measure();
+        listener.accept(space);
     }
 
-    /**
-     * Call once snapshots can be taken.
-     *
-     * @param afterPoll called after every check, on the monitoring thread
-     */
-    public void start(Runnable afterPoll) {
-        looked = afterPoll;
-        thread.start();
+    /** Call once snapshots can be taken. */
+    public void start() {
+        scheduler.execute(this::poll);
     }
 
     /** The result of the latest check. Thread-safe. */
@@ -121,39 +106,42 @@ public final class DiskWatch implements AutoCloseable {
     }
 
     /** Starts or stops simulating a full disk, from the next check on. For tests; thread-safe. */
-    public void seemFull(boolean full) {
-        seemsFull = full;
+    public void simulateFull(boolean full) {
+        simulateFull = full;
     }
 
     private long usableBytes() {
-        return seemsFull ? 0 : disk.usableBytes();
+        return simulateFull ? 0 : disk.usableBytes();
     }
 
-    private boolean isNearlyFull() {
-        return space.level().compareTo(Level.REFUSING) >= 0;
-    }
-
-    boolean has(long bytes) {
-        return space.freeBytes() >= bytes;
-    }
-
-    private void run() {
+    private void poll() {
+        polling.lock();
         try {
-            while (!closed) {
-                boolean worse = measure();
-                if (space.level().compareTo(Level.PURGING) >= 0 && !fallsFast) {
-                    purge(worse);
-                }
-                rebuild();
-                looked.run();
-                boolean roomy = space.level() == Level.OK && space.freeBytes() > ROOMY_BYTES;
-                LockSupport.parkNanos((roomy ? ROOMY_POLL_INTERVAL : POLL_INTERVAL).toNanos());
+            if (!closed) {
+                check();
+                boolean idle = space.level() == Level.OK && space.freeBytes() > AMPLE_BYTES;
+                scheduler.schedule(idle ? AMPLE_POLL_INTERVAL : POLL_INTERVAL, this::poll);
             }
         } catch (IOException | RuntimeException unexpected) {
             if (!closed) {
                 failStop.stop("watching the disk", unexpected);
             }
+        } finally {
+            polling.unlock();
         }
+    }
+
+    private void check() throws IOException {
+        if (measure()) {
+            purge.expedite();
+        }
+        // The store rejects writes once a snapshot has run out of space.
+        boolean snapshotFits = !fallsFast && space.freeBytes() >= StartSpace.NEEDED_BYTES;
+        if (space.level().compareTo(Level.PURGING) >= 0 && snapshotFits) {
+            purge.request();
+        }
+        rebuild();
+        listener.accept(space);
     }
 
     /** Checks the disk; returns whether the level has worsened since the previous check. */
@@ -166,7 +154,7 @@ public final class DiskWatch implements AutoCloseable {
         if (isReserveNeeded(usable)) {
             reserve.release();
             LOG.error(
-                    "only {} MiB of the disk are free: gave up the reserve of {} MiB so that the log can go on",
+                    "only {} MiB of disk space are free: released the reserve of {} MiB so that the log can be written",
                     mib(usable),
                     mib(reserve.bytes()));
             usable = usableBytes();
@@ -176,7 +164,7 @@ public final class DiskWatch implements AutoCloseable {
         Level now = rule.next(before, Math.max(0, usable - reserve.missing()));
         space = new DiskSpace(usable, disk.totalBytes(), reserve.held(), now);
         if (now != before) {
-            tell(now, now.compareTo(before) > 0);
+            logLevel(now, now.compareTo(before) > 0);
         }
         return now.compareTo(before) > 0;
     }
@@ -187,36 +175,36 @@ public final class DiskWatch implements AutoCloseable {
      */
     private boolean isReserveNeeded(long usable) {
         boolean low = reserve.held() > 0 && usable < Math.min(reserve.bytes(), StartSpace.NEEDED_BYTES);
-        boolean still = usable == lastUsable;
+        boolean unchanged = usable == lastUsable;
         lastUsable = usable;
-        looksWhileLow = low ? looksWhileLow + 1 : 0;
-        return low && (still || looksWhileLow > WAIT_POLLS);
+        pollsWhileLow = low ? pollsWhileLow + 1 : 0;
+        return low && (unchanged || pollsWhileLow > WAIT_POLLS);
     }
 
-    private void tell(Level now, boolean worse) {
+    private void logLevel(Level now, boolean worse) {
         long free = mib(space.freeBytes());
         long total = mib(space.totalBytes());
         DiskWatermarks marks = rule.marks();
         switch (now) {
-            case OK -> LOG.info("the disk has room again: {} of {} MiB are free", free, total);
-            case LOW -> LOG.warn("the disk is low: {} of {} MiB are free", free, total);
+            case OK -> LOG.info("the disk has enough free space again: {} of {} MiB are free", free, total);
+            case LOW -> LOG.warn("disk space is low: {} of {} MiB are free", free, total);
             case PURGING ->
                 LOG.warn(
-                        "the disk is low: {} of {} MiB are free; {}, and purging the log before it is due",
+                        "disk space is low: {} of {} MiB are free; {}, and purging the log ahead of schedule",
                         free,
                         total,
-                        worse ? "taking a snapshot" : "writes are taken again");
+                        worse ? "taking a snapshot" : "writes are accepted again");
             case REFUSING ->
                 LOG.error(
                         "the disk is nearly full: {} of {} MiB are free; until {} are, this peer leads only if no other can, and"
-                                + " a cluster without a majority that has room refuses writes",
+                                + " the cluster rejects writes unless a majority has space",
                         free,
                         total,
                         mib(LevelRule.clearBytes(marks.refuseBytes())));
             case FULL ->
                 LOG.error(
-                        "the disk is full: {} of {} MiB are free; this peer takes no more entries while the others can do"
-                                + " without it, and catches up when there is room",
+                        "the disk is full: {} of {} MiB are free; this peer rejects entries while the others have a quorum"
+                                + " without it, and catches up when space is freed",
                         free,
                         total);
         }
@@ -226,40 +214,20 @@ public final class DiskWatch implements AutoCloseable {
         return bytes >> MIB_SHIFT;
     }
 
-    /** Skipped if there is no room for a snapshot: the store rejects writes after one runs out of space. */
-    private void purge(boolean worse) {
-        long index = applied.getAsLong();
-        if (purging
-                || !has(StartSpace.NEEDED_BYTES)
-                || index == purgedAt
-                || (!worse && System.nanoTime() - nextPurge < 0)) {
-            return;
-        }
-        purging = true;
-        purgedAt = index;
-        nextPurge = System.nanoTime() + PURGE_INTERVAL.toNanos();
-        snapshots.create().whenComplete((created, failure) -> {
-            purging = false;
-            if (failure != null && !closed) {
-                LOG.warn("no snapshot to make room on the disk: {}", failure.toString());
-            }
-        });
-    }
-
     /** Skipped while the disk is nearly full: in-flight writes need the space more. */
     private void rebuild() {
         long left = space.freeBytes() - reserve.missing();
         if (reserve.missing() == 0
-                || isNearlyFull()
+                || space.isNearlyFull()
                 || left < LevelRule.clearBytes(reserve.bytes())
-                || System.nanoTime() - nextBuild < 0) {
+                || clock.nanoTime() - nextBuild < 0) {
             return;
         }
         try {
             reserve.build();
             LOG.info("reserved {} MiB of the disk", mib(reserve.bytes()));
         } catch (IOException e) {
-            nextBuild = System.nanoTime() + REBUILD_AFTER.toNanos();
+            nextBuild = clock.nanoTime() + REBUILD_BACKOFF.toNanos();
             LOG.warn("could not reserve {} MiB of the disk: {}", mib(reserve.bytes()), e.toString());
         }
     }
@@ -268,9 +236,10 @@ public final class DiskWatch implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        LockSupport.unpark(thread);
-        try {
-            thread.join(STOP_TIMEOUT.toMillis());
+        try (scheduler) {
+            if (polling.tryLock(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                polling.unlock();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

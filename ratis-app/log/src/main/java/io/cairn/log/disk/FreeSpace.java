@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Reports free disk space. Thread-safe; cheap enough to call many times a second. */
-interface FreeSpace {
+public interface FreeSpace {
     /** Free space is unknown because the directory does not exist. */
     long UNKNOWN = -1;
 
@@ -24,7 +24,7 @@ interface FreeSpace {
      */
     record DirectoryDisk(List<File> directories) implements FreeSpace {
         /** A data directory and those of its directories that could be mounts of their own. */
-        static DirectoryDisk of(Path dataDir) {
+        public static DirectoryDisk of(Path dataDir) {
             return new DirectoryDisk(Stream.of("", "raft", "store", "checkpoints")
                     .map(name -> dataDir.resolve(name).toFile())
                     .toList());

@@ -59,7 +59,7 @@ final class Reserve {
      * Writes the full file. Setting its length would not allocate the space, and the data is random because some file
      * systems do not store zeros. No fsync: the file is rebuilt if a crash loses it.
      *
-     * @throws IOException if there is no room; the partial file is deleted
+     * @throws IOException if there is no space; the partial file is deleted
      */
     void build() throws IOException {
         byte[] noise = new byte[BLOCK_BYTES];

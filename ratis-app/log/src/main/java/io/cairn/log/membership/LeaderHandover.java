@@ -62,7 +62,7 @@ public final class LeaderHandover {
             log.transfer(successor, electionTimeout).get(electionTimeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info("could not hand over leadership to {}: {}", Long.toHexString(successor), e.toString());
+            LOG.info("could not transfer leadership to {}: {}", Long.toHexString(successor), e.toString());
             return false;
         }
     }

@@ -28,6 +28,7 @@ import io.cairn.statemachine.store.View;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -42,10 +43,10 @@ final class LeaderMembers {
     /** Leaves the rest of the 7 s request timeout for finding the leader. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration TELL_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(2);
 
     /** As in etcd: the fraction of the leader's log that a learner needs for promotion. */
-    private static final double IN_SYNC = 0.9;
+    private static final double IN_SYNC_FRACTION = 0.9;
 
     /** Peers that are silent for this many election timeouts count as down. */
     private static final int ALIVE_ELECTION_TIMEOUTS = 2;
@@ -78,12 +79,12 @@ final class LeaderMembers {
      * @throws PeerRefusal if nothing changed and a retry, later or on another peer, may succeed
      * @throws UnavailableException if the outcome is unknown
      */
-    long carryOut(MemberChange change) {
+    long execute(MemberChange change) {
         if (!log.leadsReady()) {
-            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "does not lead");
+            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "not the leader");
         }
         if (!log.configuration().isStable()) {
-            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "another change of the configuration is under way");
+            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
         }
         if (change instanceof MemberChange.Add add) {
             add(add);
@@ -99,7 +100,7 @@ final class LeaderMembers {
         return log.commit();
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     List<MemberProgress> progress() {
         if (!log.leadsReady()) {
             return List.of();
@@ -147,12 +148,12 @@ final class LeaderMembers {
             rules().checkRemove(id);
         }
         if (id == log.leader()) {
-            handOver(now);
+            transferLeadership(now);
         }
         List<Participant> next = new ArrayList<>(now.current());
         next.remove(leaving);
         reconfigure(now, next);
-        tell(leaving);
+        notifyRemoved(leaving);
     }
 
     private static Participant participant(Configuration configuration, long id) {
@@ -163,18 +164,16 @@ final class LeaderMembers {
     }
 
     /** A leader that removed itself could not ensure that the others learn of the change. */
-    private void handOver(Configuration now) {
+    private void transferLeadership(Configuration now) {
         Participant successor = now.current().stream()
                 .filter(p -> p.voter() && p.id() != log.leader() && log.silentMillis(p.id()) <= aliveMillis)
                 .findFirst()
                 .orElseThrow(() -> new MemberChangeException(Reason.UNHEALTHY));
-        LOG.info("handing leadership to {} before leaving", hex(successor.id()));
-        await(log.transfer(successor.id(), STEP_TIMEOUT).exceptionally(LeaderMembers::notMoved));
-        throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "leads no longer");
-    }
-
-    private static <T> T notMoved(Throwable failure) {
-        throw new PeerRefusal(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
+        LOG.info("transferring leadership to {} before leaving", hex(successor.id()));
+        await(log.transfer(successor.id(), STEP_TIMEOUT).exceptionally(failure -> {
+            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
+        }));
+        throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "no longer the leader");
     }
 
     private void promote(long id) {
@@ -197,13 +196,13 @@ final class LeaderMembers {
         Participant leaving = participant(now, id);
         Participant learner = caughtUp(by);
         if (id == log.leader()) {
-            handOver(now);
+            transferLeadership(now);
         }
         List<Participant> next = new ArrayList<>(now.current());
         next.remove(leaving);
         next.replaceAll(p -> p.id() == by ? new Participant(by, learner.address(), leaving.voter()) : p);
         reconfigure(now, next);
-        tell(leaving);
+        notifyRemoved(leaving);
     }
 
     /**
@@ -221,13 +220,13 @@ final class LeaderMembers {
         if (moving != null && moving.voter()) {
             rules().checkMove(moving.id());
             if (moving.id() == log.leader() && !isAlone(now)) {
-                handOver(now);
+                transferLeadership(now);
             }
         }
         propose(new UpdateMember(update.id(), update.peerUrls()));
-        if (moving != null) {
+        if (moving != null && address != null) {
             List<Participant> next = new ArrayList<>(now.current());
-            next.replaceAll(p -> p == moving ? new Participant(p.id(), address, p.voter()) : p);
+            next.replaceAll(p -> p.id() == moving.id() ? new Participant(p.id(), address, p.voter()) : p);
             reconfigure(now, next);
         }
     }
@@ -249,7 +248,7 @@ final class LeaderMembers {
         if (learner.voter()) {
             throw new MemberChangeException(Reason.NOT_A_LEARNER);
         }
-        boolean inSync = log.silentMillis(id) <= aliveMillis && log.commitOf(id) >= IN_SYNC * log.commit();
+        boolean inSync = log.silentMillis(id) <= aliveMillis && log.commitOf(id) >= IN_SYNC_FRACTION * log.commit();
         if (!inSync || row.name().isEmpty()) {
             throw new MemberChangeException(Reason.NOT_IN_SYNC);
         }
@@ -280,7 +279,7 @@ final class LeaderMembers {
         try {
             return future.get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw known(e.getCause());
+            throw translate(Objects.requireNonNullElse(e.getCause(), e));
         } catch (TimeoutException e) {
             throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
         } catch (InterruptedException e) {
@@ -289,7 +288,7 @@ final class LeaderMembers {
         }
     }
 
-    private static RuntimeException known(Throwable failure) {
+    private static RuntimeException translate(Throwable failure) {
         if (failure instanceof PeerRefusal refusal) {
             return refusal;
         }
@@ -299,7 +298,7 @@ final class LeaderMembers {
         if (failure instanceof RefusedException || failure instanceof UnavailableException) {
             return new PeerRefusal(Refusal.Reason.TOO_BUSY, String.valueOf(failure.getMessage()));
         }
-        LOG.info("not known whether it was done: {}", failure.toString());
+        LOG.info("the outcome of a membership change is unknown: {}", failure.toString());
         return new UnavailableException(UnavailableException.Reason.TIMED_OUT);
     }
 
@@ -312,11 +311,11 @@ final class LeaderMembers {
     }
 
     /** Best effort: otherwise the peer learns of its removal when it requests votes. */
-    private void tell(Participant removed) {
+    private void notifyRemoved(Participant removed) {
         PeerRequest.Builder request = PeerRequest.newBuilder().setRemoved(RemovedRequest.getDefaultInstance());
-        calls.callAt(removed.address(), removed.id(), request, TELL_TIMEOUT).whenComplete((told, failure) -> {
+        calls.callAt(removed.address(), removed.id(), request, NOTIFY_TIMEOUT).whenComplete((response, failure) -> {
             if (failure != null) {
-                LOG.info("could not tell {} that it was removed: {}", hex(removed.id()), failure.toString());
+                LOG.info("could not notify {} that it was removed: {}", hex(removed.id()), failure.toString());
             }
         });
     }

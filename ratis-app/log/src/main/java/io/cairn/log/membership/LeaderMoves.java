@@ -1,26 +1,19 @@
 package io.cairn.log.membership;
 
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.LeaderTransfer;
 import io.cairn.log.raft.MemberChanges;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /** Transfers leadership and waits until the target is known to be the leader. */
-public final class LeaderMoves implements LeaderTransfer {
+public record LeaderMoves(long ownId, MemberChanges log, Clock clock, Scheduler scheduler) implements LeaderTransfer {
     /** Same as etcd's request timeout. */
-    private static final Duration WITHIN = Duration.ofSeconds(7);
+    private static final Duration TIMEOUT = Duration.ofSeconds(7);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
-    private final long ownId;
-    private final MemberChanges log;
-
-    public LeaderMoves(long ownId, MemberChanges log) {
-        this.ownId = ownId;
-        this.log = log;
-    }
 
     @Override
     public CompletableFuture<Result> transfer(long member) {
@@ -33,24 +26,24 @@ public final class LeaderMoves implements LeaderTransfer {
         if (member == ownId) {
             return CompletableFuture.completedFuture(Result.DONE);
         }
-        long deadline = System.nanoTime() + WITHIN.toNanos();
-        return log.transfer(member, WITHIN)
+        long deadline = clock.nanoTime() + TIMEOUT.toNanos();
+        return log.transfer(member, TIMEOUT)
                 .handle((done, failure) -> failure == null)
-                .thenCompose(done -> done || log.leader() == member ? leads(member, deadline) : timedOut());
+                .thenCompose(done -> done || log.leader() == member ? awaitLeader(member, deadline) : timedOut());
     }
 
     private static CompletableFuture<Result> timedOut() {
         return CompletableFuture.completedFuture(Result.TIMED_OUT);
     }
 
-    private CompletableFuture<Result> leads(long member, long deadline) {
+    private CompletableFuture<Result> awaitLeader(long member, long deadline) {
         if (log.leader() == member) {
             return CompletableFuture.completedFuture(Result.DONE);
         }
-        if (System.nanoTime() - deadline > 0) {
+        if (clock.nanoTime() - deadline > 0) {
             return timedOut();
         }
-        Executor later = CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        return CompletableFuture.supplyAsync(() -> member, later).thenCompose(m -> leads(m, deadline));
+        Executor later = task -> scheduler.schedule(POLL_INTERVAL, task);
+        return CompletableFuture.supplyAsync(() -> member, later).thenCompose(m -> awaitLeader(m, deadline));
     }
 }

@@ -1,5 +1,7 @@
 package io.cairn.log.membership;
 
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.MemberControl;
 import io.cairn.log.MemberControl.MemberChange;
 import io.cairn.log.MemberControl.MemberChangeException;
@@ -20,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 
 /** Forwards membership changes from any peer to the leader and waits until they are visible locally. */
@@ -29,9 +31,9 @@ public final class MemberCalls implements MemberControl {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
     /** Ends retries early, so that a change that was never submitted is not reported as having an unknown outcome. */
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(6);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(6);
 
-    private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private final long ownId;
     private final LogState log;
@@ -39,32 +41,45 @@ public final class MemberCalls implements MemberControl {
     private final PeerCalls calls;
     private final AppliedIndex applied;
     private final Store store;
+    private final Clock clock;
+    private final Scheduler scheduler;
 
     /** @param own handles changes while this peer is the leader */
     public MemberCalls(
-            long ownId, LogState log, MemberService own, PeerCalls calls, AppliedIndex applied, Store store) {
+            long ownId,
+            LogState log,
+            MemberService own,
+            PeerCalls calls,
+            AppliedIndex applied,
+            Store store,
+            Clock clock,
+            Scheduler scheduler) {
         this.ownId = ownId;
         this.log = log;
         this.own = own;
         this.calls = calls;
         this.applied = applied;
         this.store = store;
+        this.clock = clock;
+        this.scheduler = scheduler;
     }
 
     @Override
     public CompletableFuture<View> change(MemberChange change) {
-        long deadline = System.nanoTime() + ASK_TIMEOUT.toNanos();
+        long deadline = clock.nanoTime() + RETRY_TIMEOUT.toNanos();
         CompletableFuture<View> done = new CompletableFuture<>();
-        ask(change, deadline)
-                .thenCompose(index -> seen(change, index))
-                .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((index, failure) -> {
-                    if (failure == null) {
-                        done.complete(store.view());
-                    } else {
-                        done.completeExceptionally(known(failure));
-                    }
-                });
+        CompletableFuture<Void> visible =
+                sendWithRetries(change, deadline).thenCompose(index -> awaitApplied(change, index));
+        Future<?> timer =
+                scheduler.schedule(REQUEST_TIMEOUT, () -> visible.completeExceptionally(new TimeoutException()));
+        visible.whenComplete((index, failure) -> {
+            timer.cancel(false);
+            if (failure == null) {
+                done.complete(store.view());
+            } else {
+                done.completeExceptionally(translate(failure));
+            }
+        });
         return done;
     }
 
@@ -73,25 +88,25 @@ public final class MemberCalls implements MemberControl {
         return own.progress();
     }
 
-    private CompletionStage<Void> seen(MemberChange change, long index) {
+    private CompletionStage<Void> awaitApplied(MemberChange change, long index) {
         // A removed peer may never receive the entry that removes it.
         boolean leaves = change instanceof MemberChange.Remove || change instanceof MemberChange.Replace;
         boolean leaving = leaves && change.id() == ownId;
         return leaving ? CompletableFuture.completedFuture(null) : applied.reach(index);
     }
 
-    private CompletableFuture<Long> ask(MemberChange change, long deadline) {
-        return askLeader(change).thenApply(MemberCalls::index).exceptionallyCompose(failure -> {
+    private CompletableFuture<Long> sendWithRetries(MemberChange change, long deadline) {
+        return send(change).thenApply(MemberCalls::index).exceptionallyCompose(failure -> {
             boolean noEffect = cause(failure) instanceof PeerRefusal;
-            if (!noEffect || System.nanoTime() - deadline > 0) {
+            if (!noEffect || clock.nanoTime() - deadline > 0) {
                 return CompletableFuture.failedFuture(cause(failure));
             }
-            Executor later = CompletableFuture.delayedExecutor(RETRY_AFTER.toMillis(), TimeUnit.MILLISECONDS);
-            return CompletableFuture.supplyAsync(() -> change, later).thenCompose(c -> ask(c, deadline));
+            Executor later = task -> scheduler.schedule(RETRY_INTERVAL, task);
+            return CompletableFuture.supplyAsync(() -> change, later).thenCompose(c -> sendWithRetries(c, deadline));
         });
     }
 
-    private CompletableFuture<PeerResponse> askLeader(MemberChange change) {
+    private CompletableFuture<PeerResponse> send(MemberChange change) {
         long leader = log.leader();
         PeerRequest.Builder request = PeerRequest.newBuilder().setMemberChange(MemberService.write(change));
         if (leader == ownId) {
@@ -105,14 +120,14 @@ public final class MemberCalls implements MemberControl {
     }
 
     private static long index(PeerResponse response) {
-        MemberChangeResponse answer = response.getMemberChange();
-        if (!answer.getRefusal().isEmpty()) {
-            throw new MemberChangeException(MemberChangeException.Reason.valueOf(answer.getRefusal()));
+        MemberChangeResponse result = response.getMemberChange();
+        if (!result.getRefusal().isEmpty()) {
+            throw new MemberChangeException(MemberChangeException.Reason.valueOf(result.getRefusal()));
         }
-        return answer.getIndex();
+        return result.getIndex();
     }
 
-    private Throwable known(Throwable failure) {
+    private Throwable translate(Throwable failure) {
         Throwable cause = cause(failure);
         if (cause instanceof MemberChangeException || cause instanceof UnavailableException) {
             return cause;

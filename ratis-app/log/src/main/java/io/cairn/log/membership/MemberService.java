@@ -48,12 +48,12 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
     public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
         MemberChange change = read(request.getMemberChange());
         try {
-            return CompletableFuture.supplyAsync(() -> leader.carryOut(change), thread)
+            return CompletableFuture.supplyAsync(() -> leader.execute(change), thread)
                     .thenApply(index -> MemberChangeResponse.newBuilder().setIndex(index))
                     .exceptionally(MemberService::refusal)
-                    .thenApply(answer -> PeerResponse.newBuilder().setMemberChange(answer));
+                    .thenApply(result -> PeerResponse.newBuilder().setMemberChange(result));
         } catch (RejectedExecutionException e) {
-            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "too many changes wait");
+            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "too many membership changes are queued");
         }
     }
 

@@ -41,8 +41,8 @@ record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
     /** The others must have a quorum without the peer until it runs at its new address. */
     void checkMove(long id) {
         int voters = participants().size();
-        boolean answers = id == log.leader() || log.silentMillis(id) <= aliveMillis;
-        if (voters > 1 && alive() - (answers ? 1 : 0) < majority(voters)) {
+        boolean responsive = id == log.leader() || log.silentMillis(id) <= aliveMillis;
+        if (voters > 1 && alive() - (responsive ? 1 : 0) < majority(voters)) {
             throw new MemberChangeException(Reason.UNHEALTHY);
         }
     }

@@ -11,7 +11,6 @@ import io.cairn.log.raft.AppliedIndex;
 import io.cairn.log.raft.LogState;
 import io.cairn.log.ratis.RatisLog;
 import io.cairn.log.read.ReadIndex;
-import io.cairn.log.snapshot.Snapshotter;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -103,7 +102,7 @@ final class LocalReplica implements Replica {
 
     @Override
     public LogStatus status() {
-        Snapshotter snapshotter = storage.snapshots().snapshotter();
+
         return new LogStatus(
                 new SnapshotControl.LogExtent(
                         firstIndex(),
@@ -111,7 +110,7 @@ final class LocalReplica implements Replica {
                         storage.snapshots().schedule().logBytes()),
                 log.clusterCommit(),
                 core.progress().delivered().index(),
-                snapshotter.list().stream().findFirst().orElse(null),
+                storage.snapshots().control().list().stream().findFirst().orElse(null),
                 toleratedFailures(),
                 notReady(),
                 storage.disk().space(),

@@ -3,7 +3,9 @@ package io.cairn.log.node;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.CloseStack;
 import io.cairn.common.HostPort;
+import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.common.concurrent.StepLoop;
 import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.log.FailStop;
@@ -46,7 +48,6 @@ import io.cairn.log.read.QuorumProbe;
 import io.cairn.log.read.ReadIndex;
 import io.cairn.log.read.ReadIndexService;
 import io.cairn.log.snapshot.SnapshotFetcher;
-import io.cairn.log.snapshot.Snapshotting;
 import io.cairn.log.transport.EventLoops;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.command.Command;
@@ -168,7 +169,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                 core.store(),
                 core.progress().appliedIndex(),
                 readIndex,
-                storage.pressure()::takesNoEntries,
+                storage.pressure()::rejectsEntries,
                 slow,
                 core.clock(),
                 new ThreadScheduler("read-timer"));
@@ -195,7 +196,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                             tls,
                             options.memory()),
                     new RatisServer.Connections(
-                            core.log(), applier, core.network().service(), storage.pressure()::takesNoEntries),
+                            core.log(), applier, core.network().service(), storage.pressure()::rejectsEntries),
                     identity.clusterId(),
                     identity.begin(view.configuration()));
         }
@@ -207,9 +208,18 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                 core.log(), core.store(), proposer, core.calls(), core.options().maxLearners(), silenceMax));
         core.serve(CallCase.MEMBER_CHANGE, service);
         core.serve(CallCase.JOIN, new JoinService(core.log(), core.store(), proposer, silenceMax));
-        core.serve(CallCase.REMOVED, new Removal(cause -> applier.removed()));
+        core.serve(
+                CallCase.REMOVED,
+                new Removal(() -> DaemonThreads.start("removed", applier::removed), SharedScheduler.newScheduler()));
         return new MemberCalls(
-                core.id(), core.log(), service, core.calls(), core.progress().appliedIndex(), core.store());
+                core.id(),
+                core.log(),
+                service,
+                core.calls(),
+                core.progress().appliedIndex(),
+                core.store(),
+                core.clock(),
+                SharedScheduler.newScheduler());
     }
 
     private Bootstrap bootstrap() throws IOException {
@@ -295,7 +305,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     @Override
     public SnapshotControl snapshots() {
-        return storage.snapshots().snapshotter();
+        return storage.snapshots().control();
     }
 
     @Override
@@ -305,7 +315,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     @Override
     public LeaderTransfer leadership() {
-        return new LeaderMoves(core.id(), core.log());
+        return new LeaderMoves(core.id(), core.log(), core.clock(), SharedScheduler.newScheduler());
     }
 
     @Override
@@ -364,8 +374,8 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     /** Fails the pending commands and takes a last snapshot, so that the next start has nothing to replay. Blocks. */
     public void stop() {
-        Snapshotting snapshots = storage.snapshots();
-        CloseStack.inOrder(storage.disk(), proposer, snapshots.fetcher()::close, snapshots.snapshotter());
+
+        CloseStack.inOrder(storage.disk(), proposer, storage.snapshots()::stop);
     }
 
     @Override

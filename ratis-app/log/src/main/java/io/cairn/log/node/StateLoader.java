@@ -1,5 +1,6 @@
 package io.cairn.log.node;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.LogOptions;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.DataDirectory;
@@ -37,7 +38,8 @@ final class StateLoader {
                     me(options, identity),
                     identity.clusterId(),
                     identity.token(),
-                    TransferSpace.of(options.disk(), options.dataDir())::bytes);
+                    TransferSpace.of(options.disk(), options.dataDir())::bytes,
+                    Clock.SYSTEM);
             return OpenedState.open(
                     directory, options.memory().store(), options.snapshots().keep(), others::fetch);
         }

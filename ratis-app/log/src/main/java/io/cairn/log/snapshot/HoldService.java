@@ -17,19 +17,19 @@ import java.util.concurrent.CompletableFuture;
  * Retains the leader's log after a snapshot that a peer receives from a follower, since the peer continues from that
  * log. Grants a hold only for a snapshot that the leader would have sent itself.
  */
-public final class HoldService implements PeerService.Call {
+final class HoldService implements PeerService.Call {
     private final LogState log;
     private final Start start;
     private final OutgoingTransfers outgoing;
 
     /** Where the log on disk begins. */
     @FunctionalInterface
-    public interface Start {
+    interface Start {
         /** Returns 0 if there is no log. */
         long firstIndex() throws IOException;
     }
 
-    public HoldService(LogState log, Start start, OutgoingTransfers outgoing) {
+    HoldService(LogState log, Start start, OutgoingTransfers outgoing) {
         this.log = log;
         this.start = start;
         this.outgoing = outgoing;
@@ -43,25 +43,24 @@ public final class HoldService implements PeerService.Call {
         if (outgoing.isHeldFor(request.getSender(), transferred)) {
             outgoing.progressed(request.getSender(), transferred, hold.getReceived(), hold.getReused());
         } else {
-            refuseForeign(transferred.lastIncluded());
+            checkContinues(transferred.lastIncluded());
             outgoing.hold(request.getSender(), hold.getName(), transferred, hold.getMinIndex());
         }
         return CompletableFuture.completedFuture(PeerResponse.newBuilder().setHold(HoldResponse.getDefaultInstance()));
     }
 
     /** Rejects a snapshot that is not in this leader's history or that its log does not continue from. */
-    private void refuseForeign(Position lastIncluded) {
+    private void checkContinues(Position lastIncluded) {
         if (!log.leadsReady()) {
-            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "does not lead");
+            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "not the leader");
         }
         if (lastIncluded.term() > log.term() || lastIncluded.index() > log.commit()) {
-            throw new PeerRefusal(
-                    Refusal.Reason.WRONG_TERM, lastIncluded + " is not committed as far as is known here");
+            throw new PeerRefusal(Refusal.Reason.WRONG_TERM, lastIncluded + " is not known to be committed");
         }
         long first = firstIndex();
         // Ratis needs the previous entry's term to replicate, so the snapshot's last entry must be in the log.
         if (first == 0 || first > lastIncluded.index()) {
-            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "the log begins at " + first + ", beyond " + lastIncluded);
+            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "the log begins at " + first + ", after " + lastIncluded);
         }
     }
 
@@ -69,7 +68,8 @@ public final class HoldService implements PeerService.Call {
         try {
             return start.firstIndex();
         } catch (IOException e) {
-            throw new PeerRefusal(Refusal.Reason.NOT_READY, "cannot tell where the log begins: " + e.getMessage());
+            throw new PeerRefusal(
+                    Refusal.Reason.NOT_READY, "cannot read the first index of the log: " + e.getMessage());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.log.snapshot;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.TransferStatus;
 import io.cairn.statemachine.Position;
 
@@ -9,9 +10,11 @@ import io.cairn.statemachine.Position;
  * @param peer the sender's id
  * @param reused bytes that were already available locally
  */
-record IncomingTransfer(long peer, String peerName, Position lastIncluded, long total, long reused, Progress progress) {
-    IncomingTransfer(long peer, String peerName, Position lastIncluded, long total, long reused, long received) {
-        this(peer, peerName, lastIncluded, total, reused, new Progress(System.nanoTime(), received));
+record IncomingTransfer(
+        long peer, String peerName, Position lastIncluded, long total, long reused, Progress progress, Clock clock) {
+    IncomingTransfer(
+            long peer, String peerName, Position lastIncluded, long total, long reused, long received, Clock clock) {
+        this(peer, peerName, lastIncluded, total, reused, new Progress(clock.nanoTime(), received), clock);
     }
 
     /** Bytes still to be fetched. */
@@ -19,8 +22,8 @@ record IncomingTransfer(long peer, String peerName, Position lastIncluded, long 
         return total - progress.bytes();
     }
 
-    /** Any thread. */
-    TransferStatus now() {
+    /** Thread-safe. */
+    TransferStatus status() {
         return new TransferStatus(
                 false,
                 peer,
@@ -29,6 +32,6 @@ record IncomingTransfer(long peer, String peerName, Position lastIncluded, long 
                 progress.bytes(),
                 total,
                 reused,
-                progress.bytesPerSecond(System.nanoTime()));
+                progress.bytesPerSecond(clock.nanoTime()));
     }
 }

@@ -2,13 +2,9 @@ package io.cairn.log.snapshot;
 
 import io.cairn.log.TransferStatus;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
 import io.cairn.log.proto.HoldRequest;
 import io.cairn.log.proto.PeerRequest;
 import java.io.IOException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,44 +24,34 @@ final class LeaderHold {
     /**
      * Blocks.
      *
-     * @throws IOException the leader did not agree: without its log the snapshot is of no use
+     * @throws IOException if the leader did not respond; without its log the snapshot is useless
      */
-    void ask(long leader, IncomingTransfer receiving, long minIndex) throws IOException {
-        try {
-            calls.call(leader, request(receiving, minIndex), TransferLimits.OFFER_TIMEOUT)
-                    .get(2 * TransferLimits.OFFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof PeerRefusal refusal) {
-                throw refusal;
-            }
-            throw new IOException("the leader does not say whether it keeps its log", e.getCause());
-        } catch (TimeoutException e) {
-            throw new IOException("the leader does not say whether it keeps its log", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("stopping", e);
-        }
+    void acquire(long leader, IncomingTransfer receiving, long minIndex) throws IOException {
+        Blocking.get(
+                calls.call(leader, request(receiving, minIndex), TransferLimits.OFFER_TIMEOUT),
+                TransferLimits.OFFER_TIMEOUT.multipliedBy(2),
+                "the leader did not confirm that it retains its log");
     }
 
-    /** Ignores the response: if the leader has purged its log, it will say so after the transfer. */
-    void tell(long leader, IncomingTransfer receiving, long minIndex) {
+    /** Ignores the response: if the leader has purged its log, it requests another install after the transfer. */
+    void renew(long leader, IncomingTransfer receiving, long minIndex) {
         calls.call(leader, request(receiving, minIndex), TransferLimits.OFFER_TIMEOUT)
-                .whenComplete((answer, failure) -> {
+                .whenComplete((response, failure) -> {
                     if (failure != null) {
-                        LOG.debug("the leader was not told of the transfer", failure);
+                        LOG.debug("could not report the transfer to the leader", failure);
                     }
                 });
     }
 
     private PeerRequest.Builder request(IncomingTransfer receiving, long minIndex) {
-        TransferStatus now = receiving.now();
+        TransferStatus status = receiving.status();
         return PeerRequest.newBuilder()
                 .setHold(HoldRequest.newBuilder()
                         .setTerm(receiving.lastIncluded().term())
                         .setIndex(receiving.lastIncluded().index())
-                        .setTotal(now.totalBytes())
-                        .setReceived(now.bytes())
-                        .setReused(now.reusedBytes())
+                        .setTotal(status.totalBytes())
+                        .setReceived(status.bytes())
+                        .setReused(status.reusedBytes())
                         .setMinIndex(minIndex)
                         .setName(name)
                         .setSource(receiving.peerName()));

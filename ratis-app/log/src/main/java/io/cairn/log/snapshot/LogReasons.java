@@ -21,7 +21,7 @@ record LogReasons(long covered, long reported, List<LogHolds.Hold> holds, long h
     SegmentStatus explain(Segment segment) {
         LogExtent extent = segment.extent();
         if (segment.open()) {
-            return new SegmentStatus(extent, "open", "the file being written; space is taken in advance");
+            return new SegmentStatus(extent, "open", "the active segment, which is preallocated");
         }
         if (extent.lastIndex() > covered) {
             return new SegmentStatus(
@@ -35,11 +35,12 @@ record LogReasons(long covered, long reported, List<LogHolds.Hold> holds, long h
                 .map(hold -> new SegmentStatus(
                         extent,
                         "transfer",
-                        hold.reason() + "; kept until it is there, or the log has " + holdLimitBytes / MIB + " MiB"))
+                        hold.reason() + "; retained until it has caught up or the log reaches " + holdLimitBytes / MIB
+                                + " MiB"))
                 .orElse(new SegmentStatus(
                         extent,
                         "retained",
-                        "kept for followers that lag; goes when the log needs room or at the next snapshot"));
+                        "retained for lagging followers until the next snapshot, or until the log needs the space"));
     }
 
     /** The hold with the lowest index that needs this segment. */

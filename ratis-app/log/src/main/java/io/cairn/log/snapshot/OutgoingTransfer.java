@@ -14,7 +14,7 @@ final class OutgoingTransfer {
     private final TransferredSnapshot transferred;
     private final boolean outrun;
     private volatile Progress progress;
-    private volatile boolean asked;
+    private volatile boolean started;
     private volatile long completeAt;
     private volatile long reused;
     private volatile long heardAt;
@@ -42,11 +42,11 @@ final class OutgoingTransfer {
      * @param hadBefore bytes that the receiver had before this chunk
      * @param received bytes that it has including this chunk
      */
-    void progressed(long nanos, long hadBefore, long received, long reusedOfThem) {
-        reused = reusedOfThem;
-        if (!asked) {
+    void progressed(long nanos, long hadBefore, long received, long reusedBytes) {
+        reused = reusedBytes;
+        if (!started) {
             // Bytes that the receiver had before its first request must not count toward the rate.
-            asked = true;
+            started = true;
             progress = new Progress(heardAt, hadBefore);
         }
         heardAt = nanos;
@@ -72,14 +72,14 @@ final class OutgoingTransfer {
     }
 
     /** Whether to throttle writes for this peer. Time-limited if the peer cannot even keep up with the log. */
-    boolean isWaitedFor(long nanos) {
-        boolean following = isComplete() && nanos - completeAt > TransferLimits.FOLLOWS_TIMEOUT.toNanos();
+    boolean needsThrottle(long nanos) {
+        boolean following = isComplete() && nanos - completeAt > TransferLimits.CATCH_UP_THROTTLE_MAX.toNanos();
         return outrun && !following && !isSilent(nanos, TransferLimits.HOLD_IDLE_MAX);
     }
 
     /** An offer alone does not count: a peer that requests no chunks may have found a better source. */
     boolean isInProgress() {
-        return asked && !isComplete();
+        return started && !isComplete();
     }
 
     boolean isComplete() {
@@ -91,7 +91,7 @@ final class OutgoingTransfer {
         return Math.max(transferred.lastIncluded().index(), commit);
     }
 
-    TransferStatus now(long nanos) {
+    TransferStatus status(long nanos) {
         return new TransferStatus(
                 true,
                 peer,
@@ -105,19 +105,20 @@ final class OutgoingTransfer {
 
     /** Estimated time until the transfer completes. */
     long needMillis(long nanos) {
-        return isComplete() ? 0 : Math.max(0, now(nanos).etaMillis());
+        return isComplete() ? 0 : Math.max(0, status(nanos).etaMillis());
     }
 
-    /** @param slows whether this peer throttles writes for receivers that were outrun */
-    LogHolds.Hold hold(long nanos, boolean slows) {
+    /** @param throttles whether this peer throttles writes for receivers that were outrun */
+    LogHolds.Hold hold(long nanos, boolean throttles) {
         String source = transferred.isOwn() ? "" : " from " + transferred.from();
-        String what = isComplete()
-                ? " catches up from the snapshot at "
+        String phase = isComplete()
+                ? " is catching up from the snapshot at "
                         + transferred.lastIncluded().index()
-                : " receives the snapshot at " + transferred.lastIncluded().index() + source + " ("
-                        + now(nanos).progress() + ")";
-        String slowed = outrun && slows ? "; writes have outrun it before and are slowed down" : "";
-        return new LogHolds.Hold(index(), "transfer to " + peerName + ": it" + what + slowed);
+                : " is receiving the snapshot at " + transferred.lastIncluded().index() + source + " ("
+                        + status(nanos).progress() + ")";
+        String throttled =
+                outrun && throttles ? "; writes are throttled because they outran its previous transfer" : "";
+        return new LogHolds.Hold(index(), "transfer to " + peerName + ": it" + phase + throttled);
     }
 
     /**

@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
 public final class OutgoingTransfers implements LogHolds {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingTransfers.class);
 
+    private static final String OUTRUN = "; the log was purged during the previous transfer";
+
     private final LongSupplier newestSnapshot;
     private final LongUnaryOperator commits;
     private final BooleanSupplier leads;
@@ -53,12 +55,7 @@ public final class OutgoingTransfers implements LogHolds {
     public void begun(long peer, String name, Position lastIncluded, long bytes, long minIndex) {
         boolean outrun = put(peer, name, TransferredSnapshot.own(lastIncluded, bytes), minIndex)
                 .isOutrun();
-        LOG.info(
-                "sending the snapshot {} to {}: {} bytes{}",
-                lastIncluded,
-                name,
-                bytes,
-                outrun ? "; the log was not kept long enough for the one before" : "");
+        LOG.info("sending the snapshot {} to {}: {} bytes{}", lastIncluded, name, bytes, outrun ? OUTRUN : "");
     }
 
     /** Whether the peer is known to be receiving exactly this snapshot. */
@@ -71,12 +68,12 @@ public final class OutgoingTransfers implements LogHolds {
     void hold(long peer, String name, TransferredSnapshot transferred, long minIndex) {
         boolean outrun = put(peer, name, transferred, minIndex).isOutrun();
         LOG.info(
-                "keeping the log behind the snapshot {}, which {} receives from {}: {} bytes{}",
+                "retaining the log after the snapshot {}, which {} is receiving from {}: {} bytes{}",
                 transferred.lastIncluded(),
                 name,
                 transferred.from(),
                 transferred.bytes(),
-                outrun ? "; the log was not kept long enough for the one before" : "");
+                outrun ? OUTRUN : "");
     }
 
     /** Records the progress of a peer that receives a snapshot from another peer. */
@@ -134,7 +131,7 @@ public final class OutgoingTransfers implements LogHolds {
         return byPeer.values().stream()
                 .filter(s -> s.transferred().isOwn() && s.isInProgress())
                 .filter(s -> !s.isSilent(now, TransferLimits.HOLD_IDLE_MAX))
-                .map(s -> s.now(now))
+                .map(s -> s.status(now))
                 .toList();
     }
 
@@ -145,7 +142,7 @@ public final class OutgoingTransfers implements LogHolds {
         }
         long now = clock.nanoTime();
         return byPeer.values().stream()
-                .filter(s -> s.isWaitedFor(now))
+                .filter(s -> s.needsThrottle(now))
                 .mapToLong(s -> s.needMillis(now))
                 .max()
                 .orElse(-1);
@@ -155,7 +152,7 @@ public final class OutgoingTransfers implements LogHolds {
     public List<Hold> holds() {
         long now = clock.nanoTime();
         long target = newestSnapshot.getAsLong();
-        for (OutgoingTransfer transfer : byPeer.values()) {
+        for (OutgoingTransfer transfer : List.copyOf(byPeer.values())) {
             long commit = commits.applyAsLong(transfer.peer());
             transfer.committed(now, commit);
             boolean caughtUp = transfer.isComplete() && commit >= target;
@@ -163,7 +160,7 @@ public final class OutgoingTransfers implements LogHolds {
                 byPeer.remove(transfer.peer(), transfer);
             }
         }
-        boolean slows = leads.getAsBoolean();
-        return byPeer.values().stream().map(s -> s.hold(now, slows)).toList();
+        boolean throttles = leads.getAsBoolean();
+        return byPeer.values().stream().map(s -> s.hold(now, throttles)).toList();
     }
 }

@@ -2,7 +2,7 @@ package io.cairn.log.snapshot;
 
 import java.time.Duration;
 
-/** Measures a transfer rate. One writer thread, any number of readers. Times are from {@link System#nanoTime}. */
+/** Measures a transfer rate. One writer thread, any number of readers. Times are from a monotonic clock. */
 final class Progress {
     /** Long enough for a meaningful rate, short enough to be current. */
     private static final long WINDOW_NANOS = Duration.ofSeconds(10).toNanos();
@@ -27,8 +27,8 @@ final class Progress {
     void at(long nanos, long bytes) {
         State before = state;
         Mark now = new Mark(nanos, bytes);
-        boolean over = nanos - before.recent().nanos() >= WINDOW_NANOS;
-        state = over ? new State(before.recent(), now, now) : new State(before.from(), before.recent(), now);
+        boolean windowEnded = nanos - before.recent().nanos() >= WINDOW_NANOS;
+        state = windowEnded ? new State(before.recent(), now, now) : new State(before.from(), before.recent(), now);
     }
 
     long bytes() {

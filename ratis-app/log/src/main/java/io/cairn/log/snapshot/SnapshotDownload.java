@@ -1,6 +1,8 @@
 package io.cairn.log.snapshot;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
 import io.cairn.log.proto.HelloRequest;
 import io.cairn.log.proto.HelloResponse;
 import io.cairn.log.proto.InitialMember;
@@ -11,10 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,35 +25,38 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotDownload {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
     private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration ASK_INTERVAL = Duration.ofMillis(500);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** The others may be starting too, and take a snapshot only when one is due. */
-    private static final Duration FOUND_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(2);
 
     private final PeerCalls calls;
     private final List<String> addresses;
-    private final InitialMember me;
+    private final InitialMember self;
     private final long clusterId;
     private final String token;
-    private final SpaceCheck room;
+    private final SpaceCheck space;
+    private final Clock clock;
 
     /**
      * @param calls bound to this peer's id and cluster
      * @param addresses host:port of the other peers
-     * @param room disk bytes currently available for a transfer
+     * @param freeBytes disk bytes currently available for a transfer
      */
     public SnapshotDownload(
             PeerCalls calls,
             List<String> addresses,
-            InitialMember me,
+            InitialMember self,
             long clusterId,
             String token,
-            LongSupplier room) {
-        this.room = new SpaceCheck(room);
+            LongSupplier freeBytes,
+            Clock clock) {
+        this.space = new SpaceCheck(freeBytes, clock);
+        this.clock = clock;
         this.calls = calls;
         this.addresses = List.copyOf(addresses);
-        this.me = me;
+        this.self = self;
         this.clusterId = clusterId;
         this.token = token;
     }
@@ -65,28 +66,28 @@ public final class SnapshotDownload {
      * @param directory destination of the verified snapshot
      * @throws IOException if no peer supplied one in time, or disk space is insufficient
      */
-    public void fetch(long minIndex, SnapshotStore lenders, Path directory) throws IOException {
-        SnapshotReceiver receiver = new SnapshotReceiver(directory, me.getName(), lenders::lendTo, () -> 0);
-        long start = System.nanoTime();
-        long nextSay = start;
-        while (System.nanoTime() - start < FOUND_TIMEOUT.toNanos()) {
+    public void fetch(long minIndex, SnapshotStore local, Path directory) throws IOException {
+        SnapshotReceiver receiver = new SnapshotReceiver(directory, self.getName(), local, () -> 0, clock);
+        long start = clock.nanoTime();
+        long nextLog = start;
+        while (clock.nanoTime() - start < SEARCH_TIMEOUT.toNanos()) {
             for (String address : addresses) {
                 if (fetchFrom(address, receiver, minIndex)) {
                     return;
                 }
             }
-            if (System.nanoTime() - nextSay >= 0) {
+            if (clock.nanoTime() - nextLog >= 0) {
                 LOG.info("waiting for a peer that has a snapshot at {} or later, at {}", minIndex, addresses);
-                nextSay = System.nanoTime() + LOG_INTERVAL.toNanos();
+                nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
             }
-            pause();
+            Blocking.sleep(clock, RETRY_INTERVAL);
         }
-        throw new IOException("no peer at " + addresses + " gave a snapshot at " + minIndex + " or later within "
-                + FOUND_TIMEOUT.toSeconds() + " s");
+        throw new IOException("no peer at " + addresses + " sent a snapshot at " + minIndex + " or later within "
+                + SEARCH_TIMEOUT.toSeconds() + " s");
     }
 
     private boolean fetchFrom(String address, SnapshotReceiver receiver, long minIndex) throws IOException {
-        HelloResponse hello = ask(address);
+        HelloResponse hello = hello(address);
         if (hello == null || hello.getClusterId() != clusterId) {
             return false;
         }
@@ -94,7 +95,7 @@ public final class SnapshotDownload {
         try {
             SnapshotReceiver.Sender sender =
                     request -> calls.callAt(address, id, request, TransferLimits.CHUNK_TIMEOUT);
-            return receiver.fetch(id, sender, minIndex, new Fits()) != null;
+            return receiver.fetch(id, sender, minIndex, new SpaceGuard()) != null;
         } catch (NoSpaceException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
@@ -104,37 +105,28 @@ public final class SnapshotDownload {
     }
 
     /** During startup, fails instead of waiting for disk space. */
-    private final class Fits implements SnapshotReceiver.Guard {
+    private final class SpaceGuard implements SnapshotReceiver.Guard {
         @Override
         public void offered(IncomingTransfer offer) {}
 
         @Override
-        public void goesOn(IncomingTransfer receiving) throws IOException {
-            room.require(receiving.missing());
+        public void progressed(IncomingTransfer receiving) throws IOException {
+            space.require(receiving.missing());
         }
     }
 
-    private @Nullable HelloResponse ask(String address) throws IOException {
-        HelloRequest hello = HelloRequest.newBuilder().setMe(me).setToken(token).build();
+    private @Nullable HelloResponse hello(String address) {
+        HelloRequest request =
+                HelloRequest.newBuilder().setMe(self).setToken(token).build();
         try {
-            return calls.introduce(address, PeerRequest.newBuilder().setHello(hello), HELLO_TIMEOUT)
-                    .get(2 * HELLO_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            return Blocking.get(
+                            calls.introduce(address, PeerRequest.newBuilder().setHello(request), HELLO_TIMEOUT),
+                            HELLO_TIMEOUT.multipliedBy(2),
+                            "no response")
                     .getHello();
-        } catch (ExecutionException | CompletionException | TimeoutException e) {
-            LOG.debug("no answer from {}", address, e);
+        } catch (IOException | PeerRefusal e) {
+            LOG.debug("no response from {}", address, e);
             return null;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
-    }
-
-    private static void pause() throws IOException {
-        try {
-            TimeUnit.NANOSECONDS.sleep(ASK_INTERVAL.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
         }
     }
 }

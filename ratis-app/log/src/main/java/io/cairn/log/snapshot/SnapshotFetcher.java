@@ -1,9 +1,11 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.TransferStatus;
 import io.cairn.log.apply.Applier.Installs;
 import io.cairn.log.apply.Applier.Installs.Fetched;
+import io.cairn.log.apply.ApplyProgress;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerCalls.PeerRefusal;
 import io.cairn.log.proto.PeerRequest;
@@ -17,11 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -40,15 +37,17 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     private final Path directory;
     private final PeerCalls calls;
     private final Snapshotter snapshotter;
-    private final ExecutorService thread;
+    private final ApplyProgress progress;
+    private final Clock clock;
+    private final Scheduler scheduler;
     private final AtomicInteger transfers = new AtomicInteger();
     private final SnapshotReceiver receiver;
     private final SnapshotSources sources;
     private final LeaderHold hold;
-    private final SpaceCheck room;
+    private final SpaceCheck space;
 
     /** The log position when the last transfer failed; null if it did not fail. */
-    private volatile @Nullable Position brokenAt;
+    private volatile @Nullable Position failedAt;
 
     private volatile @Nullable Fetched fetched;
 
@@ -58,38 +57,46 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     /**
      * The local, receiving peer.
      *
-     * @param name the peer's name
-     * @param room disk bytes currently available for a transfer
+     * @param directory a dedicated directory on the store's file system
+     * @param freeBytes disk bytes currently available for a transfer
      */
-    public record Receiver(long id, String name, LogState log, LongSupplier room) {}
+    record Receiver(long id, String name, LogState log, Path directory, LongSupplier freeBytes) {}
 
-    /** @param directory a dedicated directory on the store's file system */
-    public SnapshotFetcher(Path directory, Receiver me, PeerCalls calls, Snapshotter snapshotter) {
-        this.receiver = new SnapshotReceiver(directory, me.name(), snapshotter::lendTo, me.log()::term);
-        this.sources = new SnapshotSources(me.id(), me.log());
-        this.hold = new LeaderHold(calls, me.name());
-        this.room = new SpaceCheck(me.room());
-        this.directory = directory;
+    /** @param scheduler runs the transfers, which block */
+    SnapshotFetcher(
+            Receiver self,
+            LocalState state,
+            PeerCalls calls,
+            Snapshotter snapshotter,
+            Clock clock,
+            Scheduler scheduler) {
+        this.directory = self.directory();
+        this.progress = state.progress();
         this.calls = calls;
         this.snapshotter = snapshotter;
-        this.thread = Executors.newSingleThreadExecutor(DaemonThreads.named("snapshot-fetcher"));
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.receiver = new SnapshotReceiver(directory, self.name(), state.snapshots(), self.log()::term, clock);
+        this.sources = new SnapshotSources(self.id(), self.log());
+        this.hold = new LeaderHold(calls, self.name());
+        this.space = new SpaceCheck(self.freeBytes(), clock);
     }
 
     @Override
     public CompletableFuture<@Nullable Position> fetch(long leader, Position first) {
         CompletableFuture<@Nullable Position> done = new CompletableFuture<>();
         transfers.incrementAndGet();
-        thread.execute(() -> {
+        scheduler.execute(() -> {
             try {
                 Position lastIncluded = fetchNow(new Request(leader, first.index() - 1, done));
-                brokenAt = null;
+                failedAt = null;
                 done.complete(lastIncluded);
             } catch (IOException | RuntimeException e) {
-                brokenAt = snapshotter.delivered();
-                if (e instanceof NotWantedException) {
+                failedAt = progress.delivered();
+                if (e instanceof CancelledException) {
                     LOG.info("snapshot transfer stopped: {}", e.getMessage());
                 } else if (!(e instanceof NoSpaceException)) {
-                    LOG.warn("snapshot transfer stopped, the leader will ask again: {}", e.toString());
+                    LOG.warn("snapshot transfer stopped, the leader will request it again: {}", e.toString());
                 }
                 done.completeExceptionally(e);
             } finally {
@@ -99,11 +106,11 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         return done;
     }
 
-    /** @param answer completed early if the fetch is cancelled */
-    private record Request(long leader, long minIndex, CompletableFuture<?> answer) {
-        void require() throws NotWantedException {
-            if (answer.isDone()) {
-                throw new NotWantedException();
+    /** @param result completed early if the fetch is cancelled */
+    private record Request(long leader, long minIndex, CompletableFuture<?> result) {
+        void checkCancelled() throws CancelledException {
+            if (result.isDone()) {
+                throw new CancelledException();
             }
         }
     }
@@ -113,8 +120,8 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
      * a failed transfer until the log advances. Thread-safe.
      */
     public boolean inProgress() {
-        Position broken = brokenAt;
-        return transfers.get() > 0 || (broken != null && broken.equals(snapshotter.delivered()));
+        Position failed = failedAt;
+        return transfers.get() > 0 || (failed != null && failed.equals(progress.delivered()));
     }
 
     /**
@@ -122,23 +129,16 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
      * that has purged more of its log meanwhile requests the next install immediately.
      */
     private void awaitInstalled() throws IOException {
-        try {
-            installed.get(TransferLimits.INSTALLED_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the snapshot fetched before is not installed yet", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("stopping", e);
-        }
+        Blocking.get(installed, TransferLimits.INSTALL_TIMEOUT, "the previous snapshot is not installed yet");
     }
 
     private @Nullable Position fetchNow(Request request) throws IOException {
-        request.require();
+        request.checkCancelled();
         awaitInstalled();
-        room.await();
+        space.await();
         Position lastIncluded = fetchFromAny(request);
         if (lastIncluded == null) {
-            LOG.info("the leader has no snapshot to give; its log begins at {}", request.minIndex + 1);
+            LOG.info("the leader has no snapshot to send; its log begins at {}", request.minIndex + 1);
             return null;
         }
         fetched = new Fetched(lastIncluded, directory.resolve(Snapshot.FILES));
@@ -149,14 +149,14 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     private @Nullable Position fetchFromAny(Request request) throws IOException {
         Exception failure = null;
         for (long source : sources.inOrder(request.leader)) {
-            request.require();
+            request.checkCancelled();
             try {
                 Position lastIncluded = fetchFrom(source, request);
                 if (lastIncluded != null) {
                     return lastIncluded;
                 }
                 failure = source == request.leader ? null : failure;
-            } catch (NoSpaceException | NotWantedException e) {
+            } catch (NoSpaceException | CancelledException e) {
                 throw e;
             } catch (IOException | PeerRefusal e) {
                 LOG.info("no snapshot from {}: {}", Long.toHexString(source), e.toString());
@@ -165,7 +165,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         }
         if (failure != null) {
             throw new IOException(
-                    "nobody sent a snapshot at " + request.minIndex + " or later; the last one: "
+                    "no peer sent a snapshot at " + request.minIndex + " or later; last error:  "
                             + failure.getMessage(),
                     failure);
         }
@@ -174,34 +174,25 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
 
     /** Briefly retries a source that has started sending, because other sources can reuse little of its data. */
     private @Nullable Position fetchFrom(long source, Request request) throws IOException {
-        Step step = new Step(source, request);
+        Attempt attempt = new Attempt(source, request);
         while (true) {
             try {
-                return receiver.fetch(source, step, request.minIndex, step);
-            } catch (NoSpaceException | NotWantedException e) {
+                return receiver.fetch(source, attempt, request.minIndex, attempt);
+            } catch (NoSpaceException | CancelledException e) {
                 throw e;
             } catch (IOException e) {
-                request.require();
-                if (!step.mayAnswerAgain()) {
+                request.checkCancelled();
+                if (!attempt.shouldRetry()) {
                     throw e;
                 }
-                LOG.info("waiting for {} to go on sending: {}", Long.toHexString(source), e.toString());
-                pause();
+                LOG.info("waiting for {} to resume sending: {}", Long.toHexString(source), e.toString());
+                Blocking.sleep(clock, TransferLimits.SOURCE_RETRY_INTERVAL);
             }
         }
     }
 
-    private static void pause() throws IOException {
-        try {
-            TimeUnit.NANOSECONDS.sleep(TransferLimits.SOURCE_RETRY_AFTER.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("stopping", e);
-        }
-    }
-
     /** One source of one transfer. */
-    private final class Step implements SnapshotReceiver.Sender, SnapshotReceiver.Guard {
+    private final class Attempt implements SnapshotReceiver.Sender, SnapshotReceiver.Guard {
         private final long source;
         private final Request request;
         private long bytesBefore = receiver.fetchedBytes();
@@ -212,64 +203,65 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         private boolean sent;
 
         /** Whether the source was retried since then. */
-        private boolean askedAgain;
+        private boolean retried;
 
-        Step(long source, Request request) {
+        Attempt(long source, Request request) {
             this.source = source;
             this.request = request;
         }
 
         @Override
         public CompletableFuture<PeerResponse> call(PeerRequest.Builder request) {
-            noteProgress();
-            Duration within = request.hasChunk() ? TransferLimits.CHUNK_TIMEOUT : TransferLimits.OFFER_TIMEOUT;
-            return calls.call(source, request, within);
+            recordProgress();
+            Duration timeout = request.hasChunk() ? TransferLimits.CHUNK_TIMEOUT : TransferLimits.OFFER_TIMEOUT;
+            return calls.call(source, request, timeout);
         }
 
-        private void noteProgress() {
+        private void recordProgress() {
             long bytes = receiver.fetchedBytes();
             if (bytes > bytesBefore) {
                 bytesBefore = bytes;
-                sentAt = System.nanoTime();
+                sentAt = clock.nanoTime();
                 sent = true;
-                askedAgain = false;
+                retried = false;
             }
         }
 
         /** Whether to retry the source. Allows at least one retry, however long this peer itself was paused. */
-        boolean mayAnswerAgain() {
-            noteProgress();
-            boolean soon = System.nanoTime() - sentAt < TransferLimits.SOURCE_SILENCE_MAX.toNanos();
-            boolean may = sent && source != request.leader && (soon || !askedAgain);
-            askedAgain = true;
-            return may;
+        boolean shouldRetry() {
+            recordProgress();
+            boolean recent = clock.nanoTime() - sentAt < TransferLimits.SOURCE_SILENCE_MAX.toNanos();
+            boolean retry = sent && source != request.leader && (recent || !retried);
+            retried = true;
+            return retry;
         }
 
         @Override
         public void offered(IncomingTransfer offer) throws IOException {
             if (source != request.leader) {
-                hold.ask(request.leader, offer, request.minIndex);
+                hold.acquire(request.leader, offer, request.minIndex);
             }
             sources.begun(source);
         }
 
         @Override
-        public void goesOn(IncomingTransfer receiving) throws IOException {
-            request.require();
-            room.require(receiving.missing());
+        public void progressed(IncomingTransfer receiving) throws IOException {
+            request.checkCancelled();
+            space.require(receiving.missing());
             if (source != request.leader) {
-                hold.tell(request.leader, receiving, request.minIndex);
+                hold.renew(request.leader, receiving, request.minIndex);
             }
         }
     }
 
     /** A human-readable message if lack of disk space blocks a needed fetch; otherwise empty. Thread-safe. */
     public String noSpace() {
-        return inProgress() ? room.reason() : "";
+        return inProgress() ? space.reason() : "";
     }
 
     /** The transfer in progress, or null. Thread-safe. */
-    public @Nullable TransferStatus transfer() {
+    @Nullable
+    TransferStatus transfer() {
         return receiver.transfer();
     }
 
@@ -278,8 +270,8 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         return receiver.fetchedBytes();
     }
 
-    /** Bytes that did not have to be fetched because a snapshot here had them. */
-    public long reusedBytes() {
+    /** Bytes that did not have to be fetched because a local snapshot had them. */
+    long reusedBytes() {
         return receiver.reusedBytes();
     }
 
@@ -305,15 +297,15 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        scheduler.close();
     }
 
     /** The fetch was cancelled: the leader changed, or its log starts earlier than reported. */
-    static final class NotWantedException extends IOException {
+    static final class CancelledException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        NotWantedException() {
-            super("nobody waits for it any more");
+        CancelledException() {
+            super("the request was cancelled");
         }
     }
 }

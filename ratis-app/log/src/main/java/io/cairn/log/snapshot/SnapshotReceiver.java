@@ -1,5 +1,6 @@
 package io.cairn.log.snapshot;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.TransferStatus;
 import io.cairn.log.peer.PeerCalls.PeerRefusal;
 import io.cairn.log.proto.ChunkRequest;
@@ -12,12 +13,10 @@ import io.cairn.log.proto.SnapshotResponse;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.IncomingSnapshot;
 import io.cairn.statemachine.snapshot.Manifest;
+import io.cairn.statemachine.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,17 +32,12 @@ final class SnapshotReceiver {
 
     private final Path directory;
     private final String name;
-    private final Lender lender;
+    private final SnapshotStore local;
+    private final Clock clock;
     private final LongSupplier raftTerm;
     private final AtomicLong fetchedBytes = new AtomicLong();
     private final AtomicLong reusedBytes = new AtomicLong();
     private volatile @Nullable IncomingTransfer receiving;
-
-    /** Supplies local files that need not be fetched. */
-    @FunctionalInterface
-    interface Lender {
-        void lendTo(IncomingSnapshot incoming) throws IOException;
-    }
 
     /** Sends a call to the peer that has the snapshot. */
     @FunctionalInterface
@@ -57,18 +51,20 @@ final class SnapshotReceiver {
         void offered(IncomingTransfer offer) throws IOException;
 
         /** Called before the first byte (once reusable data is known), about once a second, and on completion. */
-        void goesOn(IncomingTransfer receiving) throws IOException;
+        void progressed(IncomingTransfer receiving) throws IOException;
     }
 
     /**
      * @param directory a dedicated directory on the store's file system
      * @param name this peer's name
+     * @param local snapshots whose files need not be fetched
      * @param raftTerm the local term; nothing from a later term is received, unless this is 0
      */
-    SnapshotReceiver(Path directory, String name, Lender lender, LongSupplier raftTerm) {
+    SnapshotReceiver(Path directory, String name, SnapshotStore local, LongSupplier raftTerm, Clock clock) {
         this.directory = directory;
         this.name = name;
-        this.lender = lender;
+        this.local = local;
+        this.clock = clock;
         this.raftTerm = raftTerm;
     }
 
@@ -82,7 +78,7 @@ final class SnapshotReceiver {
     Position fetch(long peer, Sender sender, long minIndex, Guard guard) throws IOException {
         SnapshotResponse offer;
         try {
-            offer = ask(sender, PeerRequest.newBuilder().setSnapshot(wanted(minIndex)))
+            offer = call(sender, PeerRequest.newBuilder().setSnapshot(wanted(minIndex)))
                     .getSnapshot();
         } catch (PeerRefusal refusal) {
             if (refusal.reason() == Refusal.Reason.NOT_FOUND) {
@@ -93,16 +89,16 @@ final class SnapshotReceiver {
         Manifest manifest = Manifest.decode(offer.getManifest().toByteArray());
         Position lastIncluded = manifest.info().position();
         if (!lastIncluded.equals(new Position(offer.getTerm(), offer.getIndex())) || lastIncluded.index() < minIndex) {
-            throw new IOException("the offered snapshot claims " + lastIncluded + ", not what was asked for");
+            throw new IOException("the offered snapshot " + lastIncluded + " does not match the request");
         }
-        guard.offered(new IncomingTransfer(peer, offer.getName(), lastIncluded, manifest.bytes(), 0, 0));
+        guard.offered(new IncomingTransfer(peer, offer.getName(), lastIncluded, manifest.bytes(), 0, 0, clock));
         try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, manifest)) {
             IncomingTransfer begun = begin(peer, offer.getName(), lastIncluded, incoming);
-            guard.goesOn(begun);
+            guard.progressed(begun);
             receiving = begun;
             receive(begun, sender, incoming, guard);
             incoming.finish();
-            guard.goesOn(begun);
+            guard.progressed(begun);
         } finally {
             receiving = null;
         }
@@ -113,9 +109,9 @@ final class SnapshotReceiver {
     private SnapshotRequest wanted(long minIndex) throws IOException {
         SnapshotRequest.Builder wanted =
                 SnapshotRequest.newBuilder().setMinIndex(minIndex).setName(name).setRaftTerm(raftTerm.getAsLong());
-        Position part = IncomingSnapshot.begun(directory);
-        if (part != null) {
-            wanted.setResumeTerm(part.term()).setResumeIndex(part.index());
+        Position partial = IncomingSnapshot.begun(directory);
+        if (partial != null) {
+            wanted.setResumeTerm(partial.term()).setResumeIndex(partial.index());
         }
         return wanted.build();
     }
@@ -123,43 +119,43 @@ final class SnapshotReceiver {
     private IncomingTransfer begin(long peer, String peerName, Position lastIncluded, IncomingSnapshot incoming) {
         long before = incoming.bytesReceived();
         try {
-            lender.lendTo(incoming);
+            local.lendTo(incoming);
         } catch (IOException e) {
-            LOG.warn("not all that is here already could be used; the rest is fetched: {}", e.toString());
+            LOG.warn("could not reuse all local files; fetching the rest: {}", e.toString());
         }
-        long lent = Math.max(0, incoming.bytesReceived() - before);
-        reusedBytes.addAndGet(lent);
+        long reused = Math.max(0, incoming.bytesReceived() - before);
+        reusedBytes.addAndGet(reused);
         LOG.info(
-                "fetching the snapshot {} from {}: {} of {} bytes; {} are here in own snapshots, {} from an earlier transfer",
+                "fetching the snapshot {} from {}: {} of {} bytes; {} reused from local snapshots, {} from an earlier transfer",
                 lastIncluded,
                 peerName,
                 incoming.bytesTotal() - incoming.bytesReceived(),
                 incoming.bytesTotal(),
-                lent,
+                reused,
                 before);
         return new IncomingTransfer(
-                peer, peerName, lastIncluded, incoming.bytesTotal(), lent, incoming.bytesReceived());
+                peer, peerName, lastIncluded, incoming.bytesTotal(), reused, incoming.bytesReceived(), clock);
     }
 
     private void receive(IncomingTransfer from, Sender sender, IncomingSnapshot incoming, Guard guard)
             throws IOException {
-        long nextReport = System.nanoTime() + TransferLimits.PROGRESS_INTERVAL.toNanos();
-        long nextPoll = System.nanoTime() + TransferLimits.POLL_INTERVAL.toNanos();
+        long nextReport = clock.nanoTime() + TransferLimits.PROGRESS_INTERVAL.toNanos();
+        long nextCheck = clock.nanoTime() + TransferLimits.HOLD_RENEW_INTERVAL.toNanos();
         IncomingSnapshot.Missing missing;
         while ((missing = incoming.nextMissing(TransferLimits.CHUNK_BYTES)) != null) {
             byte[] data = chunk(from, sender, missing);
             incoming.write(missing.file(), missing.offset(), data);
             fetchedBytes.addAndGet(data.length);
-            from.progress().at(System.nanoTime(), incoming.bytesReceived());
-            if (System.nanoTime() - nextPoll > 0) {
-                guard.goesOn(from);
-                nextPoll = System.nanoTime() + TransferLimits.POLL_INTERVAL.toNanos();
+            from.progress().at(clock.nanoTime(), incoming.bytesReceived());
+            if (clock.nanoTime() - nextCheck > 0) {
+                guard.progressed(from);
+                nextCheck = clock.nanoTime() + TransferLimits.HOLD_RENEW_INTERVAL.toNanos();
             }
-            if (System.nanoTime() - nextReport > 0) {
+            if (clock.nanoTime() - nextReport > 0) {
                 LOG.info(
                         "fetching the snapshot {}: {}",
                         from.lastIncluded(),
-                        from.now().progress());
+                        from.status().progress());
                 nextReport += TransferLimits.PROGRESS_INTERVAL.toNanos();
             }
         }
@@ -176,36 +172,25 @@ final class SnapshotReceiver {
                 .setReceived(from.progress().bytes())
                 .setReused(from.reused())
                 .build();
-        ChunkResponse answer =
-                ask(sender, PeerRequest.newBuilder().setChunk(chunk)).getChunk();
-        byte[] data = answer.getData().toByteArray();
-        if (data.length == 0 || data.length > missing.length() || ChunkSum.of(data) != answer.getCrc32C()) {
-            throw new IOException(missing.file() + " at " + missing.offset() + ": damaged on its way");
+        ChunkResponse response =
+                call(sender, PeerRequest.newBuilder().setChunk(chunk)).getChunk();
+        byte[] data = response.getData().toByteArray();
+        if (data.length == 0 || data.length > missing.length() || ChunkSum.of(data) != response.getCrc32C()) {
+            throw new IOException(missing.file() + " at " + missing.offset() + ": corrupted in transit");
         }
         return data;
     }
 
-    private static PeerResponse ask(Sender sender, PeerRequest.Builder request) throws IOException {
-        try {
-            return sender.call(request).get(2 * TransferLimits.CHUNK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof PeerRefusal refusal) {
-                throw refusal;
-            }
-            throw new IOException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new IOException("no answer", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("stopping", e);
-        }
+    private static PeerResponse call(Sender sender, PeerRequest.Builder request) throws IOException {
+        return Blocking.get(
+                sender.call(request), TransferLimits.CHUNK_TIMEOUT.multipliedBy(2), "request to the sender failed");
     }
 
     /** The transfer in progress, or null. */
     @Nullable
     TransferStatus transfer() {
-        IncomingTransfer now = receiving;
-        return now == null ? null : now.now();
+        IncomingTransfer current = receiving;
+        return current == null ? null : current.status();
     }
 
     /** Bytes fetched, including failed transfers. */

@@ -2,7 +2,8 @@ package io.cairn.log.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.peer.PeerCalls.PeerRefusal;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.ChunkRequest;
@@ -19,21 +20,20 @@ import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.SnapshotStore;
 import io.cairn.statemachine.snapshot.SnapshotStore.Pin;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends this peer's newest snapshot to peers that need it. Its one thread reads files and owns the pins. */
-public final class SnapshotService implements AutoCloseable {
+/** Sends this peer's newest snapshot to peers that need it. Its scheduler reads files and owns the pins. */
+final class SnapshotService implements AutoCloseable {
     private static final class InUse {
         private final Pin pin;
         private final Set<String> verified = new HashSet<>();
@@ -44,77 +44,59 @@ public final class SnapshotService implements AutoCloseable {
         }
     }
 
+    private final Source source;
     private final SnapshotStore snapshots;
     private final OutgoingTransfers outgoing;
-    private final String name;
-    private final RateLimit pace;
-    private final LongSupplier term;
-    private final Map<Position, InUse> inUse = new HashMap<>();
-    private final ScheduledExecutorService thread;
     private final Listener listener;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final RateLimit rateLimit;
+    private final Map<Position, InUse> inUse = new HashMap<>();
+
+    /**
+     * The local, sending peer.
+     *
+     * @param term its Raft term
+     * @param bytesPerSecond rate limit across all receivers; 0 for unlimited
+     */
+    record Source(String name, SnapshotStore snapshots, LongSupplier term, long bytesPerSecond) {}
 
     /** Notified of snapshots that cannot be sent. */
-    public interface Listener {
+    interface Listener {
         /** The snapshot is no longer offered once the listener has set it aside. */
         void damaged(Snapshot snapshot, CorruptSnapshotException found);
 
-        /** A peer asked for a snapshot at this index or later, and there is none. */
+        /** A peer requested a snapshot at this index or later, and there is none. */
         void wanted(long index);
     }
 
-    /**
-     * @param name this peer's name
-     * @param bytesPerSecond rate limit across all receivers; 0 for unlimited
-     * @param term this peer's Raft term
-     */
-    public SnapshotService(
-            SnapshotStore snapshots,
-            OutgoingTransfers outgoing,
-            String name,
-            long bytesPerSecond,
-            LongSupplier term,
-            Listener listener) {
-        this.listener = listener;
-        this.snapshots = snapshots;
+    SnapshotService(Source source, OutgoingTransfers outgoing, Listener listener, Clock clock, Scheduler scheduler) {
+        this.source = source;
+        this.snapshots = source.snapshots();
         this.outgoing = outgoing;
-        this.name = name;
-        this.term = term;
-        this.pace = new RateLimit(bytesPerSecond, System.nanoTime());
-        this.thread = DaemonThreads.scheduler("snapshot-sender");
-        long period = TransferLimits.PIN_IDLE_MAX.toSeconds() / 4;
-        thread.scheduleWithFixedDelay(this::letGoOfIdle, period, period, TimeUnit.SECONDS);
+        this.listener = listener;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.rateLimit = new RateLimit(source.bytesPerSecond(), clock.nanoTime());
+        scheduler.every(TransferLimits.PIN_IDLE_MAX.dividedBy(4), this::unpinIdle);
     }
 
-    public void register(PeerService service) {
-        service.serve(CallCase.SNAPSHOT, request -> onThread(() -> manifest(request)));
+    void register(PeerService service) {
+        service.serve(CallCase.SNAPSHOT, request -> Blocking.submit(scheduler, () -> manifest(request)));
         service.serve(
-                CallCase.CHUNK, request -> onThread(() -> paced(chunk(request))).thenCompose(Function.identity()));
-    }
-
-    private interface Work<T> {
-        T run() throws IOException;
-    }
-
-    private <T> CompletableFuture<T> onThread(Work<T> work) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return work.run();
-                    } catch (IOException e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                thread);
+                CallCase.CHUNK,
+                request ->
+                        Blocking.submit(scheduler, () -> paced(chunk(request))).thenCompose(Function.identity()));
     }
 
     /** Completes when the rate limit allows the chunk to be sent. */
     private CompletableFuture<PeerResponse.Builder> paced(ChunkResponse chunk) {
-        long delay = pace.delayNanos(chunk.getData().size(), System.nanoTime());
+        long delay = rateLimit.delayNanos(chunk.getData().size(), clock.nanoTime());
         PeerResponse.Builder response = PeerResponse.newBuilder().setChunk(chunk);
         return delay == 0
                 ? CompletableFuture.completedFuture(response)
                 : CompletableFuture.supplyAsync(
-                        () -> response, CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, thread));
+                        () -> response, task -> scheduler.schedule(Duration.ofNanos(delay), task));
     }
 
     private PeerResponse.Builder manifest(PeerRequest request) {
@@ -122,11 +104,11 @@ public final class SnapshotService implements AutoCloseable {
         Snapshot offered = offered(wanted);
         if (offered == null || offered.lastIncluded().index() < wanted.getMinIndex()) {
             listener.wanted(wanted.getMinIndex());
-            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "no snapshot that new yet");
+            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "no snapshot at the requested index yet");
         }
         // Read the term after choosing the snapshot, so that nothing in it is from a later term.
-        if (wanted.getRaftTerm() != 0 && wanted.getRaftTerm() < term.getAsLong()) {
-            throw new PeerRefusal(Refusal.Reason.WRONG_TERM, "in a later term than the one that asks");
+        if (wanted.getRaftTerm() != 0 && wanted.getRaftTerm() < source.term().getAsLong()) {
+            throw new PeerRefusal(Refusal.Reason.WRONG_TERM, "in a later term than the receiver");
         }
         use(offered);
         outgoing.begun(
@@ -135,7 +117,7 @@ public final class SnapshotService implements AutoCloseable {
                 .setSnapshot(SnapshotResponse.newBuilder()
                         .setTerm(offered.lastIncluded().term())
                         .setIndex(offered.lastIncluded().index())
-                        .setName(name)
+                        .setName(source.name())
                         .setManifest(ByteString.copyFrom(offered.manifest().encode())));
     }
 
@@ -155,12 +137,12 @@ public final class SnapshotService implements AutoCloseable {
         if (use == null) {
             Pin pin = snapshots.pin(snapshot);
             if (pin == null) {
-                throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "that snapshot is just being retired");
+                throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "the snapshot is being deleted");
             }
             use = new InUse(pin);
             inUse.put(snapshot.lastIncluded(), use);
         }
-        use.lastUseNanos = System.nanoTime();
+        use.lastUseNanos = clock.nanoTime();
         return use;
     }
 
@@ -168,11 +150,11 @@ public final class SnapshotService implements AutoCloseable {
         ChunkRequest request = call.getChunk();
         InUse use = inUse.get(new Position(request.getTerm(), request.getIndex()));
         if (use == null) {
-            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "that snapshot is no longer kept");
+            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "the snapshot is no longer available");
         }
-        use.lastUseNanos = System.nanoTime();
+        use.lastUseNanos = clock.nanoTime();
         verify(use, request.getFile());
-        int length = Math.min(request.getLength(), pace.chunkBytes());
+        int length = Math.min(request.getLength(), rateLimit.chunkBytes());
         byte[] data = snapshots.read(use.pin.snapshot(), request.getFile(), request.getOffset(), length);
         outgoing.chunkSent(call.getSender(), use.pin.snapshot().bytes(), request, data.length);
         return ChunkResponse.newBuilder()
@@ -197,8 +179,8 @@ public final class SnapshotService implements AutoCloseable {
         }
     }
 
-    private void letGoOfIdle() {
-        long now = System.nanoTime();
+    private void unpinIdle() {
+        long now = clock.nanoTime();
         for (Iterator<InUse> all = inUse.values().iterator(); all.hasNext(); ) {
             InUse use = all.next();
             if (now - use.lastUseNanos > TransferLimits.PIN_IDLE_MAX.toNanos()) {
@@ -210,7 +192,7 @@ public final class SnapshotService implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        scheduler.close();
     }
 
     /** Limits the bytes sent per second across all receivers. Not thread-safe. */

@@ -13,7 +13,7 @@ final class SnapshotSources {
     private final LogState log;
 
     /** The sender of the partial or not yet installed snapshot, or null. */
-    private @Nullable Long partFrom;
+    private @Nullable Long partialFrom;
 
     SnapshotSources(long ownId, LogState log) {
         this.ownId = ownId;
@@ -22,12 +22,12 @@ final class SnapshotSources {
 
     /** Records the peer as the current sender. */
     void begun(long peer) {
-        partFrom = peer;
+        partialFrom = peer;
     }
 
     /** Called once the received snapshot is installed. */
     void complete() {
-        partFrom = null;
+        partialFrom = null;
     }
 
     /** The sources in order. The sender of a partial transfer comes first, since other peers' files rarely match. */
@@ -43,7 +43,7 @@ final class SnapshotSources {
             Collections.rotate(order, (int) Long.remainderUnsigned(ownId, order.size()));
         }
         order.add(leader);
-        Long first = partFrom;
+        Long first = partialFrom;
         if (first != null && order.remove(first)) {
             order.add(0, first);
         }

@@ -2,74 +2,65 @@ package io.cairn.log.snapshot;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.log.FailStop;
 import io.cairn.log.LogOptions;
+import io.cairn.log.SnapshotControl;
 import io.cairn.log.TransferStatus;
-import io.cairn.log.apply.ApplyProgress;
+import io.cairn.log.disk.TransferSpace;
 import io.cairn.log.metrics.LogMetrics;
 import io.cairn.log.metrics.TransferGauges;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.ratis.RatisLog;
 import io.cairn.statemachine.Configuration.Participant;
-import io.cairn.statemachine.snapshot.SnapshotStore;
-import io.cairn.statemachine.store.Store;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** A peer's snapshots: taking them, purging the log behind them, and sending them to and from other peers. */
+/** Assembles a peer's snapshots: taking them, purging the log up to them, and transferring them between peers. */
 public final class Snapshotting implements AutoCloseable {
-    private final SnapshotSchedule schedule;
     private final OutgoingTransfers outgoing;
+    private final SnapshotSchedule schedule;
     private final Snapshotter snapshotter;
+    private final SnapshotControl control;
     private final SnapshotService sender;
     private final SnapshotFetcher fetcher;
 
     /**
-     * What snapshots are made of, and where they are kept.
+     * Registers its services with the network.
      *
      * @param incoming the directory for a snapshot that is being received
-     * @param spaceBytes how much disk space such a snapshot may still take
      */
-    public record Storage(
-            Store store, ApplyProgress progress, SnapshotStore files, Path incoming, LongSupplier spaceBytes) {}
-
     public Snapshotting(
             LogOptions options,
-            Storage storage,
+            LocalState state,
+            Path incoming,
             RatisLog log,
             PeerNetwork network,
             LogMetrics metrics,
             FailStop failStop,
             Clock clock) {
-        outgoing = new OutgoingTransfers(storage.files()::newestIndex, log::commitOf, log::leads, clock);
+        outgoing = new OutgoingTransfers(state.snapshots()::newestIndex, log::commitOf, log::leads, clock);
         TurnService turns = new TurnService(
                 network.ownId(), new TurnCluster(log, options.electionTimeoutMax()), network.calls(), clock);
-        schedule = new SnapshotSchedule(policy(options), storage.progress().lastIncluded(), turns, outgoing, clock);
+        schedule = new SnapshotSchedule(policy(options), state.progress().lastIncluded(), turns, outgoing, clock);
         snapshotter = new Snapshotter(
-                storage.files(),
-                storage.store(),
-                storage.progress(),
-                log,
-                schedule,
-                network.calls()::clusterId,
-                failStop,
-                metrics::snapshotTaken);
-        sender = new SnapshotService(
-                storage.files(),
-                outgoing,
+                state, log, schedule, metrics::snapshotTaken, failStop, clock, new ThreadScheduler("snapshotter"));
+        control = new SnapshotAdmin(state, log, schedule, snapshotter, clock);
+
+        var source = new SnapshotService.Source(
                 options.name(),
-                options.snapshots().transferMaxRate(),
+                state.snapshots(),
                 log::term,
-                snapshotter);
+                options.snapshots().transferMaxRate());
+        sender = new SnapshotService(source, outgoing, snapshotter, clock, new ThreadScheduler("snapshot-sender"));
+        TransferSpace space = TransferSpace.of(options.disk(), options.dataDir());
+        var receiver = new SnapshotFetcher.Receiver(network.ownId(), options.name(), log, incoming, space::bytes);
         fetcher = new SnapshotFetcher(
-                storage.incoming(),
-                new SnapshotFetcher.Receiver(network.ownId(), options.name(), log, storage.spaceBytes()),
-                network.calls(),
-                snapshotter);
+                receiver, state, network.calls(), snapshotter, clock, new ThreadScheduler("snapshot-fetcher"));
+
         sender.register(network.service());
         turns.register(network.service());
         network.service()
@@ -88,12 +79,17 @@ public final class Snapshotting implements AutoCloseable {
                 snapshots.maxAge());
     }
 
+    /** Call once the log exists. */
+    public void start() {
+        snapshotter.start();
+    }
+
     public SnapshotSchedule schedule() {
         return schedule;
     }
 
-    public Snapshotter snapshotter() {
-        return snapshotter;
+    public SnapshotControl control() {
+        return control;
     }
 
     public SnapshotFetcher fetcher() {
@@ -106,23 +102,19 @@ public final class Snapshotting implements AutoCloseable {
                 .toList();
     }
 
-    /** Takes no last snapshot; close the {@link #snapshotter} first for that. */
-    @Override
-    public void close() {
-        CloseStack.inOrder(fetcher::close, snapshotter::halt, sender);
+    /** Stops fetching and takes a final snapshot, so that the next start has nothing to replay. Blocks. */
+    public void stop() {
+        CloseStack.inOrder(fetcher, snapshotter::stop);
     }
 
-    /** The cluster state needed to schedule snapshot turns. */
-    static final class TurnCluster implements TurnService.Cluster {
-        private final RatisLog log;
-        private final Duration silenceMax;
+    /** Takes no final snapshot; see {@link #stop}. */
+    @Override
+    public void close() {
+        CloseStack.inOrder(fetcher, snapshotter::halt, sender);
+    }
 
-        /** @param silenceMax how long a follower may be unresponsive before it is no longer waited for */
-        TurnCluster(RatisLog log, Duration silenceMax) {
-            this.log = log;
-            this.silenceMax = silenceMax;
-        }
-
+    /** @param silenceMax how long a follower may be unresponsive before it is no longer waited for */
+    private record TurnCluster(RatisLog log, Duration silenceMax) implements TurnService.Cluster {
         @Override
         public boolean leads() {
             return log.leads();

@@ -1,7 +1,7 @@
 package io.cairn.log.snapshot;
 
+import io.cairn.common.concurrent.Clock;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,35 +15,31 @@ final class SpaceCheck {
 
     private static final int MIB_SHIFT = 20;
 
-    private final LongSupplier room;
-    private final LongSupplier nanos;
+    private final LongSupplier freeBytes;
+    private final Clock clock;
 
     /** Bytes that did not fit at the last check, or 0 if they fit. */
     private volatile long lacking;
 
     private long lackingSince;
-    private long nextSay;
+    private long nextLog;
 
-    /** @param room disk bytes currently available for a transfer */
-    SpaceCheck(LongSupplier room) {
-        this(room, System::nanoTime);
-    }
-
-    SpaceCheck(LongSupplier room, LongSupplier nanos) {
-        this.room = room;
-        this.nanos = nanos;
-        this.nextSay = nanos.getAsLong();
+    /** @param freeBytes disk bytes currently available for a transfer */
+    SpaceCheck(LongSupplier freeBytes, Clock clock) {
+        this.freeBytes = freeBytes;
+        this.clock = clock;
+        this.nextLog = clock.nanoTime();
     }
 
     /** @param missing snapshot bytes still to be fetched */
     void require(long missing) throws NoSpaceException {
-        if (missing > room.getAsLong()) {
+        if (missing > freeBytes.getAsLong()) {
             lacking = missing;
-            lackingSince = nanos.getAsLong();
-            throw refusal();
+            lackingSince = clock.nanoTime();
+            throw noSpace();
         }
         if (lacking > 0) {
-            LOG.info("the disk has room for the snapshot now");
+            LOG.info("the disk has enough space for the snapshot now");
             lacking = 0;
         }
     }
@@ -53,36 +49,27 @@ final class SpaceCheck {
      * nothing for this one. Eventually allows a retry anyway, because the required size may have changed.
      */
     void await() throws IOException {
-        long deadline = nanos.getAsLong() + TransferLimits.SPACE_WAIT.toNanos();
+        long deadline = clock.nanoTime() + TransferLimits.SPACE_TIMEOUT.toNanos();
         while (isStillLacking()) {
-            if (nanos.getAsLong() - deadline >= 0) {
-                throw refusal();
+            if (clock.nanoTime() - deadline >= 0) {
+                throw noSpace();
             }
-            pause();
+            Blocking.sleep(clock, TransferLimits.SPACE_POLL_INTERVAL);
         }
     }
 
     boolean isStillLacking() {
-        return lacking > room.getAsLong()
-                && nanos.getAsLong() - lackingSince < TransferLimits.SPACE_ASK_AGAIN_AFTER.toNanos();
+        return lacking > freeBytes.getAsLong()
+                && clock.nanoTime() - lackingSince < TransferLimits.SPACE_RETRY_INTERVAL.toNanos();
     }
 
-    private static void pause() throws IOException {
-        try {
-            TimeUnit.NANOSECONDS.sleep(TransferLimits.SPACE_POLL_INTERVAL.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("stopping", e);
+    private NoSpaceException noSpace() {
+        NoSpaceException failure = new NoSpaceException("this peer " + reason());
+        if (clock.nanoTime() - nextLog >= 0) {
+            LOG.error("{}; the transfer resumes when space is freed", failure.getMessage());
+            nextLog = clock.nanoTime() + TransferLimits.SPACE_LOG_INTERVAL.toNanos();
         }
-    }
-
-    private NoSpaceException refusal() {
-        NoSpaceException refusal = new NoSpaceException("this peer " + reason());
-        if (nanos.getAsLong() - nextSay >= 0) {
-            LOG.error("{}; it goes on by itself when there is more", refusal.getMessage());
-            nextSay = nanos.getAsLong() + TransferLimits.SPACE_LOG_INTERVAL.toNanos();
-        }
-        return refusal;
+        return failure;
     }
 
     /** A human-readable description of the shortage; empty if the last check passed. Thread-safe. */
@@ -90,8 +77,8 @@ final class SpaceCheck {
         long bytes = lacking;
         return bytes == 0
                 ? ""
-                : "has no room for a snapshot: " + mib(bytes) + " MiB of it are missing, and only "
-                        + mib(room.getAsLong()) + " MiB of the disk may be used for it";
+                : "has no space for a snapshot: " + mib(bytes) + " MiB needed, " + mib(freeBytes.getAsLong())
+                        + " MiB available";
     }
 
     private static long mib(long bytes) {

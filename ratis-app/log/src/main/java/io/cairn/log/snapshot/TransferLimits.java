@@ -17,19 +17,19 @@ final class TransferLimits {
     static final Duration SOURCE_SILENCE_MAX = Duration.ofSeconds(5);
 
     /** Delay between retries to an unresponsive source. */
-    static final Duration SOURCE_RETRY_AFTER = Duration.ofMillis(250);
+    static final Duration SOURCE_RETRY_INTERVAL = Duration.ofMillis(250);
 
     /** How often a transfer from a follower reports progress to the leader; well below {@link #HOLD_IDLE_MAX}. */
-    static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    static final Duration HOLD_RENEW_INTERVAL = Duration.ofSeconds(1);
 
     /** How often a peer without space for a snapshot rechecks its disk. */
     static final Duration SPACE_POLL_INTERVAL = Duration.ofMillis(500);
 
     /** How long to wait for space before reporting failure to the leader, which then retries. */
-    static final Duration SPACE_WAIT = Duration.ofSeconds(10);
+    static final Duration SPACE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Retry after this long even without more space, since the transfer may have shrunk. */
-    static final Duration SPACE_ASK_AGAIN_AFTER = Duration.ofMinutes(5);
+    static final Duration SPACE_RETRY_INTERVAL = Duration.ofMinutes(5);
 
     /** How often lack of space is logged. */
     static final Duration SPACE_LOG_INTERVAL = Duration.ofMinutes(1);
@@ -38,7 +38,7 @@ final class TransferLimits {
     static final Duration PIN_IDLE_MAX = Duration.ofSeconds(60);
 
     /** Time for the apply thread to open a fetched snapshot: one entry's apply plus some file system work. */
-    static final Duration INSTALLED_TIMEOUT = Duration.ofSeconds(30);
+    static final Duration INSTALL_TIMEOUT = Duration.ofSeconds(30);
 
     /** How often progress is logged. */
     static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
@@ -47,16 +47,16 @@ final class TransferLimits {
     static final Duration HOLD_IDLE_MAX = Duration.ofSeconds(30);
 
     /** How long writes stay throttled once a peer has its snapshot; it must eventually keep up unaided. */
-    static final Duration FOLLOWS_TIMEOUT = Duration.ofSeconds(60);
+    static final Duration CATCH_UP_THROTTLE_MAX = Duration.ofSeconds(60);
 
     /** Bounds the delay between chunks; a lower rate limit uses smaller chunks. */
     static final long CHUNKS_PER_SECOND_MIN = 4;
 
     /** Polling interval while waiting for a turn; about the length of a turn. */
-    static final Duration TURN_ASK_INTERVAL = Duration.ofMillis(200);
+    static final Duration TURN_REQUEST_INTERVAL = Duration.ofMillis(200);
 
-    /** The leader answers from memory. */
-    static final Duration TURN_ASK_TIMEOUT = Duration.ofSeconds(1);
+    /** The leader responds from memory. */
+    static final Duration TURN_REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     /** After this long without a response, assume that there is no leader and snapshot without a turn. */
     static final Duration TURN_SILENCE_MAX = Duration.ofSeconds(10);
@@ -65,10 +65,10 @@ final class TransferLimits {
     static final Duration TURN_MAX = Duration.ofSeconds(60);
 
     /** How long the leader waits for followers that have had no turn since its last one; they may not need one. */
-    static final Duration LEADER_WAITS_MAX = Duration.ofSeconds(10);
+    static final Duration LEADER_WAIT_MAX = Duration.ofSeconds(10);
 
     /** Far more than the number of members in a cluster. */
-    static final int TURNS_REMEMBERED = 100;
+    static final int TURN_HISTORY_MAX = 100;
 
     private TransferLimits() {}
 }

@@ -31,7 +31,7 @@ public final class TurnService implements Turns {
         /** The participants in the current configuration. */
         List<Participant> participants();
 
-        /** Whether a follower of this leader answered lately. */
+        /** Whether a follower of this leader responded recently. */
         boolean isResponsive(long peer);
     }
 
@@ -40,34 +40,34 @@ public final class TurnService implements Turns {
     private final PeerCalls calls;
     private final Clock clock;
     private final TurnTable table = new TurnTable();
-    private @Nullable CompletableFuture<PeerResponse> asking;
-    private long asked;
+    private @Nullable CompletableFuture<PeerResponse> inFlight;
+    private long requestedAt;
     private long waitingSince;
-    private long heardAt;
+    private long respondedAt;
     private boolean waiting;
-    private long lastOver;
+    private long releasedAt;
 
     public TurnService(long ownId, Cluster cluster, PeerCalls calls, Clock clock) {
         this.ownId = ownId;
         this.cluster = cluster;
         this.calls = calls;
         this.clock = clock;
-        this.lastOver = clock.nanoTime();
-        this.asked = lastOver - TransferLimits.TURN_ASK_INTERVAL.toNanos();
+        this.releasedAt = clock.nanoTime();
+        this.requestedAt = releasedAt - TransferLimits.TURN_REQUEST_INTERVAL.toNanos();
     }
 
     public void register(PeerService service) {
-        service.serve(CallCase.TURN, request -> CompletableFuture.completedFuture(answer(request)));
+        service.serve(CallCase.TURN, request -> CompletableFuture.completedFuture(handle(request)));
     }
 
-    private PeerResponse.Builder answer(PeerRequest request) {
+    private PeerResponse.Builder handle(PeerRequest request) {
         boolean granted = false;
         if (request.getTurn().getOver()) {
-            table.over(request.getSender(), clock.nanoTime());
+            table.release(request.getSender(), clock.nanoTime());
         } else if (cluster.leads()) {
-            granted = table.ask(request.getSender(), voters(), clock.nanoTime());
+            granted = table.acquire(request.getSender(), voters(), clock.nanoTime());
         } else {
-            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "turns are the leader's to give");
+            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "only the leader grants turns");
         }
         return PeerResponse.newBuilder().setTurn(TurnResponse.newBuilder().setGranted(granted));
     }
@@ -82,63 +82,63 @@ public final class TurnService implements Turns {
         if (!waiting) {
             waiting = true;
             waitingSince = now;
-            heardAt = now;
+            respondedAt = now;
         }
-        return cluster.leads() ? leaderMayGo(now) : granted(now) || silent(now);
+        return cluster.leads() ? acquireAsLeader(now) : granted(now) || isLeaderSilent(now);
     }
 
-    private boolean leaderMayGo(long now) {
+    private boolean acquireAsLeader(long now) {
         List<Long> others = cluster.participants().stream()
                 .map(Participant::id)
                 .filter(id -> id != ownId && cluster.isResponsive(id))
                 .toList();
-        boolean timeout = now - waitingSince < TransferLimits.LEADER_WAITS_MAX.toNanos();
-        return table.askLast(ownId, others, voters(), lastOver, timeout, now);
+        boolean waitForOthers = now - waitingSince < TransferLimits.LEADER_WAIT_MAX.toNanos();
+        return table.acquireLast(ownId, others, voters(), releasedAt, waitForOthers, now);
     }
 
     private boolean granted(long now) {
-        CompletableFuture<PeerResponse> pending = asking;
+        CompletableFuture<PeerResponse> pending = inFlight;
         if (pending == null) {
-            ask(now);
+            requestTurn(now);
             return false;
         }
         if (!pending.isDone()) {
             return false;
         }
-        asking = null;
+        inFlight = null;
         if (pending.isCompletedExceptionally()) {
             return false;
         }
-        heardAt = now;
+        respondedAt = now;
         return pending.join().getTurn().getGranted();
     }
 
-    private void ask(long now) {
+    private void requestTurn(long now) {
         long leader = cluster.leader();
-        if (leader != 0 && leader != ownId && now - asked >= TransferLimits.TURN_ASK_INTERVAL.toNanos()) {
-            asked = now;
-            asking = calls.call(leader, request(false), TransferLimits.TURN_ASK_TIMEOUT);
+        if (leader != 0 && leader != ownId && now - requestedAt >= TransferLimits.TURN_REQUEST_INTERVAL.toNanos()) {
+            requestedAt = now;
+            inFlight = calls.call(leader, message(false), TransferLimits.TURN_REQUEST_TIMEOUT);
         }
     }
 
-    private boolean silent(long now) {
-        return now - heardAt > TransferLimits.TURN_SILENCE_MAX.toNanos();
+    private boolean isLeaderSilent(long now) {
+        return now - respondedAt > TransferLimits.TURN_SILENCE_MAX.toNanos();
     }
 
-    private static PeerRequest.Builder request(boolean over) {
+    private static PeerRequest.Builder message(boolean over) {
         return PeerRequest.newBuilder().setTurn(TurnRequest.newBuilder().setOver(over));
     }
 
     @Override
     public void release() {
         waiting = false;
-        asking = null;
-        lastOver = clock.nanoTime();
-        table.over(ownId, lastOver);
+        inFlight = null;
+        releasedAt = clock.nanoTime();
+        table.release(ownId, releasedAt);
         long leader = cluster.leader();
         if (leader != 0 && leader != ownId) {
             // If this message is lost, the turn expires on the leader.
-            calls.call(leader, request(true), TransferLimits.TURN_ASK_TIMEOUT);
+            calls.call(leader, message(true), TransferLimits.TURN_REQUEST_TIMEOUT);
         }
     }
 
@@ -148,14 +148,14 @@ public final class TurnService implements Turns {
      */
     static final class TurnTable {
         private final Map<Long, Long> grantedAt = new HashMap<>();
-        private final Map<Long, Long> overAt = new HashMap<>();
+        private final Map<Long, Long> endedAt = new HashMap<>();
 
         /**
          * @param voters the number of voters; concurrent turns are limited to less than a majority, but at least one
          * @return whether the peer now has a turn, new or existing
          */
-        synchronized boolean ask(long peer, int voters, long nanos) {
-            forgetDead(nanos);
+        synchronized boolean acquire(long peer, int voters, long nanos) {
+            expire(nanos);
             if (!grantedAt.containsKey(peer) && grantedAt.size() >= Math.max(1, voters / 2)) {
                 return false;
             }
@@ -164,37 +164,37 @@ public final class TurnService implements Turns {
         }
 
         /**
-         * Like {@link #ask}, for the leader itself.
+         * Like {@link #acquire}, for the leader itself.
          *
          * @param others the responsive followers
          * @param lastNanos when the leader's last turn ended
-         * @param timeout whether to keep waiting for followers that have had no turn since
+         * @param waitForOthers whether to keep waiting for followers that have had no turn since
          */
-        synchronized boolean askLast(
-                long self, Collection<Long> others, int voters, long lastNanos, boolean timeout, long nanos) {
-            forgetDead(nanos);
-            if (timeout) {
+        synchronized boolean acquireLast(
+                long self, Collection<Long> others, int voters, long lastNanos, boolean waitForOthers, long nanos) {
+            expire(nanos);
+            if (waitForOthers) {
                 for (long other : others) {
-                    Long over = overAt.get(other);
+                    Long over = endedAt.get(other);
                     if (grantedAt.containsKey(other) || over == null || over - lastNanos < 0) {
                         return false;
                     }
                 }
             }
-            return ask(self, voters, nanos);
+            return acquire(self, voters, nanos);
         }
 
-        synchronized void over(long peer, long nanos) {
+        synchronized void release(long peer, long nanos) {
             grantedAt.remove(peer);
-            overAt.put(peer, nanos);
+            endedAt.put(peer, nanos);
             // Keep entries of removed members from accumulating without bound.
-            if (overAt.size() > TransferLimits.TURNS_REMEMBERED) {
-                overAt.clear();
+            if (endedAt.size() > TransferLimits.TURN_HISTORY_MAX) {
+                endedAt.clear();
             }
         }
 
         /** A peer that died during its turn must not block the others forever. */
-        private void forgetDead(long nanos) {
+        private void expire(long nanos) {
             grantedAt.values().removeIf(at -> nanos - at > TransferLimits.TURN_MAX.toNanos());
         }
     }

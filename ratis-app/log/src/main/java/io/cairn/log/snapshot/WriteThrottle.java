@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
  * Throttles writes for a transfer that they have already outrun once. On the first attempt writes have priority: the
  * log is retained until it is full, then purged, and the receiver starts over with what has changed. If it cannot fetch
  * that before the log fills again, this would repeat forever. So from the second attempt on, log growth is limited to
- * make the remaining space last. Updated by the snapshotter; any thread may query it.
+ * make the remaining space last. Updated by the {@link SnapshotSchedule}; any thread may query it.
  */
 final class WriteThrottle {
     private static final Logger LOG = LoggerFactory.getLogger(WriteThrottle.class);
@@ -45,8 +45,8 @@ final class WriteThrottle {
         if ((before == NO_LIMIT) != (bytesPerSecond == NO_LIMIT)) {
             LOG.info(
                     needMillis < 0
-                            ? "writes go at full speed again"
-                            : "writes are slowed down: a peer that they have outrun before receives a snapshot again");
+                            ? "writes are no longer throttled"
+                            : "throttling writes: they outran the previous snapshot transfer to a peer");
         }
     }
 
@@ -55,6 +55,6 @@ final class WriteThrottle {
         long limit = bytesPerSecond;
         return limit == NO_LIMIT
                 ? 0
-                : (long) Math.min(DELAY_MAX_NANOS, entryBytes * (double) TimeUnit.SECONDS.toNanos(1) / limit);
+                : (long) Math.min((double) DELAY_MAX_NANOS, entryBytes * (double) TimeUnit.SECONDS.toNanos(1) / limit);
     }
 }

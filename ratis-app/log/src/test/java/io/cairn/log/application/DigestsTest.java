@@ -21,27 +21,27 @@ class DigestsTest {
 
     private void assertGoesOn(int rounds) {
         for (int i = 0; i < rounds; i++) {
-            assertEquals(Optional.empty(), digests.judge(3));
+            assertEquals(Optional.empty(), digests.endRound(3));
         }
     }
 
     @Test
     void shouldGoOnWithAMajority() {
         digests.compare(1, OWN.hash());
-        assertGoesOn(2 * Digests.ROUNDS_IN_DOUBT);
+        assertGoesOn(2 * Digests.DISPUTE_ROUNDS_MAX);
     }
 
     @Test
     void shouldStopAtOnceWhenAllDiffer() {
         digests.compare(1, 9);
-        assertEquals(1, digests.judge(3).orElseThrow().index());
+        assertEquals(1, digests.endRound(3).orElseThrow().index());
     }
 
     @Test
     void shouldStopWithoutAThirdOpinionHoweverManyEntriesFollow() {
         LongStream.range(0, Digests.KEPT).forEach(i -> digests.add(2 + i, OWN));
         assertEquals(Digests.KEPT, digests.between(0, Long.MAX_VALUE).size());
-        assertGoesOn(Digests.ROUNDS_IN_DOUBT);
-        assertEquals(1, digests.judge(3).orElseThrow().index());
+        assertGoesOn(Digests.DISPUTE_ROUNDS_MAX);
+        assertEquals(1, digests.endRound(3).orElseThrow().index());
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.DiskSpace;
 import io.cairn.log.DiskSpace.Level;
 import io.cairn.log.peer.PeerCalls;
@@ -25,7 +26,7 @@ class DiskPressureTest {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private long nanos;
+    private final SimulatedTime clock = new SimulatedTime();
     private List<Member> members = List.of();
 
     private final class Member {
@@ -43,7 +44,7 @@ class DiskPressureTest {
                     id,
                     () -> CLUSTER,
                     Long::toString);
-            pressure = new DiskPressure(id, this::space, log, calls, SILENCE_MAX, () -> nanos);
+            pressure = new DiskPressure(id, log, calls, SILENCE_MAX, clock);
             service = new PeerService(id, () -> CLUSTER);
             service.serve(CallCase.DISK, pressure);
         }
@@ -81,8 +82,8 @@ class DiskPressureTest {
     }
 
     private void pass(Duration time) {
-        for (long end = nanos + time.toNanos(); nanos < end; nanos += POLL_INTERVAL.toNanos()) {
-            members.forEach(m -> m.pressure.poll());
+        for (long end = clock.nanoTime() + time.toNanos(); clock.nanoTime() - end < 0; clock.advance(POLL_INTERVAL)) {
+            members.forEach(m -> m.pressure.update(m.space()));
         }
     }
 
@@ -155,27 +156,27 @@ class DiskPressureTest {
     void shouldTakeNoEntriesWithAFullDiskWhileTheOthersCanDoWithoutIt() {
         disk(3, Level.REFUSING);
         pass(Duration.ofSeconds(2));
-        assertFalse(member(3).pressure.takesNoEntries(), "there is room for some");
+        assertFalse(member(3).pressure.rejectsEntries(), "there is room for some");
         disk(3, Level.FULL);
         pass(POLL_INTERVAL);
-        assertTrue(member(3).pressure.takesNoEntries());
-        assertTrue(member(1).pressure.takesNoEntries(3), "the leader knows at once");
-        assertFalse(member(1).pressure.takesNoEntries(2));
+        assertTrue(member(3).pressure.rejectsEntries());
+        assertTrue(member(1).pressure.rejectsEntries(3), "the leader knows at once");
+        assertFalse(member(1).pressure.rejectsEntries(2));
 
         member(1).log.silentMillis.put(2L, SILENCE_MAX.toMillis() + 1);
         pass(Duration.ofSeconds(2));
-        assertFalse(member(3).pressure.takesNoEntries(), "nothing can be committed without it");
-        assertFalse(member(1).pressure.takesNoEntries(3));
+        assertFalse(member(3).pressure.rejectsEntries(), "nothing can be committed without it");
+        assertFalse(member(1).pressure.rejectsEntries(3));
         assertEquals(List.of(3L), refusing(), "what it still has room for is not for what grows");
 
         member(1).log.silentMillis.put(2L, 0L);
         pass(Duration.ofSeconds(2));
-        assertTrue(member(3).pressure.takesNoEntries());
+        assertTrue(member(3).pressure.rejectsEntries());
         assertEquals(List.of(), refusing());
         disk(3, Level.OK);
         pass(Duration.ofSeconds(4));
-        assertFalse(member(3).pressure.takesNoEntries());
-        assertFalse(member(1).pressure.takesNoEntries(3));
+        assertFalse(member(3).pressure.rejectsEntries());
+        assertFalse(member(1).pressure.rejectsEntries(3));
     }
 
     @Test
@@ -184,12 +185,12 @@ class DiskPressureTest {
         disk(2, Level.FULL);
         pass(Duration.ofSeconds(2));
         assertEquals(List.of(2L), refusing());
-        assertFalse(member(2).pressure.takesNoEntries());
+        assertFalse(member(2).pressure.rejectsEntries());
         cluster(1, 0);
         disk(1, Level.FULL);
         pass(Duration.ofSeconds(2));
         assertEquals(List.of(1L), refusing());
-        assertFalse(member(1).pressure.takesNoEntries());
+        assertFalse(member(1).pressure.rejectsEntries());
     }
 
     @Test
@@ -198,6 +199,6 @@ class DiskPressureTest {
         disk(2, Level.FULL);
         pass(Duration.ofSeconds(2));
         assertEquals(List.of(), refusing());
-        assertTrue(member(2).pressure.takesNoEntries());
+        assertTrue(member(2).pressure.rejectsEntries());
     }
 }

@@ -1,20 +1,18 @@
 package io.cairn.log.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.log.DiskSpace;
 import io.cairn.log.DiskSpace.Level;
 import io.cairn.log.DiskWatermarks;
-import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,33 +24,34 @@ class DiskWatchTest {
     @TempDir
     Path directory;
 
-    private final List<String> stops = new CopyOnWriteArrayList<>();
+    private final SimulatedTime time = new SimulatedTime();
+    private final List<String> stops = new ArrayList<>();
 
     /** What would be free if there were no reserve. */
-    private volatile long room = 1000 * MIB;
+    private long free = 1000 * MIB;
 
     /** Simulates another writer: every check sees a different amount of free space. */
-    private volatile boolean shrinking;
+    private boolean shrinking;
 
-    private volatile boolean unknown;
-    private volatile int polls;
-    private volatile int taken;
-    private volatile long applied = 1;
-    private Reserve reserve;
+    private boolean unknown;
+    private int polls;
+    private int taken;
+    private long applied = 1;
+    private DiskSpace reported;
     private DiskWatch watch;
 
     private void start() throws IOException {
         make();
-        watch.start(() -> {});
+        watch.start();
     }
 
     private void make() throws IOException {
-        reserve = new Reserve(directory, MARKS.reserveBytes());
+
         FreeSpace disk = new FreeSpace() {
             @Override
             public long usableBytes() {
                 polls++;
-                return unknown ? UNKNOWN : Math.max(0, room - reserve.held() - (shrinking ? polls : 0));
+                return unknown ? UNKNOWN : Math.max(0, free - reserveBytes() - (shrinking ? polls : 0));
             }
 
             @Override
@@ -60,26 +59,25 @@ class DiskWatchTest {
                 return 1000 * MIB;
             }
         };
+        EarlyPurge purge = new EarlyPurge(this::failingSnapshot, () -> applied, time);
         watch = new DiskWatch(
-                MARKS, disk, reserve, new FailingSnapshots(), () -> applied, (what, cause) -> stops.add(what));
+                MARKS,
+                directory,
+                disk,
+                purge,
+                space -> reported = space,
+                (what, cause) -> stops.add(what),
+                time,
+                time.newScheduler());
     }
 
-    private final class FailingSnapshots implements SnapshotControl {
-        @Override
-        public CompletableFuture<SnapshotResult> create() {
-            taken++;
-            return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NOT_READY));
-        }
+    private CompletableFuture<?> failingSnapshot() {
+        taken++;
+        return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NOT_READY));
+    }
 
-        @Override
-        public List<SnapshotMetadata> list() {
-            return List.of();
-        }
-
-        @Override
-        public List<SegmentStatus> explainLog() {
-            return List.of();
-        }
+    private long reserveBytes() {
+        return directory.resolve(Reserve.NAME).toFile().length();
     }
 
     @AfterEach
@@ -88,129 +86,138 @@ class DiskWatchTest {
         assertEquals(List.of(), stops);
     }
 
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, () -> "not in time: " + what);
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+    private void poll() {
+        time.advance(Duration.ofMillis(500));
+        assertEquals(watch.space(), reported);
     }
 
-    private void await(Level level) throws InterruptedException {
-        await(level.name(), () -> watch.space().level() == level);
+    private void expect(Level level) {
+        poll();
+        assertEquals(level, watch.space().level());
     }
 
-    private void awaitPolls() throws InterruptedException {
-        int before = polls;
-        await("looks", () -> polls >= before + 4);
-    }
-
-    private void awaitReserve(boolean whole) throws InterruptedException {
-        await("reserve " + whole, () -> watch.space().reserveBytes() == (whole ? MARKS.reserveBytes() : 0));
+    private void expectReserve(boolean built) {
+        poll();
+        assertEquals(built ? MARKS.reserveBytes() : 0, watch.space().reserveBytes());
     }
 
     @Test
     void shouldGoThroughAllLevelsAndBack() throws Exception {
         start();
-        awaitReserve(true);
+        expectReserve(true);
         assertEquals(Level.OK, watch.space().level());
-        room = 90 * MIB;
-        await(Level.LOW);
+        free = 90 * MIB;
+        expect(Level.LOW);
         assertEquals(0, taken);
-        room = 50 * MIB;
-        await(Level.PURGING);
-        await("a snapshot", () -> taken == 1);
+        free = 50 * MIB;
+        expect(Level.PURGING);
+        poll();
+        assertEquals(1, taken);
         applied++;
-        room = 20 * MIB;
-        await(Level.REFUSING);
-        await("another snapshot, because it is worse", () -> taken == 2);
+        free = 20 * MIB;
+        expect(Level.REFUSING);
+        poll();
+        assertEquals(2, taken);
         assertEquals(MARKS.reserveBytes(), watch.space().reserveBytes(), "not needed yet");
-        assertTrue(watch.has(18 * MIB));
-        assertFalse(watch.has(18 * MIB + 1));
-        room = 10 * MIB - 1;
-        await(Level.FULL);
-        room = 12 * MIB;
-        awaitPolls();
+        assertEquals(18 * MIB, watch.space().freeBytes());
+        free = 10 * MIB - 1;
+        expect(Level.FULL);
+        free = 12 * MIB;
+        poll();
         assertEquals(Level.FULL, watch.space().level(), "a quarter more than the mark must be free");
-        room = 15 * MIB;
-        await(Level.REFUSING);
-        room = 1000 * MIB;
-        await(Level.OK);
+        free = 15 * MIB;
+        expect(Level.REFUSING);
+        free = 1000 * MIB;
+        expect(Level.OK);
     }
 
     @Test
     void shouldGiveUpTheReserveWhenNothingElseIsLeftAndBuildItAgain() throws Exception {
         start();
-        awaitReserve(true);
-        room = MARKS.reserveBytes();
-        awaitReserve(false);
-        await(Level.FULL);
-        room = 22 * MIB;
-        awaitPolls();
-        assertEquals(Level.REFUSING, watch.space().level(), "the room that the reserve needs does not count");
-        assertEquals(0, reserve.held());
-        room = 27 * MIB;
-        awaitReserve(true);
+        expectReserve(true);
+        free = MARKS.reserveBytes();
+        expectReserve(false);
+        expect(Level.FULL);
+        free = 22 * MIB;
+        poll();
+        assertEquals(Level.REFUSING, watch.space().level(), "the space that the reserve needs does not count");
+        assertEquals(0, reserveBytes());
+        free = 27 * MIB;
+        expectReserve(true);
         assertEquals(Level.PURGING, watch.space().level());
     }
 
     @Test
     void shouldNotTakeSnapshotsThatMakeNoRoom() throws Exception {
-        room = 40 * MIB;
+        free = 40 * MIB;
         start();
-        await(Level.PURGING);
-        await("a snapshot", () -> taken == 1);
-        room = 20 * MIB;
-        await(Level.REFUSING);
-        awaitPolls();
+        expect(Level.PURGING);
+        poll();
+        assertEquals(1, taken);
+        free = 20 * MIB;
+        expect(Level.REFUSING);
+        poll();
         assertEquals(1, taken, "nothing was applied since");
     }
 
     @Test
     void shouldKnowAtItsStartAndKeepWhatItKnowsWhenItCannotLook() throws Exception {
-        room = 10 * MIB;
+        free = 10 * MIB;
         start();
         assertEquals(Level.FULL, watch.space().level());
         unknown = true;
-        room = 1000 * MIB;
-        awaitPolls();
+        free = 1000 * MIB;
+        poll();
         assertEquals(Level.FULL, watch.space().level());
     }
 
     @Test
+    void shouldSpaceOutSnapshotsWhileTheLevelIsUnchanged() throws IOException {
+        free = 40 * MIB;
+        start();
+        poll();
+        applied++;
+        time.advance(Duration.ofSeconds(14));
+        assertEquals(1, taken);
+        time.advance(Duration.ofSeconds(1));
+        assertEquals(2, taken);
+    }
+
+    @Test
     void shouldTakeNoSnapshotWithoutRoomForIt() throws Exception {
-        room = 10 * MIB;
+        free = 10 * MIB;
         start();
         assertEquals(Level.FULL, watch.space().level());
-        awaitPolls();
+        poll();
         assertEquals(0, taken);
-        room = 20 * MIB;
-        await("a snapshot", () -> taken == 1);
+        free = 20 * MIB;
+        poll();
+        assertEquals(1, taken);
     }
 
     /** Otherwise whatever is filling the disk would consume the reserve too. */
     @Test
     void shouldKeepTheReserveUntilWhateverFillsTheDiskHasMetItsEnd() throws IOException {
+        new Reserve(directory, MARKS.reserveBytes()).build();
         make();
-        reserve.build();
-        room = 3 * MIB;
+        free = 3 * MIB;
         watch.measure();
-        assertEquals(2 * MIB, reserve.held(), "it was more the look before");
+        assertEquals(2 * MIB, reserveBytes(), "free space is still falling");
         watch.measure();
-        assertEquals(0, reserve.held());
+        assertEquals(0, reserveBytes());
     }
 
     @Test
     void shouldNotKeepTheReserveForLongThough() throws IOException {
+        new Reserve(directory, MARKS.reserveBytes()).build();
         make();
-        reserve.build();
-        room = 3 * MIB;
+        free = 3 * MIB;
         shrinking = true;
         for (int i = 0; i < 10; i++) {
             watch.measure();
-            assertEquals(2 * MIB, reserve.held(), "look " + i);
+            assertEquals(2 * MIB, reserveBytes(), "poll " + i);
         }
         watch.measure();
-        assertEquals(0, reserve.held());
+        assertEquals(0, reserveBytes());
     }
 }

@@ -123,7 +123,7 @@ class LeaderMembersTest {
     private void refuse(Reason reason, MemberChange change) {
         assertEquals(
                 reason,
-                assertThrows(MemberChangeException.class, () -> leader.carryOut(change))
+                assertThrows(MemberChangeException.class, () -> leader.execute(change))
                         .reason());
         assertEquals(List.of(), log.reconfigured);
     }
@@ -141,7 +141,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldAnnounceWithoutAnyChangeOfTheLog() {
-        assertEquals(100, leader.carryOut(add(NEW, false)));
+        assertEquals(100, leader.execute(add(NEW, false)));
         assertEquals(List.of(), log.reconfigured);
         assertTrue(members().contains(new Member(NEW, "", List.of("http://h:44"), List.of(), true)));
         refuse(Reason.ID_EXISTS, new MemberChange.Add(NEW, List.of("http://x:1"), false));
@@ -151,36 +151,36 @@ class LeaderMembersTest {
 
     @Test
     void shouldAllowOneLearner() {
-        leader.carryOut(add(NEW, true));
+        leader.execute(add(NEW, true));
         refuse(Reason.TOO_MANY_LEARNERS, add(45, true));
     }
 
     @Test
     void shouldAddNoMoreVotersThanHaveStarted() {
-        leader.carryOut(add(44, false));
-        leader.carryOut(add(45, false));
+        leader.execute(add(44, false));
+        leader.execute(add(45, false));
         refuse(Reason.NOT_ENOUGH_STARTED, add(46, false));
-        leader.carryOut(add(46, true));
+        leader.execute(add(46, true));
     }
 
     @Test
     void shouldAddNoVoterWhenOneIsDownButALearner() {
         log.silentMillis.put(3L, 2001L);
         refuse(Reason.UNHEALTHY, add(NEW, false));
-        leader.carryOut(add(NEW, true));
+        leader.execute(add(NEW, true));
     }
 
     @Test
     void shouldAddASecondToAnOnlyOne() {
         have(N1);
-        leader.carryOut(add(NEW, false));
+        leader.execute(add(NEW, false));
         refuse(Reason.NOT_ENOUGH_STARTED, add(45, false));
         refuse(Reason.NOT_ENOUGH_STARTED, new MemberChange.Remove(1));
     }
 
     @Test
     void shouldRemoveAndTell() {
-        leader.carryOut(new MemberChange.Remove(2));
+        leader.execute(new MemberChange.Remove(2));
         configured(N1, N3);
         assertEquals(List.of("h:2 2 REMOVED"), told);
     }
@@ -190,10 +190,10 @@ class LeaderMembersTest {
     void shouldPromiseNothingOfAChangeWhoseOutcomeIsNotKnown() {
         log.reconfiguration = CompletableFuture.failedFuture(new IOException("not leader any more"));
         UnavailableException unknown =
-                assertThrows(UnavailableException.class, () -> leader.carryOut(new MemberChange.Remove(2)));
+                assertThrows(UnavailableException.class, () -> leader.execute(new MemberChange.Remove(2)));
         assertEquals(UnavailableException.Reason.TIMED_OUT, unknown.reason());
         log.reconfiguration = CompletableFuture.failedFuture(new RefusedException(RefusedException.Reason.TOO_BUSY));
-        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.carryOut(new MemberChange.Remove(2)));
+        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(2)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
         assertEquals(List.of(), told, "removed is nobody");
     }
@@ -201,34 +201,34 @@ class LeaderMembersTest {
     @Test
     void shouldTellWhatWasNeverProposedFromWhatMayStillHappen() {
         proposalsFail = UnavailableException.Reason.TOO_MANY_REQUESTS;
-        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.carryOut(add(NEW, false)));
+        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(add(NEW, false)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
         proposalsFail = UnavailableException.Reason.TIMED_OUT;
-        UnavailableException unknown = assertThrows(UnavailableException.class, () -> leader.carryOut(add(NEW, false)));
+        UnavailableException unknown = assertThrows(UnavailableException.class, () -> leader.execute(add(NEW, false)));
         assertEquals(UnavailableException.Reason.TIMED_OUT, unknown.reason());
     }
 
     @Test
     void shouldSayThatItDidNothingWhenLeadershipCannotBeMoved() {
         log.transfer = CompletableFuture.failedFuture(new IOException("no"));
-        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.carryOut(new MemberChange.Remove(1)));
+        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(1)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
     }
 
     /** It will take part once it has caught up, with or without an invitation. */
     @Test
     void shouldNotTakeTheInvitationFromOneThatIsJoining() {
-        leader.carryOut(add(NEW, false));
+        leader.execute(add(NEW, false));
         log.silentMillis.put(NEW, 0L);
-        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.carryOut(new MemberChange.Remove(NEW)));
+        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(NEW)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
         assertEquals(4, members().size());
     }
 
     @Test
     void shouldTakeAnAnnouncementBack() {
-        leader.carryOut(add(NEW, false));
-        leader.carryOut(new MemberChange.Remove(NEW));
+        leader.execute(add(NEW, false));
+        leader.execute(new MemberChange.Remove(NEW));
         assertEquals(3, members().size());
         refuse(Reason.NOT_FOUND, new MemberChange.Remove(NEW));
         assertEquals(List.of(), told);
@@ -238,13 +238,13 @@ class LeaderMembersTest {
     void shouldRemoveWhoIsDownRatherThanWhoIsNeeded() {
         log.silentMillis.put(3L, Long.MAX_VALUE);
         refuse(Reason.UNHEALTHY, new MemberChange.Remove(2));
-        leader.carryOut(new MemberChange.Remove(3));
+        leader.execute(new MemberChange.Remove(3));
         configured(N1, N2);
     }
 
     @Test
     void shouldHandOverBeforeItLeaves() {
-        PeerRefusal refusal = assertThrows(PeerRefusal.class, () -> leader.carryOut(new MemberChange.Remove(1)));
+        PeerRefusal refusal = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(1)));
         assertEquals(Refusal.Reason.NOT_LEADER, refusal.reason());
         assertEquals(List.of(2L), log.transferred);
         assertEquals(List.of(), log.reconfigured);
@@ -252,7 +252,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldPromoteWhoIsInSync() {
-        leader.carryOut(add(NEW, true));
+        leader.execute(add(NEW, true));
         refuse(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         have(N1, N2, N3, LEARNER);
         refuse(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
@@ -263,7 +263,7 @@ class LeaderMembersTest {
         log.silentMillis.put(NEW, 2001L);
         refuse(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         log.silentMillis.put(NEW, 0L);
-        leader.carryOut(new MemberChange.Promote(NEW));
+        leader.execute(new MemberChange.Promote(NEW));
         configured(N1, N2, N3, new Participant(NEW, "h:4", true));
     }
 
@@ -271,13 +271,13 @@ class LeaderMembersTest {
     void shouldPromoteLearnersOnly() {
         refuse(Reason.NOT_A_LEARNER, new MemberChange.Promote(2));
         refuse(Reason.NOT_FOUND, new MemberChange.Promote(NEW));
-        leader.carryOut(add(NEW, false));
+        leader.execute(add(NEW, false));
         refuse(Reason.NOT_A_LEARNER, new MemberChange.Promote(NEW));
     }
 
     @Test
     void shouldSwapInOneStepWhoIsInSyncForOneThatIsDown() {
-        leader.carryOut(add(NEW, true));
+        leader.execute(add(NEW, true));
         refuse(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
         have(N1, N2, N3, LEARNER);
         publish(NEW);
@@ -287,7 +287,7 @@ class LeaderMembersTest {
         log.commits.put(NEW, 90L);
         refuse(Reason.NOT_FOUND, new MemberChange.Replace(7, NEW));
         refuse(Reason.NOT_A_LEARNER, new MemberChange.Replace(3, 2));
-        leader.carryOut(new MemberChange.Replace(3, NEW));
+        leader.execute(new MemberChange.Replace(3, NEW));
         configured(N1, N2, new Participant(NEW, "h:4", true));
         assertEquals(List.of("h:3 3 REMOVED"), told);
     }
@@ -295,16 +295,16 @@ class LeaderMembersTest {
     @Test
     void shouldHaveSwappedWhatWasSwappedBefore() {
         have(N1, N2, new Participant(NEW, "h:4", true));
-        leader.carryOut(new MemberChange.Replace(3, NEW));
+        leader.execute(new MemberChange.Replace(3, NEW));
         assertEquals(List.of(), log.reconfigured);
     }
 
     @Test
     void shouldHandOverBeforeItIsSwapped() {
-        leader.carryOut(add(NEW, true));
+        leader.execute(add(NEW, true));
         have(N1, N2, N3, LEARNER);
         publish(NEW);
-        assertThrows(PeerRefusal.class, () -> leader.carryOut(new MemberChange.Replace(1, NEW)));
+        assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Replace(1, NEW)));
         assertEquals(List.of(2L), log.transferred);
         assertEquals(List.of(), log.reconfigured);
     }
@@ -329,10 +329,10 @@ class LeaderMembersTest {
     void shouldUpdateTheTableAndWhereTheLogReachesThePeer() {
         refuse(Reason.NOT_FOUND, new MemberChange.Update(NEW, List.of("http://x:1")));
         refuse(Reason.URL_EXISTS, new MemberChange.Update(2, List.of("http://h:3")));
-        leader.carryOut(new MemberChange.Update(2, List.of("garbage")));
-        leader.carryOut(new MemberChange.Update(2, List.of("http://h:2", "http://y:2")));
+        leader.execute(new MemberChange.Update(2, List.of("garbage")));
+        leader.execute(new MemberChange.Update(2, List.of("http://h:2", "http://y:2")));
         assertEquals(List.of(), log.reconfigured, "an address that is none, and the one it has");
-        leader.carryOut(new MemberChange.Update(2, List.of("http://x:1")));
+        leader.execute(new MemberChange.Update(2, List.of("http://x:1")));
         assertEquals(List.of("http://x:1"), members().get(1).peerUrls());
         assertEquals(List.of(List.of(N1, new Participant(2, "x:1", true), N3)), log.reconfigured);
     }
@@ -343,14 +343,14 @@ class LeaderMembersTest {
         refuse(Reason.UNHEALTHY, new MemberChange.Update(2, List.of("http://x:1")));
         refuse(Reason.UNHEALTHY, new MemberChange.Update(1, List.of("http://x:1")));
         assertEquals(List.of("http://h:2"), members().get(1).peerUrls(), "not half done");
-        leader.carryOut(new MemberChange.Update(3, List.of("http://x:1")));
+        leader.execute(new MemberChange.Update(3, List.of("http://x:1")));
         assertEquals(1, log.reconfigured.size(), "one that is down anyway may be moved");
     }
 
     @Test
     void shouldHandOverBeforeTheLeaderMoves() {
         PeerRefusal refused = assertThrows(
-                PeerRefusal.class, () -> leader.carryOut(new MemberChange.Update(1, List.of("http://x:1"))));
+                PeerRefusal.class, () -> leader.execute(new MemberChange.Update(1, List.of("http://x:1"))));
         assertEquals(Refusal.Reason.NOT_LEADER, refused.reason(), "the next leader does it");
         assertEquals(List.of(2L), log.transferred);
         assertEquals(List.of(), log.reconfigured);
@@ -359,7 +359,7 @@ class LeaderMembersTest {
     @Test
     void shouldMoveTheOnlyVoterThereIs() {
         have(N1);
-        leader.carryOut(new MemberChange.Update(1, List.of("http://x:1")));
+        leader.execute(new MemberChange.Update(1, List.of("http://x:1")));
         assertEquals(List.of(List.of(new Participant(1, "x:1", true))), log.reconfigured);
     }
 
@@ -368,12 +368,12 @@ class LeaderMembersTest {
         log.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
         assertEquals(
                 Refusal.Reason.TOO_BUSY,
-                assertThrows(PeerRefusal.class, () -> leader.carryOut(add(NEW, true)))
+                assertThrows(PeerRefusal.class, () -> leader.execute(add(NEW, true)))
                         .reason());
         log.ready = false;
         assertEquals(
                 Refusal.Reason.NOT_LEADER,
-                assertThrows(PeerRefusal.class, () -> leader.carryOut(add(NEW, true)))
+                assertThrows(PeerRefusal.class, () -> leader.execute(add(NEW, true)))
                         .reason());
     }
 

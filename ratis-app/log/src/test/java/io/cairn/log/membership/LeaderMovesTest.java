@@ -2,18 +2,21 @@ package io.cairn.log.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.LeaderTransfer.Result;
 import io.cairn.log.raft.ScriptedLog;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LeaderMovesTest {
+    private final SimulatedTime time = new SimulatedTime();
     private final ScriptedLog log = new ScriptedLog();
-    private final LeaderMoves moves = new LeaderMoves(1, log);
+    private final LeaderMoves moves = new LeaderMoves(1, log, time, time.newScheduler());
 
     @BeforeEach
     void lead() {
@@ -45,14 +48,19 @@ class LeaderMovesTest {
     @Test
     void shouldWaitUntilTheOtherIsKnownToLead() throws Exception {
         CompletableFuture<Result> moved = moves.transfer(2);
-        for (int i = 0; i < 6000 && log.transferred.isEmpty(); i++) {
-            Thread.sleep(10);
-        }
-        Thread.sleep(100);
+        time.advance(Duration.ofSeconds(1));
         assertEquals(List.of(2L), log.transferred);
         assertEquals(false, moved.isDone());
         log.leader = 2;
-        assertEquals(Result.DONE, moved.join());
+        time.advance(Duration.ofSeconds(1));
+        assertEquals(Result.DONE, moved.getNow(null));
+    }
+
+    @Test
+    void shouldTimeOutWhenTheTargetNeverLeads() {
+        CompletableFuture<Result> moved = moves.transfer(2);
+        time.advance(Duration.ofSeconds(8));
+        assertEquals(Result.TIMED_OUT, moved.getNow(null));
     }
 
     @Test

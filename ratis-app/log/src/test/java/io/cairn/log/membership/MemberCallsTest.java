@@ -3,8 +3,10 @@ package io.cairn.log.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.MemberControl.MemberChange;
 import io.cairn.log.MemberControl.MemberChangeException;
 import io.cairn.log.UnavailableException;
@@ -39,9 +41,10 @@ class MemberCallsTest {
     @TempDir
     Path directory;
 
+    private final SimulatedTime time = new SimulatedTime();
     private final ScriptedLog log = new ScriptedLog();
-    private final Queue<CompletableFuture<PeerResponse.Builder>> answers = new ArrayDeque<>();
-    private final Queue<MemberChange> asked = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletableFuture<PeerResponse.Builder>> responses = new ArrayDeque<>();
+    private final Queue<MemberChange> requests = new ConcurrentLinkedQueue<>();
     private AppliedEntries entries;
     private MemberService own;
     private MemberCalls members;
@@ -59,7 +62,8 @@ class MemberCallsTest {
                 calls,
                 1,
                 Duration.ofSeconds(1));
-        members = new MemberCalls(1, log, own, calls, entries.progress().appliedIndex(), entries.store());
+        members = new MemberCalls(
+                1, log, own, calls, entries.progress().appliedIndex(), entries.store(), time, time.newScheduler());
     }
 
     @AfterEach
@@ -71,83 +75,97 @@ class MemberCallsTest {
     private CompletableFuture<byte[]> transport(String address, byte[] bytes, Duration timeout, boolean quick) {
         try {
             PeerRequest request = PeerRequest.parseFrom(bytes);
-            asked.add(MemberService.read(request.getMemberChange()));
-            CompletableFuture<PeerResponse.Builder> answer = answers.poll();
-            return answer == null
+            requests.add(MemberService.read(request.getMemberChange()));
+            CompletableFuture<PeerResponse.Builder> response = responses.poll();
+            return response == null
                     ? new CompletableFuture<>()
-                    : answer.thenApply(
+                    : response.thenApply(
                             a -> a.setResponder(request.getTarget()).build().toByteArray());
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
         }
     }
 
-    private void refuse(Refusal.Reason reason) {
-        answers.add(CompletableFuture.completedFuture(
+    private void reject(Refusal.Reason reason) {
+        responses.add(CompletableFuture.completedFuture(
                 PeerResponse.newBuilder().setRefusal(Refusal.newBuilder().setReason(reason))));
     }
 
-    private void answer(long index, String refusal) {
-        answers.add(CompletableFuture.completedFuture(PeerResponse.newBuilder()
+    private void respond(long index, String refusal) {
+        responses.add(CompletableFuture.completedFuture(PeerResponse.newBuilder()
                 .setMemberChange(
                         MemberChangeResponse.newBuilder().setIndex(index).setRefusal(refusal))));
     }
 
-    private static Throwable failure(CompletableFuture<View> change) {
-        return assertThrows(CompletionException.class, change::join).getCause();
+    private CompletableFuture<View> settled(CompletableFuture<View> change) {
+        time.advance(Duration.ofSeconds(7));
+        assertTrue(change.isDone());
+        return change;
+    }
+
+    private Throwable failure(CompletableFuture<View> change) {
+        return assertThrows(CompletionException.class, settled(change)::join).getCause();
     }
 
     @Test
     void shouldAnswerWhenTheChangeCanBeSeenHere() {
-        answer(entries.last() + 1, "");
+        respond(entries.last() + 1, "");
         CompletableFuture<View> change = members.change(REMOVE);
         assertFalse(change.isDone());
         entries.put();
         change.join().close();
-        assertEquals(List.of(REMOVE), List.copyOf(asked));
+        assertEquals(List.of(REMOVE), List.copyOf(requests));
     }
 
     @Test
     void shouldAskAgainWhatHadNoEffect() {
-        refuse(Refusal.Reason.NOT_LEADER);
-        refuse(Refusal.Reason.TOO_BUSY);
-        answer(1, "");
-        members.change(REMOVE).join().close();
-        assertEquals(List.of(REMOVE, REMOVE, REMOVE), List.copyOf(asked));
+        reject(Refusal.Reason.NOT_LEADER);
+        reject(Refusal.Reason.TOO_BUSY);
+        respond(1, "");
+        settled(members.change(REMOVE)).join().close();
+        assertEquals(List.of(REMOVE, REMOVE, REMOVE), List.copyOf(requests));
     }
 
     @Test
     void shouldNotWaitToSeeItsOwnEnd() {
-        answer(1_000_000, "");
+        respond(1_000_000, "");
         members.change(new MemberChange.Remove(1)).join().close();
     }
 
     @Test
     void shouldSayWhatTheLeaderSaid() {
         for (MemberChangeException.Reason reason : MemberChangeException.Reason.values()) {
-            answer(0, reason.name());
+            respond(0, reason.name());
             assertEquals(reason, ((MemberChangeException) failure(members.change(REMOVE))).reason());
         }
     }
 
     @Test
     void shouldNotAskAgainWhatMayHaveHappened() {
-        answers.add(CompletableFuture.failedFuture(new TimeoutException()));
+        responses.add(CompletableFuture.failedFuture(new TimeoutException()));
         assertEquals(
                 UnavailableException.Reason.TIMED_OUT,
                 ((UnavailableException) failure(members.change(REMOVE))).reason());
-        assertEquals(1, asked.size());
+        assertEquals(1, requests.size());
     }
 
     /** For example, the leader timed out waiting for its log; the change may still take effect. */
     @Test
     void shouldNotAskAgainWhatFailedThere() {
-        refuse(Refusal.Reason.UNSPECIFIED);
-        answer(0, MemberChangeException.Reason.NOT_FOUND.name());
+        reject(Refusal.Reason.UNSPECIFIED);
+        respond(0, MemberChangeException.Reason.NOT_FOUND.name());
         assertEquals(
                 UnavailableException.Reason.OUTCOME_LOST,
                 ((UnavailableException) failure(members.change(REMOVE))).reason());
-        assertEquals(1, asked.size());
+        assertEquals(1, requests.size());
+    }
+
+    @Test
+    void shouldTimeOutWhenTheChangeIsNeverAppliedLocally() {
+        respond(1_000_000, "");
+        assertEquals(
+                UnavailableException.Reason.TIMED_OUT,
+                ((UnavailableException) failure(members.change(REMOVE))).reason());
     }
 
     @Test

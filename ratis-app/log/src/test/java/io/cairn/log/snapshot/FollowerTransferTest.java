@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.log.apply.AppliedEntries;
-import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.proto.PeerRequest;
@@ -48,17 +48,18 @@ class FollowerTransferTest {
     @TempDir
     Path directory;
 
+    private final SimulatedTime time = new SimulatedTime();
     private final ScriptedLog log = new ScriptedLog();
     private final Map<Long, Sender> senders = new HashMap<>();
-    private final List<PeerRequest> asked = new CopyOnWriteArrayList<>();
+    private final List<PeerRequest> requests = new CopyOnWriteArrayList<>();
     private long logStart = 31;
-    private volatile long room = Long.MAX_VALUE;
+    private volatile long freeBytes = Long.MAX_VALUE;
 
     /** Checked for each chunk the follower sends. */
     private volatile BooleanSupplier followerIsCut = () -> false;
 
     private AppliedEntries receiver;
-    private Snapshotter snapshotter;
+    private ReceivingPeer peer;
     private SnapshotFetcher fetcher;
 
     private final class Sender implements AutoCloseable {
@@ -72,8 +73,13 @@ class FollowerTransferTest {
             snapshots = SnapshotStore.open(directory.resolve("checkpoints" + id), 2);
             snapshot(id, lastIncluded);
             calls = new PeerService(id, () -> 9);
-            outgoing = new OutgoingTransfers(snapshots::newestIndex, peer -> 0, () -> id == 2, Clock.SYSTEM);
-            service = new SnapshotService(snapshots, outgoing, "n" + id, 0, () -> term, new Unsent(snapshots));
+            outgoing = new OutgoingTransfers(snapshots::newestIndex, member -> 0, () -> id == 2, time);
+            service = new SnapshotService(
+                    new SnapshotService.Source("n" + id, snapshots, () -> term, 0),
+                    outgoing,
+                    new Unsent(snapshots),
+                    time,
+                    new InlineScheduler(time));
             service.register(calls);
             calls.serve(CallCase.HOLD, new HoldService(log, () -> logStart, outgoing));
         }
@@ -116,27 +122,16 @@ class FollowerTransferTest {
         senders.put(2L, new Sender(2, 50));
         senders.put(3L, new Sender(3, 40));
         receiver = new AppliedEntries(directory.resolve("receiver"));
-        snapshotter = new Snapshotter(
-                SnapshotStore.open(directory.resolve("receiver/checkpoints"), 2),
-                receiver.store(),
-                receiver.progress(),
-                NoLog.in(directory.resolve("log")),
-                AlwaysMine.alone(receiver.progress()),
-                () -> 9,
-                (what, cause) -> {},
-                micros -> {});
-        PeerCalls calls = new PeerCalls(this::carry, 1, () -> 9, Long::toString);
-        fetcher = new SnapshotFetcher(
-                directory.resolve("receiver/incoming"),
-                new SnapshotFetcher.Receiver(1, "n1", log, () -> room),
-                calls,
-                snapshotter);
+        peer = new ReceivingPeer(directory.resolve("receiver"), receiver, (what, cause) -> {}, time);
+        var self = new SnapshotFetcher.Receiver(1, "n1", log, directory.resolve("receiver/incoming"), () -> freeBytes);
+        // Everything runs on this one thread, which is also the only one to move the time.
+        fetcher = peer.fetcher(self, this::carry, new ThreadScheduler("fetcher"));
     }
 
     @AfterEach
     void close() {
         fetcher.close();
-        snapshotter.halt();
+        peer.close();
         senders.values().forEach(Sender::close);
         receiver.close();
     }
@@ -144,7 +139,7 @@ class FollowerTransferTest {
     private CompletableFuture<byte[]> carry(String address, byte[] bytes, Duration timeout, boolean quick) {
         try {
             PeerRequest request = PeerRequest.parseFrom(bytes);
-            asked.add(request);
+            requests.add(request);
             if (request.getTarget() == 3 && request.hasChunk() && followerIsCut.getAsBoolean()) {
                 return CompletableFuture.failedFuture(new IOException("cut"));
             }
@@ -163,7 +158,7 @@ class FollowerTransferTest {
     }
 
     private List<Long> sentChunks() {
-        return asked.stream()
+        return requests.stream()
                 .filter(PeerRequest::hasChunk)
                 .map(PeerRequest::getTarget)
                 .toList();
@@ -181,18 +176,20 @@ class FollowerTransferTest {
         assertEquals(List.of(3L, 3L, 3L, 3L), sentChunks());
         assertFilesOf(3);
         assertEquals(List.of(40L), senders.get(2L).holds());
-        String why = senders.get(2L).outgoing.holds().get(0).reason();
-        assertTrue(why.contains("transfer to n1: it catches up from the snapshot at 40"), why);
+        String reason = senders.get(2L).outgoing.holds().get(0).reason();
+        assertTrue(reason.contains("transfer to n1: it is catching up from the snapshot at 40"), reason);
         assertEquals(0, senders.get(2L).outgoing.sentBytes());
     }
 
     @Test
     void shouldTellTheLeaderBeforeTheFirstByteAndWhenAllIsThere() throws Exception {
         fetch(31);
-        List<PeerRequest> holds = asked.stream().filter(PeerRequest::hasHold).toList();
-        assertTrue(asked.indexOf(holds.get(0))
-                < asked.indexOf(
-                        asked.stream().filter(PeerRequest::hasChunk).findFirst().orElseThrow()));
+        List<PeerRequest> holds = requests.stream().filter(PeerRequest::hasHold).toList();
+        assertTrue(requests.indexOf(holds.get(0))
+                < requests.indexOf(requests.stream()
+                        .filter(PeerRequest::hasChunk)
+                        .findFirst()
+                        .orElseThrow()));
         assertTrue(holds.stream().allMatch(h -> h.getTarget() == 2));
         assertEquals("n3", holds.get(0).getHold().getSource());
         assertEquals(30, holds.get(0).getHold().getMinIndex());
@@ -257,20 +254,20 @@ class FollowerTransferTest {
     /** The log fails a pending fetch when the leader changes; the new leader may request the same one. */
     @Test
     void shouldStopWhenNobodyWaitsForItAndGoOnWhereItWasForTheNextLeader() throws Exception {
-        CompletableFuture<CompletableFuture<Position>> answer = new CompletableFuture<>();
+        CompletableFuture<CompletableFuture<Position>> pending = new CompletableFuture<>();
         AtomicInteger chunks = new AtomicInteger();
         followerIsCut = () -> {
             boolean third = chunks.incrementAndGet() == 3;
             if (third) {
-                answer.join().completeExceptionally(new IOException("led by 3 now"));
+                pending.join().completeExceptionally(new IOException("led by 3 now"));
             }
             return third;
         };
-        answer.complete(fetcher.fetch(2, new Position(5, 31)));
+        pending.complete(fetcher.fetch(2, new Position(5, 31)));
         assertEquals(new Position(5, 40), fetchFor(3, 31));
         assertEquals(List.of(3L, 3L, 3L, 3L, 3L), sentChunks(), "the third one twice");
         assertFilesOf(3);
-        List<Long> wanted = asked.stream()
+        List<Long> wanted = requests.stream()
                 .filter(PeerRequest::hasSnapshot)
                 .map(PeerRequest::getTarget)
                 .toList();
@@ -281,7 +278,7 @@ class FollowerTransferTest {
     @Test
     void shouldFetchNothingTwiceWhenTheResultWasNotTaken() throws Exception {
         assertEquals(new Position(5, 40), fetch(31));
-        asked.clear();
+        requests.clear();
         assertEquals(new Position(5, 40), fetchFor(3, 31));
         assertEquals(List.of(), sentChunks());
         assertFilesOf(3);
@@ -294,7 +291,7 @@ class FollowerTransferTest {
         followerIsCut = () -> chunks.incrementAndGet() == 3;
         assertEquals(new Position(5, 40), fetch(31));
         assertFilesOf(3);
-        List<Long> offsets = asked.stream()
+        List<Long> offsets = requests.stream()
                 .filter(PeerRequest::hasChunk)
                 .map(PeerRequest::getChunk)
                 .map(ChunkRequest::getOffset)
@@ -312,7 +309,7 @@ class FollowerTransferTest {
         leader.snapshots.setAside(leader.snapshots.newest());
         assertNull(fetch(31), "the leader has none, and that counts");
         followerIsCut = () -> false;
-        asked.clear();
+        requests.clear();
         assertEquals(new Position(5, 40), fetch(31));
         assertEquals(List.of(3L, 3L), sentChunks());
     }
@@ -327,11 +324,11 @@ class FollowerTransferTest {
 
     @Test
     void shouldNotBeginWithoutRoomForAllThatIsMissing() throws Exception {
-        room = CHUNKS * TransferLimits.CHUNK_BYTES - 1;
+        freeBytes = CHUNKS * TransferLimits.CHUNK_BYTES - 1;
         assertThrows(ExecutionException.class, () -> fetch(31));
         assertEquals(List.of(), sentChunks(), "from the leader neither");
-        assertTrue(fetcher.noSpace().startsWith("has no room for a snapshot: 4 MiB"), fetcher::noSpace);
-        room = CHUNKS * TransferLimits.CHUNK_BYTES;
+        assertTrue(fetcher.noSpace().startsWith("has no space for a snapshot: 4 MiB"), fetcher::noSpace);
+        freeBytes = CHUNKS * TransferLimits.CHUNK_BYTES;
         assertEquals(new Position(5, 40), fetch(31));
         assertEquals("", fetcher.noSpace());
     }
@@ -345,10 +342,10 @@ class FollowerTransferTest {
         leader.snapshots.setAside(leader.snapshots.newest());
         fetch(31);
         followerIsCut = () -> false;
-        room = TransferLimits.CHUNK_BYTES;
+        freeBytes = TransferLimits.CHUNK_BYTES;
         assertThrows(ExecutionException.class, () -> fetch(31));
-        room = 2 * TransferLimits.CHUNK_BYTES;
-        asked.clear();
+        freeBytes = 2 * TransferLimits.CHUNK_BYTES;
+        requests.clear();
         assertEquals(new Position(5, 40), fetch(31));
         assertEquals(List.of(3L, 3L), sentChunks());
     }

@@ -26,7 +26,8 @@ class LogReasonsTest {
     void shouldNameWhoNeedsAFileMost() {
         SegmentStatus part = explain(65, 80, false);
         assertEquals("transfer", part.heldBy());
-        assertEquals("transfer to n3: it waits; kept until it is there, or the log has 104 MiB", part.reason());
+        assertEquals(
+                "transfer to n3: it waits; retained until it has caught up or the log reaches 104 MiB", part.reason());
     }
 
     @Test

@@ -41,7 +41,7 @@ class OutgoingTransfersTest {
         time.advance(Duration.ofNanos(nanos));
     }
 
-    private void asks(long received, int length) {
+    private void sendChunk(long received, int length) {
         ChunkRequest request = ChunkRequest.newBuilder()
                 .setTerm(1)
                 .setIndex(snapshot.index())
@@ -58,14 +58,14 @@ class OutgoingTransfersTest {
     @Test
     void shouldTellHowFarThePeerIs() {
         advance(SECOND);
-        asks(300, 100);
+        sendChunk(300, 100);
         assertEquals(List.of(new TransferStatus(true, 3, "n3", 100, 400, 1000, 200, 100)), outgoing.transfers());
         assertEquals(40, outgoing.transfers().get(0).percent());
         assertEquals(6000, outgoing.transfers().get(0).etaMillis());
         assertEquals(
-                "transfer to n3: it receives the snapshot at 100 (40% 0.0 MB/s eta 6s)",
+                "transfer to n3: it is receiving the snapshot at 100 (40% 0.0 MB/s eta 6s)",
                 outgoing.holds().get(0).reason());
-        asks(900, 100);
+        sendChunk(900, 100);
         assertEquals(List.of(), outgoing.transfers());
         assertEquals(200, outgoing.sentBytes());
     }
@@ -73,12 +73,12 @@ class OutgoingTransfersTest {
     @Test
     void shouldHoldTheLogUntilThePeerHasCaughtUp() {
         assertEquals(List.of(100L), heldFrom());
-        asks(900, 100);
+        sendChunk(900, 100);
         create(200);
         assertEquals(List.of(100L), heldFrom());
         commit = 150;
         assertEquals(List.of(150L), heldFrom(), "it needs no more what it has");
-        assertTrue(outgoing.holds().get(0).reason().contains("catches up"));
+        assertTrue(outgoing.holds().get(0).reason().contains("is catching up"));
         commit = 200;
         assertEquals(List.of(), heldFrom());
     }
@@ -87,7 +87,7 @@ class OutgoingTransfersTest {
     void shouldLetGoOfAPeerThatAsksNoMore() {
         advance(IDLE);
         assertEquals(List.of(100L), heldFrom());
-        asks(0, 100);
+        sendChunk(0, 100);
         advance(IDLE);
         assertEquals(List.of(100L), heldFrom());
         advance(1);
@@ -97,7 +97,7 @@ class OutgoingTransfersTest {
 
     @Test
     void shouldLetGoOfAPeerThatGotAllAndThenDied() {
-        asks(900, 100);
+        sendChunk(900, 100);
         create(200);
         advance(IDLE);
         commit = 120;
@@ -110,7 +110,7 @@ class OutgoingTransfersTest {
     void shouldHoldAgainForAPeerThatComesBack() {
         advance(IDLE + 1);
         assertEquals(List.of(), heldFrom());
-        asks(500, 100);
+        sendChunk(500, 100);
         assertEquals(List.of(100L), heldFrom());
     }
 
@@ -127,16 +127,19 @@ class OutgoingTransfersTest {
 
     @Test
     void shouldTellHowLongATransferNeedsThatWasOutrunBefore() {
-        asks(900, 100);
+        sendChunk(900, 100);
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
         assertEquals(0, outgoing.outrunNeedMillis(), "nobody can tell yet");
         advance(SECOND);
-        asks(300, 100);
+        sendChunk(300, 100);
         assertEquals(6000, outgoing.outrunNeedMillis());
-        assertTrue(outgoing.holds().get(0).reason().endsWith("writes have outrun it before and are slowed down"));
+        assertTrue(outgoing.holds()
+                .get(0)
+                .reason()
+                .endsWith("writes are throttled because they outran its previous transfer"));
         advance(SECOND);
-        asks(900, 100);
+        sendChunk(900, 100);
         assertEquals(0, outgoing.outrunNeedMillis(), "until it has caught up from the log");
         commit = 200;
         outgoing.holds();
@@ -163,7 +166,7 @@ class OutgoingTransfersTest {
         outgoing.progressed(3, transferred, 300, 100);
         assertEquals(List.of(), outgoing.transfers(), "nothing is sent from here");
         assertEquals(
-                "transfer to n3: it receives the snapshot at 90 from n2 (60% 0.0 MB/s eta 1s)",
+                "transfer to n3: it is receiving the snapshot at 90 from n2 (60% 0.0 MB/s eta 1s)",
                 outgoing.holds().get(0).reason());
         outgoing.progressed(3, transferred, 500, 100);
         create(200);
@@ -196,9 +199,9 @@ class OutgoingTransfersTest {
     void shouldNotSlowWritersDownForEverForAPeerThatCannotFollow() {
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
-        asks(900, 100);
+        sendChunk(900, 100);
         assertEquals(0, outgoing.outrunNeedMillis());
-        long end = TransferLimits.FOLLOWS_TIMEOUT.toNanos();
+        long end = TransferLimits.CATCH_UP_THROTTLE_MAX.toNanos();
         for (long elapsed = 0; elapsed <= end; elapsed += SECOND) {
             commit++;
             outgoing.holds();

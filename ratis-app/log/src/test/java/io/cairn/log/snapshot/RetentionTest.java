@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 class RetentionTest {
     private static final long LOG_MAX = 100L << 20;
     private static final long ENTRIES_MAX = 200;
-    private static final long NOBODY = Long.MAX_VALUE;
+    private static final long NO_HOLD = Long.MAX_VALUE;
 
     /** Three segments below the bound. */
-    private static final long LETS_GO = LOG_MAX - (24 << 20);
+    private static final long HOLD_LIMIT = LOG_MAX - (24 << 20);
 
     private static final long FULL = LOG_MAX;
     private List<LogHolds.Hold> holds = List.of();
@@ -34,7 +34,7 @@ class RetentionTest {
     }
 
     private void measure(long logBytes, long heldFrom) {
-        holds = heldFrom == NOBODY ? List.of() : List.of(new LogHolds.Hold(heldFrom, "transfer"));
+        holds = heldFrom == NO_HOLD ? List.of() : List.of(new LogHolds.Hold(heldFrom, "transfer"));
         schedule.logMeasured(logBytes);
     }
 
@@ -55,17 +55,17 @@ class RetentionTest {
     @Test
     void shouldKeepNoMoreSmallEntriesThanTheHeapAllows() {
         taken(at(10), 500);
-        assertNull(target(109, 600, 0, NOBODY));
-        assertEquals(at(10), target(110, 600, 0, NOBODY));
+        assertNull(target(109, 600, 0, NO_HOLD));
+        assertEquals(at(10), target(110, 600, 0, NO_HOLD));
     }
 
     @Test
     void shouldKeepTheLogForAWhileForThoseThatLag() {
         taken(at(10), 500);
-        assertNull(target(30, 1499, 0, NOBODY));
-        assertEquals(at(10), target(30, 1500, 0, NOBODY));
+        assertNull(target(30, 1499, 0, NO_HOLD));
+        assertEquals(at(10), target(30, 1500, 0, NO_HOLD));
         schedule.purged(at(10));
-        assertNull(target(30, 9000, 0, NOBODY), "it was said once");
+        assertNull(target(30, 9000, 0, NO_HOLD), "it was said once");
     }
 
     @Test
@@ -73,30 +73,30 @@ class RetentionTest {
         taken(at(10), 500);
         taken(at(20), 1000);
         taken(at(30), 1600);
-        assertEquals(at(20), target(30, 2000, 0, NOBODY));
+        assertEquals(at(20), target(30, 2000, 0, NO_HOLD));
         schedule.purged(at(20));
-        assertEquals(at(30), target(30, 2600, 0, NOBODY));
+        assertEquals(at(30), target(30, 2600, 0, NO_HOLD));
         schedule.purged(at(30));
-        assertNull(target(30, 9000, FULL, NOBODY));
+        assertNull(target(30, 9000, FULL, NO_HOLD));
     }
 
     @Test
     void shouldNameTheNewestWhenTheLogIsNearlyFull() {
         taken(at(10), 500);
         taken(at(20), 1000);
-        assertEquals(at(20), target(30, 1000, FULL, NOBODY));
+        assertEquals(at(20), target(30, 1000, FULL, NO_HOLD));
         schedule.purged(at(20));
-        assertNull(target(30, 9000, FULL, NOBODY));
+        assertNull(target(30, 9000, FULL, NO_HOLD));
     }
 
     @Test
     void shouldNameTheNewestWhenAskedTo() {
-        assertNull(forcedTarget(0, NOBODY));
+        assertNull(forcedTarget(0, NO_HOLD));
         taken(at(10), 500);
         taken(at(20), 1000);
-        assertEquals(at(20), forcedTarget(0, NOBODY));
+        assertEquals(at(20), forcedTarget(0, NO_HOLD));
         schedule.purged(at(20));
-        assertNull(forcedTarget(0, NOBODY));
+        assertNull(forcedTarget(0, NO_HOLD));
     }
 
     @Test
@@ -104,18 +104,18 @@ class RetentionTest {
         taken(at(10), 500);
         taken(at(20), 1000);
         taken(at(30), 1600);
-        assertEquals(at(20), target(30, 9000, LETS_GO - 1, 25));
+        assertEquals(at(20), target(30, 9000, HOLD_LIMIT - 1, 25));
         schedule.purged(at(20));
-        assertNull(target(30, 9000, LETS_GO - 1, 29));
-        assertEquals(at(30), target(30, 9000, LETS_GO - 1, 30), "needed no more");
+        assertNull(target(30, 9000, HOLD_LIMIT - 1, 29));
+        assertEquals(at(30), target(30, 9000, HOLD_LIMIT - 1, 30), "needed no more");
     }
 
     @Test
     void shouldLetGoOfWhoNeedsTheLogBeforeWritesWouldStop() {
         taken(at(10), 500);
         taken(at(20), 1000);
-        assertNull(target(30, 9000, LETS_GO - 1, 9));
-        assertEquals(at(20), target(30, 9000, LETS_GO, 9));
+        assertNull(target(30, 9000, HOLD_LIMIT - 1, 9));
+        assertEquals(at(20), target(30, 9000, HOLD_LIMIT, 9));
     }
 
     @Test
@@ -125,6 +125,6 @@ class RetentionTest {
         assertEquals(at(10), forcedTarget(0, 15));
         schedule.purged(at(10));
         assertNull(forcedTarget(0, 15));
-        assertEquals(at(20), forcedTarget(LETS_GO, 15));
+        assertEquals(at(20), forcedTarget(HOLD_LIMIT, 15));
     }
 }

@@ -8,10 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.TransferStatus;
 import io.cairn.log.apply.AppliedEntries;
-import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.ChunkResponse;
 import io.cairn.log.proto.PeerRequest;
@@ -30,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -46,20 +46,21 @@ class SnapshotTransferTest {
     Path directory;
 
     private final PeerService service = new PeerService(2, () -> 9);
-    private final List<PeerRequest> asked = new ArrayList<>();
+    private final List<PeerRequest> requests = new ArrayList<>();
+    private final SimulatedTime time = new SimulatedTime();
     private final List<String> stops = new ArrayList<>();
-    private volatile int failAfter = Integer.MAX_VALUE;
-    private volatile boolean corrupt;
-    private volatile Runnable watch = () -> {};
+    private int failAfter = Integer.MAX_VALUE;
+    private boolean corrupt;
+    private Runnable watch = () -> {};
     private AppliedEntries leader;
     private AppliedEntries follower;
     private SnapshotStore leaderSnapshots;
-    private SnapshotStore ownSnapshots;
+
     private OutgoingTransfers outgoing;
-    private volatile long followerCommit;
+    private long followerCommit;
     private Unsent unsent;
     private SnapshotService sender;
-    private Snapshotter snapshotter;
+    private ReceivingPeer peer;
     private SnapshotFetcher fetcher;
 
     @BeforeEach
@@ -71,24 +72,20 @@ class SnapshotTransferTest {
         leader.put();
         leaderSnapshots = SnapshotStore.open(directory.resolve("leader/checkpoints"), 1);
         takeSnapshot();
-        outgoing = new OutgoingTransfers(leaderSnapshots::newestIndex, id -> followerCommit, () -> true, Clock.SYSTEM);
+        outgoing = new OutgoingTransfers(leaderSnapshots::newestIndex, id -> followerCommit, () -> true, time);
         unsent = new Unsent(leaderSnapshots);
-        sender = new SnapshotService(leaderSnapshots, outgoing, "n2", 0, () -> 1, unsent);
+        sender = new SnapshotService(
+                new SnapshotService.Source("n2", leaderSnapshots, () -> 1, 0),
+                outgoing,
+                unsent,
+                time,
+                new InlineScheduler(time));
         sender.register(service);
         follower = new AppliedEntries(directory.resolve("follower"));
-        ownSnapshots = SnapshotStore.open(directory.resolve("follower/checkpoints"), 2);
-        snapshotter = new Snapshotter(
-                ownSnapshots,
-                follower.store(),
-                follower.progress(),
-                NoLog.in(directory.resolve("log")),
-                AlwaysMine.alone(follower.progress()),
-                () -> 9,
-                (what, cause) -> stops.add(what),
-                micros -> {});
-        PeerCalls calls = new PeerCalls(this::carry, 1, () -> 9, Long::toString);
-        SnapshotFetcher.Receiver me = new SnapshotFetcher.Receiver(1, "n1", new ScriptedLog(), () -> Long.MAX_VALUE);
-        fetcher = new SnapshotFetcher(directory.resolve("follower/incoming"), me, calls, snapshotter);
+        peer = new ReceivingPeer(directory.resolve("follower"), follower, (what, cause) -> stops.add(what), time);
+        var self = new SnapshotFetcher.Receiver(
+                1, "n1", new ScriptedLog(), directory.resolve("follower/incoming"), () -> Long.MAX_VALUE);
+        fetcher = peer.fetcher(self, this::carry, new InlineScheduler(time));
     }
 
     private void takeSnapshot() throws IOException {
@@ -102,7 +99,7 @@ class SnapshotTransferTest {
     void close() {
         assertEquals(List.of(), stops);
         fetcher.close();
-        snapshotter.halt();
+        peer.close();
         sender.close();
         leader.close();
         follower.close();
@@ -111,23 +108,23 @@ class SnapshotTransferTest {
     private CompletableFuture<byte[]> carry(String address, byte[] bytes, Duration timeout, boolean quick) {
         try {
             PeerRequest request = PeerRequest.parseFrom(bytes);
-            asked.add(request);
-            if (asked.size() > failAfter) {
+            requests.add(request);
+            if (requests.size() > failAfter) {
                 return CompletableFuture.failedFuture(new IOException("cut"));
             }
             if (request.hasChunk()) {
                 watch.run();
             }
-            CompletableFuture<byte[]> answer = service.handle(bytes);
-            return corrupt && request.hasChunk() ? answer.thenApply(SnapshotTransferTest::flipped) : answer;
+            CompletableFuture<byte[]> reply = service.handle(bytes);
+            return corrupt && request.hasChunk() ? reply.thenApply(SnapshotTransferTest::flipped) : reply;
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private static byte[] flipped(byte[] answer) {
+    private static byte[] flipped(byte[] reply) {
         try {
-            PeerResponse response = PeerResponse.parseFrom(answer);
+            PeerResponse response = PeerResponse.parseFrom(reply);
             byte[] data = response.getChunk().getData().toByteArray();
             data[data.length / 2] ^= 1;
             return response.toBuilder()
@@ -157,11 +154,8 @@ class SnapshotTransferTest {
         assertEquals(new Position(1, 4), adopted().lastIncluded());
     }
 
-    private Snapshot adopted() throws InterruptedException {
-        for (int i = 0; i < 6000 && ownSnapshots.newest() == null; i++) {
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
-        return java.util.Objects.requireNonNull(ownSnapshots.newest());
+    private Snapshot adopted() {
+        return Objects.requireNonNull(peer.snapshots.newest());
     }
 
     @Test
@@ -197,14 +191,15 @@ class SnapshotTransferTest {
         failAfter = 4;
         assertThrows(ExecutionException.class, () -> fetch(3));
         assertThrows(NullPointerException.class, fetcher::fetched, "half a snapshot is none");
-        List<PeerRequest> before = asked.stream()
+        List<PeerRequest> before = requests.stream()
                 .filter(PeerRequest::hasChunk)
                 .limit(failAfter - 1)
                 .toList();
         failAfter = Integer.MAX_VALUE;
-        asked.clear();
+        requests.clear();
         assertEquals(new Position(1, 4), fetch(3));
-        List<PeerRequest> after = asked.stream().filter(PeerRequest::hasChunk).toList();
+        List<PeerRequest> after =
+                requests.stream().filter(PeerRequest::hasChunk).toList();
         assertTrue(before.stream().noneMatch(after::contains), "fetched twice");
     }
 
@@ -213,22 +208,15 @@ class SnapshotTransferTest {
     void shouldBeUnderWayAfterABreakUntilItIsHereOrTheLogGoesOn() throws Exception {
         failAfter = 3;
         assertThrows(ExecutionException.class, () -> fetch(3));
-        TimeUnit.MILLISECONDS.sleep(100);
+
         assertTrue(fetcher.inProgress());
         follower.configuration(TWO);
-        awaitIdle();
+        assertFalse(fetcher.inProgress());
         failAfter = 0;
         assertThrows(ExecutionException.class, () -> fetch(3));
         assertTrue(fetcher.inProgress());
         failAfter = Integer.MAX_VALUE;
         fetch(3);
-        awaitIdle();
-    }
-
-    private void awaitIdle() throws InterruptedException {
-        for (int i = 0; i < 6000 && fetcher.inProgress(); i++) {
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
         assertFalse(fetcher.inProgress());
     }
 
@@ -250,7 +238,11 @@ class SnapshotTransferTest {
         leader.put();
         takeSnapshot();
         leaderSnapshots.retire();
-        assertTrue(leaderSnapshots.list().contains(sending), "somebody may come back for the rest");
+        assertTrue(leaderSnapshots.list().contains(sending), "the receiver may resume");
+
+        time.advance(TransferLimits.PIN_IDLE_MAX.multipliedBy(2));
+        leaderSnapshots.retire();
+        assertFalse(leaderSnapshots.list().contains(sending), "the receiver is gone");
     }
 
     /** The leader has taken a newer snapshot, but retains the one that the peer has partly fetched. */
@@ -291,12 +283,13 @@ class SnapshotTransferTest {
                 .toList();
         assertFalse(tables.isEmpty());
         oneMoreTable(own);
-        asked.clear();
+        requests.clear();
         long before = fetcher.fetchedBytes();
         assertEquals(new Position(1, 5), fetch(6));
         assertTrue(fetcher.reusedBytes() > 0, "nothing was reused");
         assertEquals(leaderSnapshots.newest().bytes(), fetcher.reusedBytes() + fetcher.fetchedBytes() - before);
-        assertTrue(asked.stream().noneMatch(r -> tables.contains(r.getChunk().getFile())), "a table was fetched twice");
+        assertTrue(
+                requests.stream().noneMatch(r -> tables.contains(r.getChunk().getFile())), "a table was fetched twice");
         for (String table : tables) {
             Path linked = fetcher.fetched().files().resolve(table);
             assertTrue(Files.isSameFile(linked, own.files().resolve(table)), table);
@@ -342,7 +335,7 @@ class SnapshotTransferTest {
         follower.advance();
         assertEquals(
                 new Position(1, 2),
-                snapshotter.create().get(60, TimeUnit.SECONDS).snapshot().lastIncluded());
+                peer.control.create().get(60, TimeUnit.SECONDS).snapshot().lastIncluded());
         assertEquals(new Position(1, 2), follower.progress().report(), "the log may go up to it");
     }
 }

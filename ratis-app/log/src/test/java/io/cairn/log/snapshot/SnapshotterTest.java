@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.apply.AppliedEntries;
 import io.cairn.log.ratis.RatisLog;
@@ -14,12 +14,13 @@ import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -37,21 +38,24 @@ class SnapshotterTest {
     /** In segments: urgent at 7.5, full at 8. */
     private static final long LOG_MAX = 10 * RatisLog.SEGMENT_BYTES;
 
-    /** Spans several checks. */
-    private static final long WHILE_MILLIS = 500;
+    /** Spans several polls, even of an idle peer. */
+    private static final Duration A_WHILE = Duration.ofSeconds(2);
+
+    private final SimulatedTime time = new SimulatedTime();
 
     @TempDir
     Path directory;
 
-    private final List<String> stops = new CopyOnWriteArrayList<>();
+    private final List<String> stops = new ArrayList<>();
     private AppliedEntries entries;
     private SnapshotStore snapshots;
     private LogOnDisk log;
     private SnapshotSchedule schedule;
     private Snapshotter snapshotter;
-    private volatile boolean installBegins;
-    private volatile List<LogHolds.Hold> holds = List.of();
-    private final List<Long> heldUp = new CopyOnWriteArrayList<>();
+    private SnapshotAdmin admin;
+    private Runnable duringSnapshot = () -> {};
+    private List<LogHolds.Hold> holds = List.of();
+    private final List<Long> heldUp = new ArrayList<>();
     private final AlwaysMine turns = new AlwaysMine();
 
     @BeforeEach
@@ -71,45 +75,31 @@ class SnapshotterTest {
     private void start(long everyBytes, long everyEntries, Duration every) {
         SnapshotPolicy policy =
                 new SnapshotPolicy(LOG_MAX, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, everyBytes, everyEntries, every);
-        schedule = new SnapshotSchedule(policy, entries.progress().lastIncluded(), turns, () -> holds, Clock.SYSTEM);
+        schedule = new SnapshotSchedule(policy, entries.progress().lastIncluded(), turns, () -> holds, time);
+        LocalState state = new LocalState(entries.store(), entries.progress(), snapshots, this::clusterId);
         snapshotter = new Snapshotter(
-                snapshots,
-                entries.store(),
-                entries.progress(),
-                log,
-                schedule,
-                this::clusterId,
-                (what, cause) -> stops.add(what),
-                heldUp::add);
+                state, log, schedule, heldUp::add, (what, cause) -> stops.add(what), time, new InlineScheduler(time));
+        admin = new SnapshotAdmin(state, log, schedule, snapshotter, time);
         snapshotter.start();
     }
 
     /** Called in the middle of taking a snapshot. */
     private long clusterId() {
-        if (installBegins) {
-            snapshotter.abandon();
-        }
+        duringSnapshot.run();
         return 9;
     }
 
     private long newest() {
-        var newest = snapshots.newest();
-        return newest == null ? 0 : newest.lastIncluded().index();
+        return snapshots.newestIndex();
     }
 
-    private void assertNoneNewerThan(long index) throws InterruptedException {
-        TimeUnit.MILLISECONDS.sleep(WHILE_MILLIS);
+    private void assertNewestAfterAWhile(long index) {
+        time.advance(A_WHILE);
         assertEquals(index, newest());
     }
 
-    private void awaitClaim(long index) throws InterruptedException {
-        await("a snapshot at " + index, () -> newest() == index);
-    }
-
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        for (int i = 0; i < 6000 && !condition.getAsBoolean(); i++) {
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+    private void assertAfterAWhile(String what, BooleanSupplier condition) {
+        time.advance(A_WHILE);
         assertTrue(condition.getAsBoolean(), what);
     }
 
@@ -118,7 +108,7 @@ class SnapshotterTest {
             entries.put();
         }
         start(NEVER, NEVER, NOT_TODAY);
-        snapshotter.create().get(60, TimeUnit.SECONDS);
+        admin.create().get(60, TimeUnit.SECONDS);
         return snapshots.newest();
     }
 
@@ -126,7 +116,7 @@ class SnapshotterTest {
     void shouldTakeAnotherInPlaceOfADamagedOne() throws Exception {
         Snapshot bad = taken();
         snapshotter.damaged(bad, new CorruptSnapshotException("000009.sst", "differs"));
-        await("another one", () -> snapshots.newest() != null && snapshots.newest() != bad);
+        assertAfterAWhile("another one", () -> snapshots.newest() != null && snapshots.newest() != bad);
         assertEquals(List.of(), stops);
         snapshots.verify(snapshots.newest());
     }
@@ -137,11 +127,11 @@ class SnapshotterTest {
         long first = taken().lastIncluded().index();
         snapshotter.wanted(first);
         snapshotter.wanted(first + 1);
-        assertNoneNewerThan(first);
+        assertNewestAfterAWhile(first);
         assertEquals(1, snapshots.list().size(), "there is one that new, and nothing that is newer");
         entries.put();
         snapshotter.wanted(first + 1);
-        awaitClaim(first + 1);
+        assertNewestAfterAWhile(first + 1);
     }
 
     /** The live store shares its tables with the corrupt snapshot. */
@@ -156,7 +146,7 @@ class SnapshotterTest {
             Files.write(table, bytes);
         }
         snapshotter.damaged(bad, new CorruptSnapshotException("000009.sst", "differs"));
-        await("it stops", () -> !stops.isEmpty());
+        assertAfterAWhile("it stops", () -> !stops.isEmpty());
         assertTrue(stops.get(0).contains("cannot read the store"), stops::toString);
         assertEquals(0, newest(), "the damaged one is set aside");
     }
@@ -167,16 +157,16 @@ class SnapshotterTest {
         for (int i = 0; i < 4; i++) {
             entries.put();
         }
-        assertNoneNewerThan(0);
+        assertNewestAfterAWhile(0);
         entries.put();
-        awaitClaim(entries.last());
+        assertNewestAfterAWhile(entries.last());
         long first = entries.last();
         for (int i = 0; i < 4; i++) {
             entries.put();
         }
-        assertNoneNewerThan(first);
+        assertNewestAfterAWhile(first);
         entries.put();
-        awaitClaim(entries.last());
+        assertNewestAfterAWhile(entries.last());
     }
 
     @Test
@@ -185,25 +175,23 @@ class SnapshotterTest {
         for (int i = 0; i < 4; i++) {
             entries.put();
         }
-        assertNoneNewerThan(0);
+        assertNewestAfterAWhile(0);
         entries.put();
-        awaitClaim(entries.last());
+        assertNewestAfterAWhile(entries.last());
     }
 
     @Test
     void shouldTakeOneAfterSomeTimeIfAnythingChanged() throws Exception {
-        long begin = System.nanoTime();
-        start(NEVER, NEVER, Duration.ofSeconds(1));
-        TimeUnit.MILLISECONDS.sleep(WHILE_MILLIS);
-        long early = newest();
-        assertTrue(early == 0 || System.nanoTime() - begin >= 1_000_000_000, "before its time");
+        start(NEVER, NEVER, Duration.ofSeconds(60));
         entries.put();
-        awaitClaim(entries.last());
+        time.advance(Duration.ofSeconds(59));
+        assertEquals(0, newest(), "too early");
+        assertNewestAfterAWhile(entries.last());
         int taken = snapshots.list().size();
-        TimeUnit.MILLISECONDS.sleep(1000 + WHILE_MILLIS);
+        time.advance(Duration.ofSeconds(120));
         assertEquals(taken, snapshots.list().size(), "nothing changed since");
         entries.put();
-        awaitClaim(entries.last());
+        assertNewestAfterAWhile(entries.last());
     }
 
     /** A snapshot covers only applied entries; unapplied ones stay in the log. */
@@ -215,14 +203,14 @@ class SnapshotterTest {
             log.addFile(applied + i, applied + i);
         }
         start(NEVER, NEVER, NOT_TODAY);
-        await("a look", () -> schedule.logBytes() == 7 * RatisLog.SEGMENT_BYTES);
+        assertAfterAWhile("the log is measured", () -> schedule.logBytes() == 7 * RatisLog.SEGMENT_BYTES);
         assertFalse(schedule.isLogFull());
         log.addFile(applied + 7, applied + 7);
-        await("writes are refused", schedule::isLogFull);
-        assertNoneNewerThan(0);
+        assertAfterAWhile("writes are rejected", schedule::isLogFull);
+        assertNewestAfterAWhile(0);
         entries.put();
-        awaitClaim(applied + 1);
-        await("writes are taken again", () -> !schedule.isLogFull());
+        assertNewestAfterAWhile(applied + 1);
+        assertAfterAWhile("writes are taken again", () -> !schedule.isLogFull());
         assertEquals(applied + 2, log.files().firstIndex(), "the log behind the snapshot is gone");
     }
 
@@ -237,7 +225,7 @@ class SnapshotterTest {
         start(NEVER, NEVER, NOT_TODAY);
         entries.put();
 
-        await("the purge succeeds", () -> log.failingPurges.get() < 0 && !schedule.isLogFull());
+        assertAfterAWhile("the purge succeeds", () -> log.failingPurges.get() < 0 && !schedule.isLogFull());
         assertEquals(applied + 2, firstIndex());
     }
 
@@ -246,12 +234,12 @@ class SnapshotterTest {
         turns.mine = false;
         start(NEVER, 1, NOT_TODAY);
         entries.put();
-        assertNoneNewerThan(0);
+        assertNewestAfterAWhile(0);
         assertEquals(0, turns.over.get());
         turns.mine = true;
-        awaitClaim(entries.last());
-        await("it is over", () -> turns.over.get() == 1);
-        await("of each snapshot it is told how long apply was held up", () -> heldUp.size() == 1);
+        assertNewestAfterAWhile(entries.last());
+        assertAfterAWhile("the turn is released", () -> turns.over.get() == 1);
+        assertAfterAWhile("the apply gap is reported once", () -> heldUp.size() == 1);
     }
 
     /** Otherwise writers fill the other half while the snapshot waits, and are rejected. */
@@ -264,7 +252,7 @@ class SnapshotterTest {
         }
         start(NEVER, 1, NOT_TODAY);
         entries.put();
-        awaitClaim(applied + 1);
+        assertNewestAfterAWhile(applied + 1);
     }
 
     @Test
@@ -276,7 +264,7 @@ class SnapshotterTest {
         }
         start(NEVER, NEVER, NOT_TODAY);
         entries.put();
-        awaitClaim(applied + 1);
+        assertNewestAfterAWhile(applied + 1);
     }
 
     /** At most seven segments are retained for the receiver. */
@@ -284,21 +272,56 @@ class SnapshotterTest {
     void shouldKeepTheLogForAPeerThatReceivesASnapshotUpToABound() throws Exception {
         long lastIncluded = entries.last();
         start(NEVER, NEVER, NOT_TODAY);
-        snapshotter.create().get(60, TimeUnit.SECONDS);
+        admin.create().get(60, TimeUnit.SECONDS);
         holds = List.of(new LogHolds.Hold(lastIncluded, "transfer to n2: it is slow"));
         for (long i = 1; i <= 6; i++) {
             entries.put();
             log.addFile(lastIncluded + i, lastIncluded + i);
         }
-        snapshotter.create().get(60, TimeUnit.SECONDS);
+        admin.create().get(60, TimeUnit.SECONDS);
         assertEquals(lastIncluded + 6, newest());
         assertEquals(lastIncluded + 1, log.files().firstIndex(), "the peer needs all behind its snapshot");
-        var part = snapshotter.explainLog().get(0);
+        var part = admin.explainLog().get(0);
         assertEquals("transfer", part.heldBy());
         assertTrue(part.reason().startsWith("transfer to n2: it is slow"), part.reason());
         log.addFile(lastIncluded + 7, lastIncluded + 7);
         log.addFile(lastIncluded + 8, lastIncluded + 8);
-        await("it lets go", () -> firstIndex() > lastIncluded + 1);
+        assertAfterAWhile("the hold is overridden", () -> firstIndex() > lastIncluded + 1);
+    }
+
+    /** A large snapshot takes seconds, and the purge follows it at once. */
+    @Test
+    void shouldHonourAHoldThatBeginsDuringTheSnapshot() throws Exception {
+        start(100, NEVER, NOT_TODAY);
+        long held = entries.last();
+        entries.put();
+        log.addFile(held + 1, held + 1);
+        duringSnapshot = () -> {
+            holds = List.of(new LogHolds.Hold(held, "transfer to n2"));
+            entries.put();
+        };
+        time.advance(SnapshotSchedule.POLL_INTERVAL);
+        assertEquals(held + 1, newest());
+        assertEquals(held + 1, firstIndex(), "purged despite the hold");
+
+        duringSnapshot = () -> {};
+        holds = List.of();
+        assertAfterAWhile(
+                "purged without the hold", () -> entries.progress().reported().index() > held);
+    }
+
+    @Test
+    void shouldRejectRequestsAndStopPollingAfterTheStop() {
+        start(NEVER, 1, NOT_TODAY);
+        snapshotter.halt();
+        entries.put();
+
+        ExecutionException rejected = assertThrows(ExecutionException.class, () -> Await.result(admin.create()));
+        assertEquals(
+                UnavailableException.Reason.STOPPED,
+                assertInstanceOf(UnavailableException.class, rejected.getCause())
+                        .reason());
+        assertNewestAfterAWhile(0);
     }
 
     private long firstIndex() {
@@ -314,27 +337,27 @@ class SnapshotterTest {
     void shouldDropWhatItIsTakingWhenAnInstallBegins() throws Exception {
         start(NEVER, NEVER, NOT_TODAY);
         entries.put();
-        installBegins = true;
-        ExecutionException refused = assertThrows(
-                ExecutionException.class, () -> snapshotter.create().get(60, TimeUnit.SECONDS));
+        duringSnapshot = snapshotter::abandon;
+        ExecutionException refused =
+                assertThrows(ExecutionException.class, () -> admin.create().get(60, TimeUnit.SECONDS));
         assertEquals(
                 UnavailableException.Reason.NOT_READY,
                 assertInstanceOf(UnavailableException.class, refused.getCause()).reason());
         assertEquals(List.of(), snapshots.list());
         assertEquals(0, entries.progress().report().index(), "the log must not be purged behind it");
-        installBegins = false;
-        snapshotter.create().get(60, TimeUnit.SECONDS);
+        duringSnapshot = () -> {};
+        admin.create().get(60, TimeUnit.SECONDS);
         assertEquals(entries.last(), newest());
     }
 
     @Test
     void shouldStopThePeerWhenTheLogIsGone() throws Exception {
         start(NEVER, NEVER, NOT_TODAY);
-        await("a look", () -> schedule.logBytes() == 0);
-        TimeUnit.MILLISECONDS.sleep(WHILE_MILLIS);
+        assertAfterAWhile("the log is measured", () -> schedule.logBytes() == 0);
+        time.advance(A_WHILE);
         assertEquals(List.of(), stops);
         log.delete();
-        await("the peer stops", () -> !stops.isEmpty());
+        assertAfterAWhile("the peer stops", () -> !stops.isEmpty());
         assertEquals("the log was deleted under the running peer", stops.get(0));
     }
 
@@ -342,10 +365,10 @@ class SnapshotterTest {
     void shouldTakeALastOneAtACleanStopUnlessNothingChanged() {
         start(NEVER, NEVER, NOT_TODAY);
         entries.put();
-        snapshotter.close();
+        snapshotter.stop();
         assertEquals(entries.last(), newest());
         start(NEVER, NEVER, NOT_TODAY);
-        snapshotter.close();
+        snapshotter.stop();
         assertEquals(1, snapshots.list().size());
     }
 }

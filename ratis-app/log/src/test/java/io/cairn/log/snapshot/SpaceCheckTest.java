@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.snapshot.SpaceCheck.NoSpaceException;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -13,9 +14,9 @@ import org.junit.jupiter.api.Test;
 class SpaceCheckTest {
     private static final long MIB = 1 << 20;
 
-    private long room = 10 * MIB;
-    private long now;
-    private final SpaceCheck check = new SpaceCheck(() -> room, () -> now);
+    private long freeBytes = 10 * MIB;
+    private final SimulatedTime time = new SimulatedTime();
+    private final SpaceCheck check = new SpaceCheck(() -> freeBytes, time);
 
     @Test
     void shouldLetThroughWhatJustFits() throws IOException {
@@ -27,10 +28,8 @@ class SpaceCheckTest {
     @Test
     void shouldSayWhatIsMissingUntilItFits() throws IOException {
         assertThrows(NoSpaceException.class, () -> check.require(12 * MIB));
-        assertEquals(
-                "has no room for a snapshot: 12 MiB of it are missing, and only 10 MiB of the disk may be used for it",
-                check.reason());
-        room = 12 * MIB;
+        assertEquals("has no space for a snapshot: 12 MiB needed, 10 MiB available", check.reason());
+        freeBytes = 12 * MIB;
         check.await();
         check.require(12 * MIB);
         assertEquals("", check.reason());
@@ -41,12 +40,12 @@ class SpaceCheckTest {
         assertFalse(check.isStillLacking());
         assertThrows(NoSpaceException.class, () -> check.require(12 * MIB));
         assertTrue(check.isStillLacking());
-        now = TransferLimits.SPACE_ASK_AGAIN_AFTER.toNanos();
+        time.advance(TransferLimits.SPACE_RETRY_INTERVAL);
         assertFalse(check.isStillLacking(), "it may be less by now");
         assertDoesNotThrow(check::await);
         assertThrows(NoSpaceException.class, () -> check.require(11 * MIB));
         assertTrue(check.isStillLacking());
-        room = 11 * MIB;
+        freeBytes = 11 * MIB;
         assertFalse(check.isStillLacking());
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.snapshot.SnapshotSchedule.Turns;
@@ -13,14 +13,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Peer 1 is the leader; requests from peers 2 and 3 go through its real peer service. */
 class TurnServiceTest {
+    private final SimulatedTime time = new SimulatedTime();
     private final PeerService leaderPort = new PeerService(1, () -> 9);
-    private volatile boolean cut;
-    private volatile boolean leads = true;
+    private boolean cut;
+    private boolean leads = true;
     private final TurnService leader = of(1);
     private final TurnService second = of(2);
     private final TurnService third = of(3);
@@ -31,7 +31,7 @@ class TurnServiceTest {
 
     private TurnService of(long id) {
         PeerCalls calls = new PeerCalls(this::carry, id, () -> 9, Long::toString);
-        return new TurnService(id, new Three(id), calls, Clock.SYSTEM);
+        return new TurnService(id, new Three(id), calls, time);
     }
 
     private CompletableFuture<byte[]> carry(String address, byte[] bytes, Duration timeout, boolean quick) {
@@ -67,28 +67,28 @@ class TurnServiceTest {
         }
     }
 
-    private static boolean within(Turns turns, Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
-        while (System.nanoTime() - deadline < 0) {
+    private boolean within(Turns turns, Duration timeout) {
+        long deadline = time.nanoTime() + timeout.toNanos();
+        while (time.nanoTime() - deadline < 0) {
             if (turns.tryAcquire()) {
                 return true;
             }
-            TimeUnit.MILLISECONDS.sleep(10);
+            time.advance(SnapshotSchedule.POLL_INTERVAL);
         }
         return false;
     }
 
-    private static boolean soon(Turns turns) throws InterruptedException {
+    private boolean soon(Turns turns) {
         return within(turns, Duration.ofSeconds(60));
     }
 
     /** True if the peer still has no turn after several requests. */
-    private static boolean notYet(Turns turns) throws InterruptedException {
-        return !within(turns, TransferLimits.TURN_ASK_INTERVAL.multipliedBy(2));
+    private boolean notYet(Turns turns) {
+        return !within(turns, TransferLimits.TURN_REQUEST_INTERVAL.multipliedBy(2));
     }
 
     @Test
-    void shouldGoOneAfterTheOtherAndTheLeaderLast() throws Exception {
+    void shouldGoOneAfterTheOtherAndTheLeaderLast() {
         assertTrue(notYet(leader));
         assertTrue(soon(second));
         assertTrue(notYet(third));
@@ -104,23 +104,30 @@ class TurnServiceTest {
     }
 
     @Test
-    void shouldGoWithoutATurnWhenTheLeaderIsSilent() throws Exception {
+    void shouldGoWithoutATurnWhenTheLeaderIsSilent() {
         cut = true;
-        long begin = System.nanoTime();
+        long begin = time.nanoTime();
         assertTrue(soon(second));
-        assertTrue(System.nanoTime() - begin >= TransferLimits.TURN_SILENCE_MAX.toNanos(), "took it early");
+        assertTrue(time.nanoTime() - begin >= TransferLimits.TURN_SILENCE_MAX.toNanos(), "took it early");
         second.release();
         assertTrue(notYet(second), "the next one waits again");
     }
 
     @Test
-    void shouldNotTakeATurnFromWhoDoesNotLead() throws Exception {
+    void shouldRequestATurnWhileTheClockIsNegative() {
+        time.advance(Duration.ofSeconds(2));
+        assertTrue(time.nanoTime() < 0);
+        assertTrue(within(second, Duration.ofSeconds(1)));
+    }
+
+    @Test
+    void shouldNotTakeATurnFromWhoDoesNotLead() {
         leads = false;
         assertTrue(notYet(second));
     }
 
     @Test
-    void shouldNotBeSilentWhileTheLeaderSaysThatItIsAnothersTurn() throws Exception {
+    void shouldNotBeSilentWhileTheLeaderSaysThatItIsAnothersTurn() {
         assertTrue(soon(second));
         assertFalse(within(third, TransferLimits.TURN_SILENCE_MAX.plusSeconds(1)));
     }

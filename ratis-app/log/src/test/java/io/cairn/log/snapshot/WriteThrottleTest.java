@@ -36,16 +36,16 @@ class WriteThrottleTest {
     /** Even if the estimate stays off by half, the log never exceeds its space as long as entry sizes are typical. */
     @Test
     void shouldKeepARoomThatItFillsAsFastAsItMay() {
-        long room = 24 * MIB;
+        long headroom = 24 * MIB;
         long needMillis = 60_000;
         long entry = 64 << 10;
         long nanos = 0;
         while (nanos < TimeUnit.MILLISECONDS.toNanos(2 * needMillis)) {
             long leftMillis = Math.max(0, needMillis - TimeUnit.NANOSECONDS.toMillis(nanos) / 2);
-            throttle.update(room, leftMillis);
-            room -= entry;
+            throttle.update(headroom, leftMillis);
+            headroom -= entry;
             nanos += throttle.delayNanos(entry);
         }
-        assertTrue(room > 0, "room " + room);
+        assertTrue(headroom > 0, "room " + headroom);
     }
 }

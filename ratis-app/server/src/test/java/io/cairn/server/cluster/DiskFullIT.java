@@ -263,7 +263,7 @@ class DiskFullIT {
         String before = full.errors();
         full.start();
         assertEquals(EXIT_NO_SPACE, full.exitCode(Await.LONG));
-        assertOneLine(full.errors().substring(before.length()), "cairn: no room on the disk of ");
+        assertOneLine(full.errors().substring(before.length()), "cairn: not enough free space on the disk of ");
 
         cluster.peers().forEach(p -> disk(p).free());
         full.start();

@@ -47,9 +47,9 @@ class SlowTransferIT {
     private static final int ATTEMPTS = 4;
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
-    private static final String OUTRUN = "the log was not kept long enough for the one before";
-    private static final String SLOWED = "writes are slowed down: a peer that they have outrun before";
-    private static final String AT_FULL_SPEED = "writes go at full speed again";
+    private static final String OUTRUN = "the log was purged during the previous transfer";
+    private static final String SLOWED = "throttling writes: they outran";
+    private static final String AT_FULL_SPEED = "writes are no longer throttled";
 
     @RegisterExtension
     final Clusters clusters = new Clusters();

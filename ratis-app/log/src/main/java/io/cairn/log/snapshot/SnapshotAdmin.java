@@ -1,0 +1,85 @@
+package io.cairn.log.snapshot;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.log.SnapshotControl;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.ratis.storage.PurgedLog;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.snapshot.Snapshot;
+import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves requests for a snapshot outside the schedule, and reports on the snapshots and the log. */
+record SnapshotAdmin(LocalState state, PurgedLog log, SnapshotSchedule schedule, Snapshotter snapshotter, Clock clock)
+        implements SnapshotControl {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotAdmin.class);
+
+    /** About the time to delete a segment. */
+    private static final Duration DELETION_POLL_INTERVAL = Duration.ofMillis(5);
+
+    @Override
+    public CompletableFuture<SnapshotResult> create() {
+        return snapshotter.submit(this::snapshotAndPurge);
+    }
+
+    private SnapshotResult snapshotAndPurge() throws IOException {
+        LogExtent before = log.extent();
+        Snapshotter.Taken taken = snapshotter.take();
+        if (taken == null) {
+            throw new UnavailableException(UnavailableException.Reason.NOT_READY);
+        }
+        schedule.logMeasured(log.files().bytes());
+        Position target = schedule.forcedPurgeTarget();
+        if (target != null) {
+            try {
+                snapshotter.purge(target);
+                awaitDeletion(target.index());
+            } catch (IOException e) {
+                // The snapshot is what was requested, and the response shows that the log is unchanged.
+                LOG.warn("{}", e.getMessage());
+            }
+        }
+        return new SnapshotResult(metadata(taken.snapshot()), taken.tookMicros(), taken.gaps(), before, log.extent());
+    }
+
+    /** Ratis deletes segments on a thread of its own. */
+    private void awaitDeletion(long index) throws IOException {
+        long deadline = clock.nanoTime() + Snapshotter.PURGE_TIMEOUT.toNanos();
+        while (clock.nanoTime() - deadline < 0 && hasClosedSegmentUpTo(index)) {
+            Blocking.sleep(clock, DELETION_POLL_INTERVAL);
+        }
+    }
+
+    private boolean hasClosedSegmentUpTo(long index) throws IOException {
+        return log.files().segments(log.lastIndex()).stream()
+                .anyMatch(s -> !s.open() && s.extent().lastIndex() <= index);
+    }
+
+    @Override
+    public List<SnapshotMetadata> list() {
+        return state.snapshots().list().stream().map(SnapshotAdmin::metadata).toList();
+    }
+
+    private static SnapshotMetadata metadata(Snapshot snapshot) {
+        SnapshotInfo info = snapshot.manifest().info();
+        return new SnapshotMetadata(snapshot.lastIncluded(), info.revision(), snapshot.bytes(), info.createdMillis());
+    }
+
+    @Override
+    public List<SegmentStatus> explainLog() {
+        LogReasons reasons = schedule.reasons(
+                state.snapshots().newestIndex(), state.progress().reported().index());
+        try {
+            return log.files().segments(log.lastIndex()).stream()
+                    .map(reasons::explain)
+                    .toList();
+        } catch (IOException e) {
+            throw new UnavailableException(UnavailableException.Reason.NOT_READY);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.cairn.log.snapshot;
+
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.log.FailStop;
+import io.cairn.log.SnapshotControl;
+import io.cairn.log.apply.AppliedEntries;
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.ratis.RatisLog;
+import io.cairn.statemachine.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** Peer 1 of cluster 9, which fetches snapshots and takes its own only on request. */
+final class ReceivingPeer implements AutoCloseable {
+    final SnapshotStore snapshots;
+    final SnapshotControl control;
+    private final LocalState state;
+    private final Snapshotter snapshotter;
+    private final SimulatedTime time;
+
+    ReceivingPeer(Path directory, AppliedEntries entries, FailStop failStop, SimulatedTime time) throws IOException {
+        this.time = time;
+        snapshots = SnapshotStore.open(directory.resolve("checkpoints"), 2);
+        state = new LocalState(entries.store(), entries.progress(), snapshots, () -> 9);
+        NoLog log = NoLog.in(directory.resolve("log"));
+        var policy = new SnapshotPolicy(
+                1 << 30, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, 1 << 20, 1 << 20, Duration.ofDays(1));
+        var schedule =
+                new SnapshotSchedule(policy, entries.progress().lastIncluded(), new AlwaysMine(), List::of, time);
+        snapshotter = new Snapshotter(state, log, schedule, micros -> {}, failStop, time, new InlineScheduler(time));
+        control = new SnapshotAdmin(state, log, schedule, snapshotter, time);
+    }
+
+    SnapshotFetcher fetcher(SnapshotFetcher.Receiver self, PeerCalls.Transport transport, Scheduler scheduler) {
+        return new SnapshotFetcher(
+                self, state, new PeerCalls(transport, 1, () -> 9, Long::toString), snapshotter, time, scheduler);
+    }
+
+    @Override
+    public void close() {
+        snapshotter.halt();
+    }
+}
