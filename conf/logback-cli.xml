@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The command line says what it has to say itself; libraries are heard only when they warn. -->
+<!-- The command line prints its own messages; libraries log only warnings and errors. -->
 <configuration>
   <appender name="LOG" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

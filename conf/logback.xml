@@ -38,7 +38,7 @@
     </else>
   </if>
 
-  <!-- Elections and role changes are worth a line each; everything else Ratis says below WARN is its own business. -->
+  <!-- Elections and role changes are worth a line each; otherwise Ratis logs only warnings and errors. -->
   <logger name="org.apache.ratis" level="WARN" />
   <logger name="org.apache.ratis.server.impl.RoleInfo" level="INFO" />
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Makes the starts of peers quick, once for each build and each Java; start-cluster.sh does it by itself: prepare.sh
-# Runs a cluster of two for some seconds, in a temporary directory and under load, and keeps the JVM's archive of the classes that
+# Speeds up peer startup, once per build and Java version; start-cluster.sh runs it automatically: prepare.sh
+# Runs a cluster of two for a few seconds, in a temporary directory and under load, and keeps the JVM's archive of the classes that
 # one of them loaded (from Java 25 on with what it learned about its methods). A start then takes less than half of the CPU time.
-# dev/image.sh calls it with --image ROOT: the same for the image whose root file system lies there.
+# dev/image.sh calls it with --image ROOT: the same for the image whose root file system is ROOT.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -10,15 +10,15 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 source "$CAIRN_HOME/scripts/lib/ports.sh"
 
 readonly READY_SECONDS=120
-# Writing the archive is the end of the run, and takes a slow machine its time.
+# The JVM writes the archive as it exits, which takes long on a slow machine.
 readonly STOP_SECONDS=180
 readonly LOAD=(--clients=16 --warmup=0s --val-size=256 --key-space=1000)
-# Two, because what peers say to each other is part of every start. The first one leaves the archive.
+# Two, because peer-to-peer calls are part of every start. The first one writes the archive.
 readonly NAMES=(recorded partner)
-# Below the ports that systems give to clients, above those that services are known by.
+# Below the ephemeral ports, above the well-known ones.
 readonly FIRST_PORT=20000 LAST_PORT=30000
 
-folder=
+dir=
 pids=()
 # Ports, in the order of NAMES.
 clients=()
@@ -30,7 +30,7 @@ clean_up() {
     kill -KILL "$pid" 2>/dev/null || true
     wait "$pid" 2>/dev/null || true
   done
-  [[ -z $folder ]] || rm -rf "$folder"
+  [[ -z $dir ]] || rm -rf "$dir"
 }
 
 free_port() {
@@ -42,7 +42,7 @@ free_port() {
   say "$port"
 }
 
-# start_peers: with nothing of the caller's settings, since the peers are nobody's. What shapes the JVM must be as it will be later.
+# start_peers: without the caller's settings, except for the JVM flags, which must match those of later starts.
 start_peers() {
   local url=http://127.0.0.1 i name peers=() cluster=() save
   for name in "${NAMES[@]}"; do
@@ -54,12 +54,12 @@ start_peers() {
   for i in "${!NAMES[@]}"; do
     name=${NAMES[i]}
     save=
-    ((i > 0)) || save=$folder/archive
+    ((i > 0)) || save=$dir/archive
     env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" ${CAIRN_GC:+CAIRN_GC="$CAIRN_GC"} CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-}" \
-      CAIRN_SAVE_CLASSES="$save" CAIRN_LOG_FILE="$folder/$name.log" \
-      "$peer" --name="$name" --data-dir="$folder/$name" \
+      CAIRN_SAVE_CLASSES="$save" CAIRN_LOG_FILE="$dir/$name.log" \
+      "$peer" --name="$name" --data-dir="$dir/$name" \
       --initial-cluster="$(IFS=, && printf '%s' "${cluster[*]}")" --listen-client-urls="$url:${clients[i]}" \
-      --listen-peer-urls="$url:${peers[i]}" --listen-metrics-urls="$url:${https[i]}" >"$folder/$name.out" 2>&1 </dev/null &
+      --listen-peer-urls="$url:${peers[i]}" --listen-metrics-urls="$url:${https[i]}" >"$dir/$name.out" 2>&1 </dev/null &
     pids+=($!)
   done
 }
@@ -75,7 +75,7 @@ await_ready() {
   done
 }
 
-await_end() {
+await_exit() {
   local deadline=$((SECONDS + STOP_SECONDS))
   while kill -0 "${pids[0]}" 2>/dev/null; do
     ((SECONDS < deadline)) || return 1
@@ -87,10 +87,10 @@ await_end() {
 
 # change_leader CAIRN...: the other of the two leads when it returns.
 change_leader() {
-  local leader heir
+  local leader successor
   leader=$("$@" leader) || return 1
-  for heir in "${NAMES[@]}"; do
-    [[ $heir == "$leader" ]] || "$@" leader transfer "$heir" >/dev/null || return 1
+  for successor in "${NAMES[@]}"; do
+    [[ $successor == "$leader" ]] || "$@" leader transfer "$successor" >/dev/null || return 1
   done
 }
 
@@ -112,10 +112,10 @@ run() {
   load renew 1
   "${cairn[@]}" snapshot create >/dev/null
   kill -TERM "${pids[0]}"
-  await_end || return 1
-  [[ -s $folder/archive ]] || return 1
-  # Whoever runs with the old one keeps it.
-  mv "$folder/archive" "$PEER_ARCHIVE"
+  await_exit || return 1
+  [[ -s $dir/archive ]] || return 1
+  # A running peer keeps the old file open.
+  mv "$dir/archive" "$PEER_ARCHIVE"
 }
 
 image=
@@ -137,6 +137,6 @@ if [[ -n $image ]]; then
 fi
 trap clean_up EXIT
 # Beside the archive: moving it must not copy it.
-folder=$(mktemp -d "${PEER_ARCHIVE%/*}/prepare.XXXXXX")
-say "preparing quick starts with Java $JAVA_MAJOR (once for each build, some seconds) ..."
-run || die "preparing did not work, starts just take longer: $(tail -n 3 "$folder/${NAMES[0]}.out" | cut -c 1-200)"
+dir=$(mktemp -d "${PEER_ARCHIVE%/*}/prepare.XXXXXX")
+say "creating the class archive for Java $JAVA_MAJOR (once per build, a few seconds) ..."
+run || die "could not create the class archive, so peers will start more slowly: $(tail -n 3 "$dir/${NAMES[0]}.out" | cut -c 1-200)"

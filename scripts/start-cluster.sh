@@ -38,7 +38,7 @@ read_arguments() {
       --secure) secure=yes ;;
       --from-etcd)
         snapshot=${2:-}
-        [[ -e $snapshot ]] || die "--from-etcd: there is no file '$snapshot'; 'etcdctl snapshot save FILE' makes one" 2
+        [[ -e $snapshot ]] || die "--from-etcd: '$snapshot' does not exist; create it with 'etcdctl snapshot save FILE'" 2
         shift
         ;;
       --exact) restore_flags=(--bump-revision=0 --no-mark-compacted) ;;
@@ -46,7 +46,7 @@ read_arguments() {
     esac
     shift
   done
-  ((${#restore_flags[@]} == 0)) || [[ -n $snapshot ]] || die "--exact goes with --from-etcd FILE" 2
+  ((${#restore_flags[@]} == 0)) || [[ -n $snapshot ]] || die "--exact requires --from-etcd FILE" 2
   case ${1:-} in
     -h | --help)
       help_of "${BASH_SOURCE[0]}"
@@ -66,7 +66,7 @@ read_arguments() {
 first_peers() {
   local count=$1 words=$2
   if ((words > 1)) || ! [[ $count =~ ^[1-9]$ ]] || ((count > MAX_PEERS)); then
-    die "say how many peers, 1 to $MAX_PEERS, or which of $LOCAL_PEERS" 2
+    die "specify how many peers (1 to $MAX_PEERS), or their names ($LOCAL_PEERS)" 2
   fi
   local all
   read -r -a all <<<"$LOCAL_PEERS"
@@ -76,18 +76,18 @@ first_peers() {
 # If the arguments selected no peers, sets names to the members of the existing cluster, if any.
 default_peers() {
   ((${#names[@]} == 0)) || return 0
-  mapfile -t names < <(belonging)
+  mapfile -t names < <(local_members)
   ((${#names[@]} > 0)) || first_peers "$DEFAULT_PEERS" 1
 }
 
-is_founder() { founders | grep -x "$1" >/dev/null; }
+is_initial_member() { initial_members | grep -x "$1" >/dev/null; }
 
-# Prints the cluster's local peers, one per line: founders and later joiners, except removed ones.
-belonging() {
+# Prints the cluster's local peers, one per line: initial members and those that joined, except removed ones.
+local_members() {
   local name
-  [[ -e $FOUNDERS ]] || return 0
+  [[ -e $INITIAL_CLUSTER ]] || return 0
   for name in $LOCAL_PEERS; do
-    if { is_founder "$name" || [[ -d $CAIRN_DATA/$name ]]; } && ! was_removed "$name"; then
+    if { is_initial_member "$name" || [[ -d $CAIRN_DATA/$name ]]; } && ! was_removed "$name"; then
       printf '%s\n' "$name"
     fi
   done
@@ -95,15 +95,15 @@ belonging() {
 
 peer_url() { local_url "$(peer_port "$1")"; }
 
-found_cluster() {
+bootstrap_cluster() {
   local name
-  if [[ -e $FOUNDERS ]]; then
-    [[ -z $snapshot ]] || die "there is a cluster in $CAIRN_DATA already; to found another one: \
-scripts/stop-cluster.sh && CAIRN_DATA=FOLDER scripts/start-cluster.sh --from-etcd $snapshot" 2
-    [[ -z $secure ]] || is_secure || die "the cluster in $CAIRN_DATA was founded without TLS; to found another one: \
-scripts/stop-cluster.sh && CAIRN_DATA=FOLDER scripts/start-cluster.sh --secure" 2
+  if [[ -e $INITIAL_CLUSTER ]]; then
+    [[ -z $snapshot ]] || die "there is a cluster in $CAIRN_DATA already; to create another one: \
+scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --from-etcd $snapshot" 2
+    [[ -z $secure ]] || is_secure || die "the cluster in $CAIRN_DATA was created without TLS; to create another one: \
+scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --secure" 2
     for name in "${names[@]}"; do
-      is_founder "$name" || [[ -d $CAIRN_DATA/$name ]] || require_place "$name"
+      is_initial_member "$name" || [[ -d $CAIRN_DATA/$name ]] || require_membership "$name"
     done
     return
   fi
@@ -120,8 +120,8 @@ scripts/stop-cluster.sh && CAIRN_DATA=FOLDER scripts/start-cluster.sh --secure" 
       exit "$code"
     }
   fi
-  pairs "${names[@]}" >"$FOUNDERS.new"
-  mv "$FOUNDERS.new" "$FOUNDERS"
+  pairs "${names[@]}" >"$INITIAL_CLUSTER.new"
+  mv "$INITIAL_CLUSTER.new" "$INITIAL_CLUSTER"
 }
 
 restore_snapshot() {
@@ -139,29 +139,29 @@ pairs() {
 }
 
 # A new peer must be added as a member explicitly; starting it does not change membership.
-require_place() {
+require_membership() {
   local url
   url=$(peer_url "$1")
   "$CAIRN_HOME/scripts/cairn" member list 2>/dev/null | grep -F -- "$url" >/dev/null \
-    || die "the cluster in $CAIRN_DATA has no place for $1 (or does not answer); make one, then start it:
+    || die "$1 is not a member of the cluster in $CAIRN_DATA (or the cluster does not respond); add it, then start it:
   scripts/cairn member add $1 --peer-urls=$url && scripts/start-cluster.sh $1" 2
 }
 
-# Sets cluster_flags: a founder bootstraps the cluster or restarts; any other peer joins through the local peers.
+# Sets cluster_flags: an initial member bootstraps the cluster or restarts; any other peer joins through the local peers.
 initial_cluster() {
-  if is_founder "$1"; then
-    cluster_flags=(--initial-cluster="$(<"$FOUNDERS")")
+  if is_initial_member "$1"; then
+    cluster_flags=(--initial-cluster="$(<"$INITIAL_CLUSTER")")
     return
   fi
   local name others=()
-  for name in $(belonging); do
+  for name in $(local_members); do
     [[ $name == "$1" ]] || others+=("$name")
   done
   cluster_flags=(--initial-cluster-state=existing --initial-cluster="$(pairs "${others[@]}")")
 }
 
 wait_until_ready() {
-  local began=$SECONDS said=$SECONDS name waiting
+  local began=$SECONDS reported=$SECONDS name waiting
   while true; do
     waiting=()
     for name in "${names[@]}"; do
@@ -169,24 +169,24 @@ wait_until_ready() {
     done
     ((${#waiting[@]} > 0)) || return 0
     for name in "${waiting[@]}"; do
-      peer_pid "$name" >/dev/null || give_up "$name"
+      peer_pid "$name" >/dev/null || fail_start "$name"
     done
     if ((SECONDS - began >= READY_SECONDS)); then
-      die "not ready after $READY_SECONDS s: ${waiting[*]}; a peer needs a majority of $(belonging | xargs), see $CAIRN_DATA/${waiting[0]}.log"
+      die "not ready after $READY_SECONDS s: ${waiting[*]}; a peer needs a majority of $(local_members | xargs), see $CAIRN_DATA/${waiting[0]}.log"
     fi
-    if ((SECONDS - said >= PROGRESS_SECONDS)); then
+    if ((SECONDS - reported >= PROGRESS_SECONDS)); then
       say "waiting for ${waiting[*]} ($((SECONDS - began)) s of at most $READY_SECONDS s) ..."
-      said=$SECONDS
+      reported=$SECONDS
     fi
     sleep 0.2
   done
 }
 
-what_next() {
-  local first=${names[0]} folder
-  printf -v folder '%q' "${CAIRN_DATA/#"$PWD"\//}"
+print_next_steps() {
+  local first=${names[0]} dir
+  printf -v dir '%q' "${CAIRN_DATA/#"$PWD"\//}"
   if is_secure; then
-    what_next_securely
+    print_secure_next_steps
     return
   fi
   cat <<TEXT
@@ -196,33 +196,33 @@ Try:
   scripts/cairn get greeting
   etcdctl --endpoints=127.0.0.1:$(client_port "$first") get greeting     # every etcd v3 client works
   scripts/cairn snapshot create
-  kill -9 \$(cat $folder/\$(scripts/cairn leader).pid)      # then scripts/start-cluster.sh again
+  kill -9 \$(cat $dir/\$(scripts/cairn leader).pid)      # then scripts/start-cluster.sh again
   scripts/stop-cluster.sh
 TEXT
 }
 
-what_next_securely() {
+print_secure_next_steps() {
   cat <<TEXT
 
 Try (your certificate makes you Cairn's user root):
-  scripts/cairn put greeting hello       # finds the certificates by itself
-  etcdctl --endpoints=https://127.0.0.1:$(client_port "$first") --cacert=$folder/tls/ca.pem \\
-    --cert=$folder/tls/client.pem --key=$folder/tls/client.key get greeting
-A user who may do less, and a certificate that names nobody, for clients that log in:
+  scripts/cairn put greeting hello       # finds the certificates automatically
+  etcdctl --endpoints=https://127.0.0.1:$(client_port "$first") --cacert=$dir/tls/ca.pem \\
+    --cert=$dir/tls/client.pem --key=$dir/tls/client.key get greeting
+Add a user with fewer permissions, and a certificate without a user name for clients that log in:
   scripts/cairn role add app && scripts/cairn role grant-permission app readwrite --prefix /app/
   scripts/cairn user add alice && scripts/cairn user grant-role alice app
-  scripts/cairn cert client app --dir=$folder/tls
-  scripts/cairn --cert=$folder/tls/app.pem --key=$folder/tls/app.key --user=alice put /app/greeting hello
+  scripts/cairn cert client app --dir=$dir/tls
+  scripts/cairn --cert=$dir/tls/app.pem --key=$dir/tls/app.key --user=alice put /app/greeting hello
 More: docs/security.md
   scripts/stop-cluster.sh
 TEXT
-  [[ ! -e $TLS/root.password ]] || say "The password of root is in $folder/tls/root.password."
+  [[ ! -e $TLS/root.password ]] || say "The password of root is in $dir/tls/root.password."
 }
 
 # Class archives are specific to one build and one Java version. Without them, startup is only slower.
 prepare_peers() {
   peer_archive
-  if [[ -w $CAIRN_DIST ]] && ! fits "$PEER_ARCHIVE"; then
+  if [[ -w $CAIRN_DIST ]] && ! is_current "$PEER_ARCHIVE"; then
     "$CAIRN_HOME/scripts/prepare.sh" 8>&- || true
   fi
 }
@@ -230,7 +230,7 @@ prepare_peers() {
 show_status() {
   find_java java
   local archive=$CAIRN_DIST/cairn-cli-$JAVA_MAJOR.jsa
-  if [[ -w $CAIRN_DIST ]] && ! fits "$archive"; then
+  if [[ -w $CAIRN_DIST ]] && ! is_current "$archive"; then
     CAIRN_SAVE_CLASSES=yes "$CAIRN_HOME/scripts/cairn" status -w table
   else
     "$CAIRN_HOME/scripts/cairn" status -w table
@@ -239,7 +239,7 @@ show_status() {
 
 read_arguments "$@"
 mkdir -p "$CAIRN_DATA" || die "cannot create $CAIRN_DATA"
-hold_lock
+acquire_lock
 default_peers
 build_if_needed
 require_build
@@ -253,9 +253,9 @@ for name in "${missing[@]}"; do
     require_free_port "$port" "$name"
   done
 done
-found_cluster
+bootstrap_cluster
 prepare_peers
-share_memory "$(belonging | wc -l)"
+share_memory "$(local_members | wc -l)"
 for name in "${missing[@]}"; do
   initial_cluster "$name"
   start_peer "$name" "${cluster_flags[@]}"
@@ -265,9 +265,9 @@ for name in "${missing[@]}"; do
   say "started $name, client port $(client_port "$name"), log $CAIRN_DATA/$name.log"
 done
 # Every peer now has a valid pid. Release the lock: they may be waiting for a peer from another start.
-let_go
+release_lock
 wait_until_ready
 ! is_secure || enable_users
 # Status may fail because another peer is down. The peers started here were confirmed ready above.
 show_status || [[ -z $snapshot ]] || say "If users came with the snapshot, log in to see it: scripts/cairn --user=NAME status"
-what_next
+print_next_steps

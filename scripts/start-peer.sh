@@ -14,9 +14,9 @@ readonly BACKOFF_MAX_SECONDS=30
 # A peer that ran this long was healthy, so the backoff resets.
 readonly HEALTHY_SECONDS=60
 
-readonly EXIT_WRONG_SETTINGS=2
+readonly EXIT_INVALID_SETTINGS=2
 readonly EXIT_REMOVED=4
-readonly EXIT_NO_ROOM=5
+readonly EXIT_DISK_FULL=5
 # 128 + the signal: INT, KILL, TERM. A crash of the JVM itself (ABRT, SEGV) is not among them.
 readonly EXITS_KILLED=" 130 137 143 "
 
@@ -46,7 +46,7 @@ read_arguments() {
 java_command() {
   find_java java
   peer_archive
-  fits "$PEER_ARCHIVE" || PEER_ARCHIVE=
+  is_current "$PEER_ARCHIVE" || PEER_ARCHIVE=
   peer_jvm "$CAIRN_HOME" "$CAIRN_DIST" "$PEER_ARCHIVE" "${peer_args[@]}"
   command=("$JAVA_HOME/bin/java" "${PEER_JVM[@]}" -cp "$CAIRN_DIST/lib/*" "$PEER_CLASS" "${peer_args[@]}")
 }
@@ -60,7 +60,7 @@ record_pid() {
 }
 
 # Always send the peer TERM: a process that bash starts with & ignores INT, and the JVM inherits that.
-end_child() {
+stop_child() {
   stopping=yes
   if [[ -n $child ]]; then
     kill -TERM "$child" 2>/dev/null || true
@@ -78,7 +78,7 @@ wait_for_child() {
 }
 
 # Removes the pid file, unless another start has already written its own pid there.
-forget_pid() {
+remove_pid_file() {
   local file=${CAIRN_PID_FILE:-}
   if [[ -n $file && -r $file && $(<"$file") == "$last_child" ]]; then
     rm -f "$file"
@@ -90,8 +90,8 @@ run_supervised() {
   stopping=
   child=
   last_child=
-  trap forget_pid EXIT
-  trap end_child INT HUP TERM
+  trap remove_pid_file EXIT
+  trap stop_child INT HUP TERM
   while true; do
     started=$SECONDS
     "${command[@]}" &
@@ -99,27 +99,27 @@ run_supervised() {
     last_child=$child
     record_pid "$child"
     # A signal may have arrived while there was no child to forward it to.
-    [[ -z $stopping ]] || end_child
+    [[ -z $stopping ]] || stop_child
     code=0
     wait_for_child || code=$?
     child=
     if ((code == 0)) || [[ -n $stopping ]]; then
       exit "$code"
     fi
-    if ((code == EXIT_WRONG_SETTINGS)); then
-      die "the peer refuses its settings or its data, see above; not starting it again" "$code"
+    if ((code == EXIT_INVALID_SETTINGS)); then
+      die "the peer rejected its settings or its data (see above); not restarting" "$code"
     fi
     if ((code == EXIT_REMOVED)); then
-      die "the peer was removed from its cluster; not starting it again" "$code"
+      die "the peer was removed from its cluster; not restarting" "$code"
     fi
     if [[ $EXITS_KILLED == *" $code "* ]]; then
-      die "the peer was killed (exit $code), by somebody or for lack of memory (see dmesg); not starting it again" "$code"
+      die "the peer was killed (exit $code), by a signal or the OOM killer (see dmesg); not restarting" "$code"
     fi
     ((SECONDS - started < HEALTHY_SECONDS)) || backoff=$BACKOFF_MIN_SECONDS
-    if ((code != EXIT_NO_ROOM)); then
-      warn "the peer stopped with exit $code; starting it again in $backoff s"
-    elif ((last_code != EXIT_NO_ROOM)); then
-      warn "the disk of the peer is full; starting it again when there is room, looking at least every $BACKOFF_MAX_SECONDS s"
+    if ((code != EXIT_DISK_FULL)); then
+      warn "the peer exited with code $code; restarting in $backoff s"
+    elif ((last_code != EXIT_DISK_FULL)); then
+      warn "the peer's disk is full; restarting once there is free space, retrying at least every $BACKOFF_MAX_SECONDS s"
     fi
     last_code=$code
     record_pid $$
@@ -134,7 +134,7 @@ run_supervised() {
 read_arguments "$@"
 require_build
 java_command
-# Data files are for this user alone. An archive of classes is for all: root may make it for a service.
+# Data files are private. A class archive must be readable by all, because root may create it for a service.
 [[ -n ${CAIRN_SAVE_CLASSES:-} ]] || umask 077
 if [[ $supervise == true ]]; then
   run_supervised

@@ -13,8 +13,8 @@ source "$CAIRN_HOME/scripts/lib/tls.sh"
 # A clean stop hands over leadership and takes a snapshot; that has its own, shorter deadline in the peer.
 readonly STOP_SECONDS=30
 
-# A removed founder cannot restart as a founder; it must join like any other peer.
-forget_founder() {
+# A removed initial member cannot bootstrap again; it must join like any other peer.
+forget_initial_member() {
   if [[ -e $CAIRN_DATA/cluster ]]; then
     tr ',' '\n' <"$CAIRN_DATA/cluster" | sed "/^$1=/d" | paste -s -d, >"$CAIRN_DATA/cluster.new"
     mv "$CAIRN_DATA/cluster.new" "$CAIRN_DATA/cluster"
@@ -27,15 +27,15 @@ is_peer_data() {
 }
 
 purge_cluster() {
-  local founders=$CAIRN_DATA/cluster
-  if [[ -f $founders ]] && ! grep -qvE '^(n[0-9]=[^,]+,?)*$' "$founders"; then
-    rm "$founders"
+  local members=$CAIRN_DATA/cluster
+  if [[ -f $members ]] && ! grep -qvE '^(n[0-9]=[^,]+,?)*$' "$members"; then
+    rm "$members"
   fi
   if [[ -e $TLS/$GENERATED ]]; then
     rm -rf "$TLS"
     say "the certificates in $TLS were purged"
   elif is_secure; then
-    say "$TLS stays, since start-cluster.sh did not make it; the next cluster will use these certificates"
+    say "$TLS was kept, because start-cluster.sh did not create it; the next cluster will use these certificates"
   fi
 }
 
@@ -53,7 +53,7 @@ for word in "$@"; do
       ;;
   esac
 done
-[[ ! -d $CAIRN_DATA ]] || hold_lock
+[[ ! -d $CAIRN_DATA ]] || acquire_lock
 if ((${#names[@]} == 0)); then
   mapfile -t names < <(local_peers)
 fi
@@ -78,7 +78,7 @@ while ((${#stopping[@]} > 0 && SECONDS < deadline)); do
       rm -f "$CAIRN_DATA/$name.pid"
       say "$name stopped"
       unset "stopping[$name]"
-    elif ! works_for "${stopping[$name]}" "$name"; then
+    elif ! belongs_to_peer "${stopping[$name]}" "$name"; then
       # The signalled process has exited, but another one uses the directory and may have missed the signal.
       stop_peer "$name" "$pid"
       stopping[$name]=$pid
@@ -87,19 +87,19 @@ while ((${#stopping[@]} > 0 && SECONDS < deadline)); do
   ((${#stopping[@]} == 0)) || sleep 0.1
 done
 for name in "${!stopping[@]}"; do
-  warn "$name (pid ${stopping[$name]}) did not stop within $STOP_SECONDS s and still runs; see $CAIRN_DATA/$name.log"
+  warn "$name (pid ${stopping[$name]}) did not stop within $STOP_SECONDS s and is still running; see $CAIRN_DATA/$name.log"
 done
 
 if [[ -n $purge ]]; then
   for name in "${names[@]}"; do
     if ! is_peer_data "$CAIRN_DATA/$name"; then
-      warn "$CAIRN_DATA/$name stays: it has no identity file, so it may not be the data of a Cairn peer"
+      warn "$CAIRN_DATA/$name was kept: it has no identity file, so it may not be the data of a Cairn peer"
       kept=yes
     elif [[ -z ${stopping[$name]:-} ]]; then
       # A manually started peer may not have its data directory in its arguments.
       user=$(find /proc/[0-9]*/fd -lname "$CAIRN_DATA/$name/*" -print -quit 2>/dev/null | cut -d/ -f3) || true
       [[ -z $user ]] || die "process $user still uses $CAIRN_DATA/$name; stop it first"
-      ! was_removed "$name" || forget_founder "$name"
+      ! was_removed "$name" || forget_initial_member "$name"
       rm -rf "${CAIRN_DATA:?}/$name" "$CAIRN_DATA/$name.pid" "$CAIRN_DATA/$name.out" "$CAIRN_DATA/$name.log"{,.1,.2,.3,.4}
       say "$name purged"
     fi

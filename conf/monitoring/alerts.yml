@@ -8,7 +8,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer."
+          summary: "{{ $labels.instance }} is unreachable."
           runbook: docs/operations.md#cairnpeerdown
 
       - alert: CairnNoLeader
@@ -16,7 +16,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} knows no leader."
+          summary: "{{ $labels.instance }} has no leader."
           runbook: docs/operations.md#cairnnoleader
 
       - alert: CairnNoFailureTolerated
@@ -40,7 +40,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The log of {{ $labels.instance }} stays close to its bound."
+          summary: "The log of {{ $labels.instance }} is close to its size limit."
           runbook: docs/operations.md#cairnlogalmostfull
 
       - alert: CairnSnapshotOverdue
@@ -48,7 +48,7 @@ groups:
         for: 45m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has changes, but takes no snapshot."
+          summary: "{{ $labels.instance }} has changes, but no recent snapshot."
           runbook: docs/operations.md#cairnsnapshotoverdue
 
       - alert: CairnDiskLow
@@ -80,5 +80,5 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A certificate of {{ $labels.instance }} ends in less than 14 days."
+          summary: "A certificate of {{ $labels.instance }} expires in less than 14 days."
           runbook: docs/operations.md#cairncertificateexpiring

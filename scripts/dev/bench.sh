@@ -30,7 +30,7 @@ case ${1:-} in
   *) die "unknown argument $1; usage: bench.sh [--short] | quiet [OPTION...] | recovery [--keys LIST] [--short] | secure [--short] | zookeeper" 2 ;;
 esac
 
-# What is measured: words for the table, then what `cairn bench` is told. A single client takes turns among leader and followers.
+# What is measured: words for the table, then the arguments of `cairn bench`. A single client takes turns among leader and followers.
 readonly COLD=(
   "first 30 s after a start: linearizable get, 64 clients:get --clients=64"
   "first 30 s after a start: put, 64 clients:put --clients=64"
@@ -54,8 +54,8 @@ readonly WARM=(
 readonly START_SECONDS=30 WARM_SECONDS=20 IDLE_SECONDS=10
 
 # On the disk of the checkout, not in /tmp, which may be memory, where an fsync costs nothing.
-readonly FOLDER=$CAIRN_HOME/data/bench
-export CAIRN_DATA=$FOLDER/cairn
+readonly DIR=$CAIRN_HOME/data/bench
+export CAIRN_DATA=$DIR/cairn
 declare -Ar ENDPOINTS=([cairn]="127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379" [etcd]="$ETCD_ENDPOINTS")
 # By "words/system/figure": what each run gave.
 declare -A figures=() start_mb=()
@@ -63,14 +63,14 @@ declare -A figures=() start_mb=()
 clean_up() {
   "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null || warn "could not stop every peer; see $CAIRN_DATA"
   stop_etcd
-  rm -rf "$FOLDER"
+  rm -rf "$DIR"
 }
 
 start() {
   if [[ $1 == cairn ]]; then
-    "$CAIRN_HOME/scripts/start-cluster.sh" 3 >"$FOLDER/start.out" || die "no cluster: $(cat "$FOLDER/start.out")"
+    "$CAIRN_HOME/scripts/start-cluster.sh" 3 >"$DIR/start.out" || die "no cluster: $(cat "$DIR/start.out")"
   else
-    start_etcd "$FOLDER/etcd"
+    start_etcd "$DIR/etcd"
   fi
 }
 
@@ -79,7 +79,7 @@ stop() {
     "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null
   else
     stop_etcd
-    rm -rf "$FOLDER/etcd"
+    rm -rf "$DIR/etcd"
   fi
 }
 
@@ -171,7 +171,7 @@ plot() {
 require_etcd
 [[ -z $(local_peers) ]] || die "there are peers in $CAIRN_DATA; an earlier run was killed? scripts/stop-cluster.sh --purge with CAIRN_DATA=$CAIRN_DATA"
 systems=(cairn etcd)
-mkdir -p "$FOLDER"
+mkdir -p "$DIR"
 trap clean_up EXIT
 say "beside $("$CAIRN_ETCD_BIN/etcd" --version | sed -n 1p)"
 

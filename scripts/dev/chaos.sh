@@ -32,7 +32,7 @@ quiet_jvm_flags
 peer_archive
 # Every run starts at least three peers. Mutants run without the class archive: the JVM cannot use it with the agent.
 # Another build brings its own.
-[[ " $* " == *" --mutant "* || -n ${CHAOS_BUILD:-} ]] || fits "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
+[[ " $* " == *" --mutant "* || -n ${CHAOS_BUILD:-} ]] || is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
 
 # Removes what a killed harness leaves behind: peers, network namespaces (named after its pid), and disks.
 clean_up() {
@@ -46,7 +46,7 @@ clean_up() {
   done
   ip link del "cc$child" 2>/dev/null || true
   # A frozen file system must be thawed first, or it is never released.
-  awk -v folder="$CAIRN_DATA/chaos/" '$1 ~ "^/dev/loop" && index($2, folder) == 1 { print $2 }' /proc/mounts \
+  awk -v dir="$CAIRN_DATA/chaos/" '$1 ~ "^/dev/loop" && index($2, dir) == 1 { print $2 }' /proc/mounts \
     | while read -r disk; do
       fsfreeze -u "$disk" 2>/dev/null || true
       umount "$disk" 2>/dev/null || umount -l "$disk" 2>/dev/null || true

@@ -92,9 +92,9 @@ peer_archive() {
   ((JAVA_MAJOR < 25)) || PEER_ARCHIVE=${PEER_ARCHIVE%.jsa}.aot
 }
 
-# fits ARCHIVE [JARS]: true if no jar was replaced since the archive was created. Java 25 does not check, and would run
+# is_current ARCHIVE [JARS]: true if no jar was replaced since the archive was created. Java 25 does not check, and would run
 # stale classes. Uses the inode change time: size proves nothing, and our jars have a fixed mtime.
-fits() {
+is_current() {
   [[ -r $1 && -z $(find "${2:-$CAIRN_DIST/lib}" -newercm "$1" -print -quit) ]]
 }
 
@@ -105,7 +105,7 @@ readonly MAVEN_FLAGS=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m)
 
 require_build() {
   compgen -G "$CAIRN_DIST/lib/cairn-server-*.jar" >/dev/null \
-    || die "nothing is built yet; run scripts/start-cluster.sh, or: mvn -q -DskipTests package"
+    || die "Cairn is not built yet; run scripts/start-cluster.sh, or: mvn -q -DskipTests package"
 }
 
 sources_are_newer() {
@@ -139,7 +139,7 @@ build_user() {
       return
     fi
   done
-  pid=$(who_was_given "$CAIRN_DIST/lib/*") || pid=$(who_was_given "$CAIRN_DIST/lib/*:$CAIRN_DIST/lib/s3/*") || return 1
+  pid=$(pid_with_argument "$CAIRN_DIST/lib/*") || pid=$(pid_with_argument "$CAIRN_DIST/lib/*:$CAIRN_DIST/lib/s3/*") || return 1
   say "process $pid"
 }
 
@@ -190,22 +190,22 @@ peer_pid() {
   local file=$CAIRN_DATA/$1.pid pid
   [[ -r $file ]] || return 1
   pid=$(<"$file")
-  works_for "$pid" "$1" || return 1
+  belongs_to_peer "$pid" "$1" || return 1
   printf '%s\n' "$pid"
 }
 
-# works_for PID NAME
-works_for() {
+# belongs_to_peer PID NAME
+belongs_to_peer() {
   [[ $1 =~ ^[0-9]+$ && -r /proc/$1/cmdline ]] || return 1
   grep -qszxF --regexp="--data-dir=$CAIRN_DATA/$2" "/proc/$1/cmdline"
 }
 
 # any_pid NAME: prints the pid of any process given the peer's data directory, ignoring the pid file; fails if none.
-any_pid() { who_was_given "--data-dir=$CAIRN_DATA/$1"; }
+any_pid() { pid_with_argument "--data-dir=$CAIRN_DATA/$1"; }
 
-# who_was_given WORD: prints the pid of one process with exactly this argument. grep receives the word inside a longer
+# pid_with_argument WORD: prints the pid of one process with exactly this argument. grep receives the word inside a longer
 # argument, so that it does not match itself.
-who_was_given() {
+pid_with_argument() {
   local all=(/proc/[0-9]*/cmdline) file
   file=$(grep -lszxF --regexp="$1" "${all[@]}" | sed -n 1p) || true
   [[ $file =~ [0-9]+ ]] || return 1
@@ -217,7 +217,7 @@ who_was_given() {
 stop_peer() {
   local parent
   parent=$({ awk '$1 == "PPid:" { print $2 }' "/proc/$2/status"; } 2>/dev/null) || true
-  if works_for "$parent" "$1"; then
+  if belongs_to_peer "$parent" "$1"; then
     kill -TERM "$parent" 2>/dev/null || true
   else
     kill -TERM "$2" 2>/dev/null || true

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The flags of Cairn's JVMs: the same in a checkout, a package and the image. Sourced; needs JAVA_MAJOR, and no program but bash.
 
-# shellcheck disable=SC2034 # for whoever sources this
+# shellcheck disable=SC2034 # used by the scripts that source this
 readonly PEER_CLASS=io.cairn.server.PeerMain CLI_CLASS=io.cairn.cli.Cairn
 
 # shellcheck source=memory.sh
@@ -49,8 +49,8 @@ peer_jvm_flags() {
   ((JAVA_MAJOR < 26)) || PEER_FLAGS+=(--enable-final-field-mutation=ALL-UNNAMED)
 }
 
-# class_archive FILE: sets archive, the flag to use the archive, or to make one where CAIRN_SAVE_CLASSES says. The JVM passes over one
-# that does not fit.
+# class_archive FILE: sets archive to the flag that uses FILE, or that creates an archive at CAIRN_SAVE_CLASSES. The JVM ignores
+# an incompatible archive.
 class_archive() {
   local use=-XX:SharedArchiveFile save=-XX:ArchiveClassesAtExit
   if ((JAVA_MAJOR >= 25)); then
@@ -80,7 +80,7 @@ peer_jvm() {
   ((JAVA_MAJOR < 22)) || trim=(-XX:TrimNativeHeapInterval=10000)
   read -r -a gc <<<"${CAIRN_GC:-$gc}"
   read -r -a more <<<"${CAIRN_JAVA_OPTS:-}"
-  # shellcheck disable=SC2034 # for whoever sources this
+  # shellcheck disable=SC2034 # used by the scripts that source this
   PEER_JVM=("${MEMORY_FLAGS[@]}" "${gc[@]}" "${trim[@]}" "${INLINING[@]}" "${jit[@]}" "${QUICK_START[@]}" "$NO_LEAK_DETECTION"
     -XX:+ExitOnOutOfMemoryError "${PEER_FLAGS[@]}"
     -Djava.library.path="$2/lib/native"
@@ -92,10 +92,10 @@ peer_jvm() {
 }
 
 # cli_jvm HOME ARCHIVE ARGUMENT...: sets CLI_JVM for a command with these arguments, all flags but the class path.
-# A command lives for a moment: no time for the optimizing compiler. Whoever sets CAIRN_SAVE_CLASSES leaves an archive of loaded
-# classes behind, which saves most of the rest; one that does not fit is ignored.
-# No native libraries: one request does not pay for loading them, and the JVM's own archive of classes does not fit a JVM that
-# has leave to load any.
+# A command is too short-lived for the optimizing compiler. With CAIRN_SAVE_CLASSES it writes a class archive,
+# which saves most of the startup time; an incompatible one is ignored.
+# No native libraries: one request does not pay for loading them, and the JVM's default class archive cannot be used
+# with native access enabled.
 cli_jvm() {
   local home=$1 archive=$2 more
   shift 2

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# What a peer's JVM must know of --memory-limit before it starts. The peer divides the rest itself (MemoryPlan), and is the one that
-# refuses a limit. Sourced; needs no program but bash.
+# Derives the JVM's flags from --memory-limit. The peer budgets the rest itself (MemoryPlan), and
+# validates the limit. Sourced; needs no program but bash.
 
 readonly MEMORY_MIN_MIB=256 MEMORY_DEFAULT_MIB=1024
-# Below this, the JVM does without G1 and the optimizing compiler, whose own memory would not fit.
+# Below this, the JVM runs without G1 and the optimizing compiler, whose own memory would not fit.
 readonly MEMORY_SMALL_MIB=512
-# A larger heap would need wider pointers, and could not use the archive of classes.
+# A larger heap would need wider pointers, and could not use the class archive.
 readonly HEAP_MAX_MIB=30720
 
 # setting KEY ARGUMENT...: sets SETTING to what a peer with these arguments reads for this key; empty for the default.
@@ -54,7 +54,7 @@ cgroup_memory() {
   done <"$root/proc/self/cgroup"
 }
 
-# memory_limit ARGUMENT...: sets MEMORY_MIB for a peer with these arguments, and tells the peer the limit of its cgroup.
+# memory_limit ARGUMENT...: sets MEMORY_MIB for a peer with these arguments, and exports the limit of its cgroup.
 # shellcheck disable=SC2120 # jvm.sh passes arguments
 memory_limit() {
   local -A shifts=([b]=0 [kib]=10 [mib]=20 [gib]=30 [tib]=40)

@@ -1,20 +1,20 @@
 # shellcheck shell=bash
-# Lists the local cluster's founders and starts its peers. Sourced after common.sh.
+# Lists the local cluster's initial members and starts its peers. Sourced after common.sh.
 
 # shellcheck source=tls.sh
 source "$CAIRN_HOME/scripts/lib/tls.sh"
 
-readonly FOUNDERS=$CAIRN_DATA/cluster
+readonly INITIAL_CLUSTER=$CAIRN_DATA/cluster
 readonly READY_SECONDS=120
 declare -A starting=()
 
-# The names of the founding peers, one per line; nothing when no cluster was founded here.
-founders() {
-  [[ -r $FOUNDERS ]] || return 0
-  tr ',' '\n' <"$FOUNDERS" | sed -n 's/=.*//p'
+# The names of the initial members, one per line; nothing if there is no cluster here.
+initial_members() {
+  [[ -r $INITIAL_CLUSTER ]] || return 0
+  tr ',' '\n' <"$INITIAL_CLUSTER" | sed -n 's/=.*//p'
 }
 
-# start_peer NAME FLAG...: the flags select the cluster to found or join. Returns immediately; see await_process.
+# start_peer NAME FLAG...: the flags select the cluster to bootstrap or join. Returns immediately; see await_process.
 start_peer() {
   local name=$1 client peer
   shift
@@ -34,15 +34,15 @@ start_peer() {
 await_process() {
   local deadline=$((SECONDS + READY_SECONDS))
   until [[ -e $CAIRN_DATA/$1.pid ]]; do
-    kill -0 "${starting[$1]}" 2>/dev/null || [[ -e $CAIRN_DATA/$1.pid ]] || give_up "$1"
-    ((SECONDS < deadline)) || give_up "$1"
+    kill -0 "${starting[$1]}" 2>/dev/null || [[ -e $CAIRN_DATA/$1.pid ]] || fail_start "$1"
+    ((SECONDS < deadline)) || fail_start "$1"
     sleep 0.05
   done
 }
 
 # Reports a failed start with the peer's last output.
-give_up() {
-  warn "$1 did not start; its last words ($CAIRN_DATA/$1.out, $CAIRN_DATA/$1.log):"
+fail_start() {
+  warn "$1 did not start; its last output ($CAIRN_DATA/$1.out, $CAIRN_DATA/$1.log):"
   tail -n 5 "$CAIRN_DATA/$1.out" "$CAIRN_DATA/$1.log" 2>/dev/null | sed 's/^/  /' >&2 || true
   exit 1
 }

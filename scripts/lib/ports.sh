@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Finds and probes local listening ports. Sourced after common.sh. Needs no curl, ss or root.
 
-# http_ok PORT PATH: whether a GET is answered with 200 within two seconds.
+# http_ok PORT PATH: whether a GET returns 200 within two seconds.
 http_ok() {
   local status=
   {
@@ -22,7 +22,7 @@ listening_inodes() {
 }
 
 # Prints the socket's owner as "pid 123 (java)", or nothing if the owner is not visible.
-holder_of() {
+socket_owner() {
   local link target
   for link in /proc/[0-9]*/fd/*; do
     target=$(readlink "$link" 2>/dev/null) || continue
@@ -40,6 +40,6 @@ require_free_port() {
   local inode holder
   inode=$(listening_inodes "$1" | sed -n 1p)
   [[ -n $inode ]] || return 0
-  holder=$(holder_of "$inode")
+  holder=$(socket_owner "$inode")
   die "port $1, which $2 needs, is taken by ${holder:-a process of another user}; stop it first"
 }

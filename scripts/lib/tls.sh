@@ -34,19 +34,19 @@ client_tls() {
 
 # Creates the certificates atomically, readable only by this user.
 make_certificates() {
-  local folder cert=("$CAIRN_HOME/scripts/cairn" cert)
+  local dir cert=("$CAIRN_HOME/scripts/cairn" cert)
   [[ ! -e $TLS ]] || die "$TLS exists but has no ca.pem; move it away, or set CAIRN_DATA to another directory" 2
-  folder=$(mktemp -d "$TLS.XXXXXX")
+  dir=$(mktemp -d "$TLS.XXXXXX")
   # Chained with && because set -e has no effect in a subshell followed by ||.
   (
     umask 077
-    touch "$folder/$GENERATED" \
-      && "${cert[@]}" ca --dir="$folder" \
-      && "${cert[@]}" peer --dir="$folder" --hosts=127.0.0.1,::1,localhost \
-      && "${cert[@]}" client --dir="$folder" --for-user=root \
-      && head -c 18 /dev/urandom | base64 >"$folder/root.password"
-  ) >/dev/null || die "cannot make certificates in $folder"
-  mv "$folder" "$TLS"
+    touch "$dir/$GENERATED" \
+      && "${cert[@]}" ca --dir="$dir" \
+      && "${cert[@]}" peer --dir="$dir" --hosts=127.0.0.1,::1,localhost \
+      && "${cert[@]}" client --dir="$dir" --for-user=root \
+      && head -c 18 /dev/urandom | base64 >"$dir/root.password"
+  ) >/dev/null || die "cannot make certificates in $dir"
+  mv "$dir" "$TLS"
 }
 
 # Adds the root user and enables authentication, unless already done.

@@ -2,13 +2,13 @@
 replicas: 3
 
 image:
-  # Where you pushed what scripts/dev/image.sh makes.
+  # Where you pushed the image that scripts/dev/image.sh builds.
   repository: cairn
   # By default the version of the chart's application.
   tag: ""
   pullSecrets: []
 
-# Settings of the peers, as variables: --quota-backend-bytes is CAIRN_QUOTA_BACKEND_BYTES. If users are switched on, new peers add
+# Settings of the peers, as variables: --quota-backend-bytes is CAIRN_QUOTA_BACKEND_BYTES. If authentication is enabled, new peers add
 # themselves as CAIRN_USER, which is best taken from a secret:
 #   - name: CAIRN_USER
 #     valueFrom: {secretKeyRef: {name: cairn-root, key: login}}    # root:PASSWORD
@@ -23,7 +23,7 @@ storage:
   claimPrefix: data
 
 # Where the data of a new release comes from; by default it starts empty. Only helm install acts on this. Keep it set afterwards:
-# it also stops pods without data from founding an empty cluster. See "Restoring, importing and recovering" in docs/operations.md.
+# it also stops pods without data from bootstrapping an empty cluster. See "Restoring, importing and recovering" in docs/operations.md.
 bootstrap:
   # restore (a backup), import (a snapshot of etcd) or recover (what is left of a cluster that lost its majority).
   method: ""
@@ -39,7 +39,7 @@ resources:
 antiAffinity: preferred
 
 tls:
-  # A secret with tls.crt, tls.key and ca.crt. With it, clients and peers speak TLS only. The certificate must be good for
+  # A secret with tls.crt, tls.key and ca.crt. With it, clients and peers speak TLS only. The certificate must be valid for
   # *.RELEASE-peers.NAMESPACE.svc, RELEASE-peers.NAMESPACE.svc, RELEASE.NAMESPACE.svc and 127.0.0.1.
   secret: ""
   # Or let cert-manager issue and renew it: {name: my-issuer, kind: ClusterIssuer}. It must be a CA's, not a self-signed one.
@@ -55,7 +55,7 @@ backup:
   # A secret whose keys become variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL.
   # They are also files in /s3: for a private CA, add its certificate as ca.crt, and AWS_CA_BUNDLE=/s3/ca.crt.
   secret: ""
-  # For S3, room for two backups, which are verified here first. For a directory, room for all that are kept.
+  # For S3, space for two backups, which are verified here first. For a directory, space for all that are kept.
   storage: {size: 20Gi, className: ""}
   resources:
     requests: {cpu: 100m, memory: 512Mi}

@@ -15,12 +15,12 @@ source "$CAIRN_HOME/scripts/dev/bench/etcd.sh"
 source "$CAIRN_HOME/scripts/dev/bench/figures.sh"
 
 # Use the checkout's disk: /tmp may be in memory, where fsync is free.
-readonly FOLDER=$CAIRN_HOME/data/bench
-export CAIRN_DATA=$FOLDER/cairn
+readonly DIR=$CAIRN_HOME/data/bench
+export CAIRN_DATA=$DIR/cairn
 readonly USAGE="usage: bench.sh quiet [--floods LIST] [--systems LIST] [--short]"
 declare -Ar ENDPOINTS=([cairn]="127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379" [etcd]="$ETCD_ENDPOINTS")
 
-# What `cairn bench` is told. A flooder has 16 connections.
+# Arguments of `cairn bench`. A flooder has 16 connections.
 declare -Ar FLOODS=(
   [none]=""
   [ranges]="range --clients=100 --key-space=1000 --val-size=10000 --key-prefix=large/"
@@ -58,15 +58,15 @@ declare -A reports=()
 stop() {
   "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null || warn "could not stop every peer; see $CAIRN_DATA"
   stop_etcd
-  rm -rf "$FOLDER"
+  rm -rf "$DIR"
 }
 
 start() {
-  mkdir -p "$FOLDER"
+  mkdir -p "$DIR"
   if [[ $1 == cairn ]]; then
-    "$CAIRN_HOME/scripts/start-cluster.sh" 3 >"$FOLDER/start.out" || die "no cluster: $(cat "$FOLDER/start.out")"
+    "$CAIRN_HOME/scripts/start-cluster.sh" 3 >"$DIR/start.out" || die "no cluster: $(cat "$DIR/start.out")"
   else
-    start_etcd "$FOLDER/etcd"
+    start_etcd "$DIR/etcd"
   fi
 }
 
@@ -99,25 +99,25 @@ measure() {
   local flood=$1 system=$2 client arguments user=() pids=() lead=$((HEAD_START_SECONDS + RAMP_SECONDS))
   leader=$(leader_of "$system")
   [[ -n $leader ]] || die "$system has no leader before the flood of $flood"
-  rm -f "$FOLDER"/*.json
+  rm -f "$DIR"/*.json
   [[ $flood != none ]] || lead=$HEAD_START_SECONDS
   if [[ $flood == logins ]]; then
     enable_users
     user=(--user=root:secret)
-    bench "${QUIET_LOGINS[@]}" --warmup="${lead}s" --duration="${seconds}s" >"$FOLDER/login.json" &
+    bench "${QUIET_LOGINS[@]}" --warmup="${lead}s" --duration="${seconds}s" >"$DIR/login.json" &
     pids+=($!)
   fi
-  bench "${QUIET[@]}" "${user[@]}" --warmup="${lead}s" --duration="${seconds}s" >"$FOLDER/quiet.json" &
+  bench "${QUIET[@]}" "${user[@]}" --warmup="${lead}s" --duration="${seconds}s" >"$DIR/quiet.json" &
   pids+=($!)
   if [[ $flood != none ]]; then
     sleep "$HEAD_START_SECONDS"
     read -r -a arguments <<<"${FLOODS[$flood]}"
-    bench "${arguments[@]}" --warmup="${RAMP_SECONDS}s" --duration="$((seconds + TAIL_SECONDS))s" >"$FOLDER/flooder.json"
+    bench "${arguments[@]}" --warmup="${RAMP_SECONDS}s" --duration="$((seconds + TAIL_SECONDS))s" >"$DIR/flooder.json"
   fi
   wait "${pids[@]}"
   for client in quiet login flooder; do
-    [[ -e $FOLDER/$client.json ]] || continue
-    reports[$flood/$system/$client]=$(<"$FOLDER/$client.json")
+    [[ -e $DIR/$client.json ]] || continue
+    reports[$flood/$system/$client]=$(<"$DIR/$client.json")
     say "$flood, $system, $client: ${reports[$flood/$system/$client]}"
   done
   [[ $flood != logins ]] || disable_users

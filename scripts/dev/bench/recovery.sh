@@ -11,8 +11,8 @@ export LC_ALL=C
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 
 # Use the checkout's disk: /tmp may be in memory, where fsync is free.
-readonly FOLDER=$CAIRN_HOME/data/bench
-export CAIRN_DATA=$FOLDER/cairn
+readonly DIR=$CAIRN_HOME/data/bench
+export CAIRN_DATA=$DIR/cairn
 # The history and latest state of 10 million keys exceed the default quota.
 export CAIRN_QUOTA_BACKEND_BYTES=32GiB
 # shellcheck source=../../lib/ports.sh
@@ -54,7 +54,7 @@ clean_up() {
   stop_load
   "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null || warn "could not stop every peer; see $CAIRN_DATA"
   stop_etcd
-  rm -rf "$FOLDER"
+  rm -rf "$DIR"
 }
 
 now_ms() { say $((${EPOCHREALTIME/./} / 1000)); }
@@ -79,7 +79,7 @@ warm() {
 wait_ok() {
   local deadline=$((SECONDS + BACK_SECONDS))
   until http_ok "$1" "$2"; do
-    ((SECONDS < deadline)) || die "port $1 is not ready after $BACK_SECONDS s; see $FOLDER"
+    ((SECONDS < deadline)) || die "port $1 is not ready after $BACK_SECONDS s; see $DIR"
     sleep 0.02
   done
   say $(($(now_ms) - $3))
@@ -88,12 +88,12 @@ wait_ok() {
 # copy FILES: prints the milliseconds taken by a plain copy, including the sync to disk.
 copy() {
   local since
-  rm -rf "$FOLDER/copy"
+  rm -rf "$DIR/copy"
   since=$(now_ms)
-  cp -r "$1" "$FOLDER/copy"
-  find "$FOLDER/copy" -type f -exec sync {} +
+  cp -r "$1" "$DIR/copy"
+  find "$DIR/copy" -type f -exec sync {} +
   say $(($(now_ms) - since))
-  rm -rf "$FOLDER/copy"
+  rm -rf "$DIR/copy"
 }
 
 megabytes() { du -sb "$1" | awk '{ printf "%.1f", $1 / 1e6 }'; }
@@ -109,7 +109,7 @@ load_pid=
 
 start_load() {
   cairn --endpoints="$PEERS" bench put --clients=32 --rate="$rate" --key-space="$count" --val-size="$VALUE_BYTES" \
-    --warmup="${CLIENT_WARMUP_SECONDS}s" --duration="${seconds}s" -w json >"$FOLDER/load.json" 2>"$FOLDER/load.err" &
+    --warmup="${CLIENT_WARMUP_SECONDS}s" --duration="${seconds}s" -w json >"$DIR/load.json" 2>"$DIR/load.err" &
   load_pid=$!
 }
 
@@ -120,11 +120,11 @@ stop_load() {
 
 # end_load WHAT
 end_load() {
-  wait "$load_pid" || die "the load failed: $(cat "$FOLDER/load.err" "$FOLDER/load.json")"
+  wait "$load_pid" || die "the load failed: $(cat "$DIR/load.err" "$DIR/load.json")"
   load_pid=
-  say "cairn: $1: $(field requests_per_second <"$FOLDER/load.json") puts/s of $rate wanted," \
-    "p50 $(field p50_micros <"$FOLDER/load.json") us, p99 $(field p99_micros <"$FOLDER/load.json") us," \
-    "longest $(field max_micros <"$FOLDER/load.json") us, errors $(field errors <"$FOLDER/load.json")"
+  say "cairn: $1: $(field requests_per_second <"$DIR/load.json") puts/s of $rate wanted," \
+    "p50 $(field p50_micros <"$DIR/load.json") us, p99 $(field p99_micros <"$DIR/load.json") us," \
+    "longest $(field max_micros <"$DIR/load.json") us, errors $(field errors <"$DIR/load.json")"
 }
 
 snapshots_under_load() {
@@ -168,7 +168,7 @@ kill_peer() {
   local pid deadline=$((SECONDS + 30))
   pid=$(<"$CAIRN_DATA/$1.pid")
   kill -KILL "$pid"
-  while works_for "$pid" "$1" || peer_pid "$1" >/dev/null; do
+  while belongs_to_peer "$pid" "$1" || peer_pid "$1" >/dev/null; do
     ((SECONDS < deadline)) || die "$1 (pid $pid) does not end"
     sleep 0.02
   done
@@ -186,7 +186,7 @@ fetch_ms() {
 back() {
   local since
   since=$(now_ms)
-  start_peer "$1" --initial-cluster="$(<"$FOUNDERS")"
+  start_peer "$1" --initial-cluster="$(<"$INITIAL_CLUSTER")"
   await_process "$1"
   wait_ok "$(http_port "$1")" /readyz "$since"
 }
@@ -194,7 +194,7 @@ back() {
 measure_cairn() {
   local name leader times=() returns=() copies=() checkpoints files
   system=cairn
-  "$CAIRN_HOME/scripts/start-cluster.sh" 3 >"$FOLDER/start.out" || die "no cluster: $(cat "$FOLDER/start.out")"
+  "$CAIRN_HOME/scripts/start-cluster.sh" 3 >"$DIR/start.out" || die "no cluster: $(cat "$DIR/start.out")"
   fill "$PEERS"
   warm
   leader=$(cairn --endpoints="$PEERS" leader)
@@ -232,17 +232,17 @@ finish_row() {
 
 # ---- etcd ----
 
-# patiently COMMAND...: retries until success. After a membership change, etcd rejects the next for a few seconds.
-patiently() {
+# retry COMMAND...: retries until success. After a membership change, etcd rejects the next for a few seconds.
+retry() {
   local deadline=$((SECONDS + 60))
-  until "$@" >"$FOLDER/etcdctl.out" 2>&1; do
-    ((SECONDS < deadline)) || die "$* does not work: $(cat "$FOLDER/etcdctl.out")"
+  until "$@" >"$DIR/etcdctl.out" 2>&1; do
+    ((SECONDS < deadline)) || die "$* does not work: $(cat "$DIR/etcdctl.out")"
     sleep 0.5
   done
 }
 
 measure_etcd() {
-  local dir=$FOLDER/etcd member=6 id since times=() returns=() copies=()
+  local dir=$DIR/etcd member=6 id since times=() returns=() copies=()
   system=etcd
   start_etcd "$dir"
   fill "$ETCD_ENDPOINTS"
@@ -261,9 +261,9 @@ measure_etcd() {
   for ((round = 1; round <= rounds; round++)); do
     kill_member "$member"
     id=$(etcdctl member list 2>/dev/null | awk -F', ' -v name="e$member" '$3 == name { print $1 }')
-    patiently etcdctl member remove "$id"
+    retry etcdctl member remove "$id"
     rm -rf "${dir:?}/e$member"
-    patiently etcdctl member add "e$member" --peer-urls="http://127.0.0.1:2${member}380"
+    retry etcdctl member add "e$member" --peer-urls="http://127.0.0.1:2${member}380"
     since=$(now_ms)
     start_member "$dir" "$member" existing
     returns+=("$(wait_ok "2${member}379" /health "$since")")
@@ -278,7 +278,7 @@ measure_etcd() {
 
 [[ -z $(local_peers) ]] || die "there are peers in $CAIRN_DATA; an earlier run was killed? scripts/stop-cluster.sh --purge with CAIRN_DATA=$CAIRN_DATA"
 rows=()
-mkdir -p "$FOLDER"
+mkdir -p "$DIR"
 trap clean_up EXIT
 for word in "${keys[@]}"; do
   count=$(number_of "$word")

@@ -11,8 +11,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 source "$CAIRN_HOME/scripts/dev/bench/figures.sh"
 
 # Use the checkout's disk: /tmp may be in memory, where fsync is free.
-readonly FOLDER=$CAIRN_HOME/data/bench
-export CAIRN_DATA=$FOLDER/cairn
+readonly DIR=$CAIRN_HOME/data/bench
+export CAIRN_DATA=$DIR/cairn
 # shellcheck source=../../lib/tls.sh
 source "$CAIRN_HOME/scripts/lib/tls.sh"
 # shellcheck source=etcd.sh
@@ -33,7 +33,7 @@ declare -A figures=()
 clean_up() {
   "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null || warn "could not stop every peer; see $CAIRN_DATA"
   stop_etcd
-  rm -rf "$FOLDER"
+  rm -rf "$DIR"
 }
 trap clean_up EXIT
 
@@ -79,7 +79,7 @@ measure() {
 median_of() { median "${figures[$1]}"; }
 
 require_etcd
-mkdir -p "$FOLDER"
+mkdir -p "$DIR"
 systems=(plain secure etcd)
 for ((round = 1; round <= rounds; round++)); do
   for system in "${systems[@]}"; do

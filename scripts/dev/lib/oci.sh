@@ -5,7 +5,7 @@
 readonly OCI=application/vnd.oci.image
 GZIP_LEVEL=6
 
-# oci_blob FOLDER FILE TYPE: moves the file to its place, and prints its descriptor.
+# oci_blob DIR FILE TYPE: moves the file to its place, and prints its descriptor.
 oci_blob() {
   local digest size
   digest=$(sha256sum <"$2")
@@ -16,7 +16,7 @@ oci_blob() {
   printf '{"mediaType":"%s","digest":"sha256:%s","size":%s}' "$3" "$digest" "$size"
 }
 
-# oci_layer FOLDER TAR: adds a layer. LAYERS and DIFF_IDS collect its manifest and configuration entries.
+# oci_layer DIR TAR: adds a layer. LAYERS and DIFF_IDS collect its manifest and configuration entries.
 LAYERS=()
 DIFF_IDS=()
 oci_layer() {
@@ -38,22 +38,22 @@ path_of() {
   printf 'blobs/sha256/%s' "${BASH_REMATCH[1]}"
 }
 
-# oci_finish FOLDER NAME TAG ARCHITECTURE CREATED CONFIG: CONFIG is the runtime configuration, as JSON.
+# oci_finish DIR NAME TAG ARCHITECTURE CREATED CONFIG: CONFIG is the runtime configuration, as JSON.
 oci_finish() {
-  local folder=$1 name=$2 tag=$3 config manifest layer paths=()
+  local dir=$1 name=$2 tag=$3 config manifest layer paths=()
   printf '{"created":"%s","architecture":"%s","os":"linux","config":%s,"rootfs":{"type":"layers","diff_ids":[%s]}}' \
-    "$5" "$4" "$6" "$(commas "${DIFF_IDS[@]}")" >"$folder/new"
-  config=$(oci_blob "$folder" "$folder/new" "$OCI.config.v1+json")
+    "$5" "$4" "$6" "$(commas "${DIFF_IDS[@]}")" >"$dir/new"
+  config=$(oci_blob "$dir" "$dir/new" "$OCI.config.v1+json")
   printf '{"schemaVersion":2,"mediaType":"%s","config":%s,"layers":[%s]}' \
-    "$OCI.manifest.v1+json" "$config" "$(commas "${LAYERS[@]}")" >"$folder/new"
-  manifest=$(oci_blob "$folder" "$folder/new" "$OCI.manifest.v1+json")
+    "$OCI.manifest.v1+json" "$config" "$(commas "${LAYERS[@]}")" >"$dir/new"
+  manifest=$(oci_blob "$dir" "$dir/new" "$OCI.manifest.v1+json")
   printf '{"schemaVersion":2,"mediaType":"%s","manifests":[%s,"platform":{"architecture":"%s","os":"linux"},"annotations":{"org.opencontainers.image.ref.name":"%s","io.containerd.image.name":"docker.io/library/%s:%s"}}]}' \
-    "$OCI.index.v1+json" "${manifest%\}}" "$4" "$tag" "$name" "$tag" >"$folder/index.json"
-  printf '{"imageLayoutVersion":"1.0.0"}' >"$folder/oci-layout"
+    "$OCI.index.v1+json" "${manifest%\}}" "$4" "$tag" "$name" "$tag" >"$dir/index.json"
+  printf '{"imageLayoutVersion":"1.0.0"}' >"$dir/oci-layout"
   # The legacy manifest, which docker load needs before version 25.
   for layer in "${LAYERS[@]}"; do
     paths+=("\"$(path_of "$layer")\"")
   done
   printf '[{"Config":"%s","RepoTags":["%s:%s"],"Layers":[%s]}]' \
-    "$(path_of "$config")" "$name" "$tag" "$(commas "${paths[@]}")" >"$folder/manifest.json"
+    "$(path_of "$config")" "$name" "$tag" "$(commas "${paths[@]}")" >"$dir/manifest.json"
 }

@@ -67,7 +67,7 @@ EOF
   server=$!
 }
 
-# store COMMAND...: asks the S3 server itself, which is quicker than a JVM.
+# store COMMAND...: queries the S3 server itself, which is quicker than a JVM.
 store() { printf '%s\n' "$@" | "$weed" shell -master=127.0.0.1:$MASTER_PORT 2>/dev/null; }
 
 has_bucket() { store "s3.bucket.create -name backups" "s3.bucket.list" | grep -w backups >/dev/null; }
@@ -117,7 +117,7 @@ rot() {
   s3 copyto --ignore-times "$work/rotten" "$1"
 }
 
-# files_of BACKUP-FOLDER: prints the keys of its data files, the largest last.
+# files_of BACKUP-DIR: prints the keys of its data files, the largest last.
 files_of() { s3 cat "$1/manifest" | grep -E '^[0-9a-f]{8} ' | sort -n -k2 | tr ' ' -; }
 
 # survives_damage PREFIX: in the bucket "backups" of the store at AWS_ENDPOINT_URL.
@@ -162,9 +162,9 @@ step "an S3 server, and a cluster with some data"
 start_s3
 "$SCRIPTS/start-cluster.sh" 1 >/dev/null
 cairn bench fill --key-space=$KEYS --val-size=$VALUE_BYTES >/dev/null
-calmly has_bucket
+eventually has_bucket
 
-step "the store hangs during an upload: writes go on, and a schedule that is killed then leaves no backup"
+step "the store hangs during an upload: writes continue, and a schedule that is killed then leaves no backup"
 for ((tries = 1; ; tries++)); do
   ! break_upload || break
   ((tries < UPLOADS_MAX)) || die "$UPLOADS_MAX uploads were over before the store could be stopped"
@@ -180,7 +180,7 @@ saved=$(cairn backup save "$TARGET" -w json)
 (($(field uploaded_bytes) < KEYS * VALUE_BYTES / 10)) || die "only what is new should be uploaded: $saved"
 (($(backups) == 2)) || die "there should be two backups"
 
-step "what goes wrong is one clear line"
+step "failures give a one-line error"
 expect_failure "wrong credentials" '^Error: s3://backups/cairn/ rejected the request: HTTP 403 .*check AWS_ACCESS_KEY_ID' \
   env AWS_SECRET_ACCESS_KEY=wrong "$SCRIPTS/cairn" backup save "$TARGET"
 expect_failure "no credentials" '^Error: no credentials for s3://backups/cairn/: set AWS_ACCESS_KEY_ID' \
@@ -205,7 +205,7 @@ rclone serve s3 "$work/rclone" --config=/dev/null --addr=127.0.0.1:$TLS_PORT --a
 tls_server=$!
 (
   export AWS_ENDPOINT_URL=https://127.0.0.1:$TLS_PORT
-  calmly s3 lsf :s3:backups
+  eventually s3 lsf :s3:backups
   expect_failure "an unknown CA" 'is not trusted: .*set AWS_CA_BUNDLE' cairn backup list "$TARGET"
   printf '[default]\nca_bundle = %s\n' "$work/ca/ca.pem" >"$work/aws-config"
   expect "ca_bundle" '^name|^NAME' env AWS_CONFIG_FILE="$work/aws-config" "$SCRIPTS/cairn" backup list "$TARGET"
@@ -215,7 +215,7 @@ tls_server=$!
   survives_damage rclone
 )
 
-step "a new cluster is made of the newest backup, with the same hash"
+step "a new cluster is restored from the newest backup, with the same hash"
 "$SCRIPTS/stop-cluster.sh" --purge >/dev/null
 expect "restore" '^n2 ' cairn backup restore "$TARGET" --all "$CAIRN_DATA" --initial-cluster "$INITIAL_CLUSTER" --bump-revision=0 --no-mark-compacted
 "$SCRIPTS/start-cluster.sh" 2 >/dev/null
@@ -224,9 +224,9 @@ restored=$(cairn hash -w json)
 [[ $(grep -o "\"hash\":$hash," <<<"$restored" | wc -l) == 2 ]] || die "the hash was $hash; in the new cluster: $restored"
 [[ $(metric n2 cairn_backup_interval_seconds) == 21600 ]] || die "the new cluster should expect backups, too"
 
-step "the new cluster is backed up at once, and the backups of the old one stay until somebody deletes them"
+step "the new cluster is backed up at once, and the backups of the old one stay until they are deleted"
 output=$(cairn backup schedule "$TARGET" --once --keep-hourly=1 --keep-daily=0 --keep-weekly=0)
-[[ $output == *"saved $TARGET/"* && $output != *"deleted $TARGET/"* ]] || die "the schedule said: $output"
+[[ $output == *"saved $TARGET/"* && $output != *"deleted $TARGET/"* ]] || die "the schedule printed: $output"
 read -r -a advice < <(sed -n 's/.*any more: cairn //p' <<<"$output")
 expect "the advice" "^deleted $TARGET/" cairn "${advice[@]}"
 [[ $(cairn backup list "$TARGET" | grep -cE '^[0-9]{19}_') == 1 ]] || die "one backup should be left: $(cairn backup list "$TARGET")"

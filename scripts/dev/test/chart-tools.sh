@@ -11,7 +11,7 @@ readonly VALIDATE=kubernetes-validate==1.37.0
 # These modules contain the custom resource definitions.
 readonly MODULES=(github.com/cert-manager/cert-manager@v1.21.3 github.com/prometheus-operator/prometheus-operator@v0.95.2)
 
-readonly folder=$CAIRN_HOME/target/chart-tools-$HELM
+readonly dir=$CAIRN_HOME/target/chart-tools-$HELM
 
 fetch() {
   local module zip
@@ -25,13 +25,13 @@ fetch() {
   done
 }
 
-if [[ ! -d $folder ]]; then
-  rm -rf "$folder.new"
-  mkdir -p "$folder.new"
-  if ! fetch "$folder.new" >&2; then
+if [[ ! -d $dir ]]; then
+  rm -rf "$dir.new"
+  mkdir -p "$dir.new"
+  if ! fetch "$dir.new" >&2; then
     warn "NOT CHECKED: the Helm chart; that needs micromamba, pip and Go"
     exit 0
   fi
-  mv "$folder.new" "$folder"
+  mv "$dir.new" "$dir"
 fi
-say "$folder"
+say "$dir"

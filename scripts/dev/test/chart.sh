@@ -40,7 +40,7 @@ expect "with the values of an older chart" 'valid: 5 objects' check StatefulSet 
 expect_failure "nonsense" 'StatefulSet.*many' check StatefulSet resources.limits=many
 expect_failure "nonsense for cert-manager" 'Certificate.*colour' check Certificate tls.issuer.name=ca tls.issuer.colour=red
 
-step "a restore with a mistake is refused, and does not become an empty cluster"
+step "an invalid restore is rejected, and does not become an empty cluster"
 expect_failure "a misspelled value" 'boostrap' notes boostrap.method=restore
 expect_failure "a misspelled method" 'bootstrap/method' notes bootstrap.method=backup bootstrap.from=s3://backups/shop
 expect_failure "no method" 'needs bootstrap.method' notes bootstrap.from=s3://backups/shop

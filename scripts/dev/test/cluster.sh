@@ -38,7 +38,7 @@ hashes_equal() {
 }
 
 # On a busy machine the leader may be presumed dead, so allow time for an election.
-who_leads() { calmly cairn leader; }
+leader_name() { eventually cairn leader; }
 
 member_names() { cairn member list | cut -d, -f3 | sort | xargs; }
 
@@ -48,18 +48,18 @@ announced() { cairn member list | grep -F ":$1" >/dev/null; }
 
 # three_stop: checks that stop-cluster.sh finds and stops all three peers.
 three_stop() {
-  local said
-  said=$("$SCRIPTS/stop-cluster.sh" 2>&1) || die "stop-cluster.sh failed: $said"
-  (($(grep -cx 'n[123] stopped' <<<"$said") == 3)) || die "stop-cluster.sh should stop three: $said"
+  local output
+  output=$("$SCRIPTS/stop-cluster.sh" 2>&1) || die "stop-cluster.sh failed: $output"
+  (($(grep -cx 'n[123] stopped' <<<"$output") == 3)) || die "stop-cluster.sh should stop three: $output"
 }
 
 # ended NAME: true if the peer was removed and is not being restarted.
 ended() { ! peer_pid "$1" >/dev/null && was_removed "$1"; }
 
 find_etcdctl() {
-  local folder=${CAIRN_ETCD_BIN:-}
-  if [[ -n $folder ]]; then
-    etcdctl=$folder/etcdctl
+  local dir=${CAIRN_ETCD_BIN:-}
+  if [[ -n $dir ]]; then
+    etcdctl=$dir/etcdctl
   else
     etcdctl=$(command -v etcdctl) || say "(no etcdctl here: trying endpoints with cairn only)"
   fi
@@ -71,16 +71,16 @@ archive_ends_with_its_jars() {
   mkdir "$jars"
   touch "$jars/cairn.jar"
   touch -d '1 minute' "$archive"
-  fits "$archive" "$jars" || die "an archive that is younger than the jars should be used"
+  is_current "$archive" "$jars" || die "an archive that is younger than the jars should be used"
   touch -d '1 minute ago' "$archive"
-  ! fits "$archive" "$jars" || die "an archive that is older than a jar must not be used"
+  ! is_current "$archive" "$jars" || die "an archive that is older than a jar must not be used"
   rm -r "$archive" "$jars"
 }
 
-step "no archive of classes outlives its jars"
+step "a class archive is not used after its jars change"
 archive_ends_with_its_jars
 
-step "mistakes are one clear line"
+step "invalid arguments give a one-line error"
 expect_failure "unknown flag" '^cairn: unknown flag: --nam; did you mean --name\?$' "$SCRIPTS/start-peer.sh" --nam=x
 expect_failure "unknown peer" 'unknown peer' "$SCRIPTS/start-cluster.sh" n9
 expect_failure "too many peers" 'how many peers' "$SCRIPTS/start-cluster.sh" 6
@@ -90,7 +90,7 @@ step "a purge deletes nothing that is not Cairn's"
 shared=$CAIRN_DATA/shared
 mkdir -p "$shared"/{n1,tls,cluster}
 touch "$shared"/{n1/thesis,tls/ca.pem,cluster/notes}
-expect_failure "a foreign n1" 'n1 stays' env CAIRN_DATA="$shared" "$SCRIPTS/stop-cluster.sh" --purge
+expect_failure "a foreign n1" 'n1 was kept' env CAIRN_DATA="$shared" "$SCRIPTS/stop-cluster.sh" --purge
 mv "$shared/n1" "$shared/elsewhere"
 expect "foreign certificates" 'tls stays' env CAIRN_DATA="$shared" "$SCRIPTS/stop-cluster.sh" --purge
 ls "$shared"/{elsewhere/thesis,tls/ca.pem,cluster/notes} >/dev/null
@@ -132,7 +132,7 @@ else
 fi
 
 step "the leader is killed, and writing goes on"
-leader=$(who_leads)
+leader=$(leader_name)
 known_peer "$leader" || die "cairn leader printed '$leader'"
 kill -9 "$(<"$CAIRN_DATA/$leader.pid")"
 for name in n1 n2 n3; do
@@ -142,34 +142,34 @@ expect "put after the leader died" '^OK$' cairn --endpoints="$(endpoint "$surviv
 "$SCRIPTS/start-cluster.sh" "$leader" >/dev/null
 expect "get on the returned peer" '^yes$' cairn --endpoints="$(endpoint "$leader")" get after-failover
 
-step "a snapshot, then a follower loses its data and returns equal"
+step "a snapshot, then a follower loses its data and recovers the same state"
 cairn snapshot create
-leader=$(who_leads)
+leader=$(leader_name)
 for name in n1 n2 n3; do
   [[ $name == "$leader" ]] || follower=$name
 done
 "$SCRIPTS/stop-cluster.sh" "$follower" --purge >/dev/null
 "$SCRIPTS/start-cluster.sh" "$follower" >/dev/null
 expect "get on the wiped peer" '^yes$' cairn --endpoints="$(endpoint "$follower")" get after-failover
-calmly hashes_equal
+eventually hashes_equal
 
 step "a stop is clean, however the directory is spelled"
 CAIRN_DATA=$(realpath --relative-to=. "$CAIRN_DATA")/ three_stop
 [[ -z $(compgen -G "$CAIRN_DATA/n?.pid") ]] || die "a stopped cluster leaves no pid behind"
 
-step "two of three start well while the third is down, and what was written is there"
+step "two of three start while the third is down, and keep their data"
 expect "a start of two" '^Try:$' "$SCRIPTS/start-cluster.sh" n1 n2
 expect_failure "doctor" '^n3 does not respond: ' cairn doctor
 "$SCRIPTS/start-cluster.sh" >/dev/null
 expect "get after a restart" '^value of n2$' cairn get from-n2
 
 step "a snapshot of every peer, the leader's last"
-leader=$(who_leads)
+leader=$(leader_name)
 snapshots=$(cairn snapshot create --cluster | grep -v "gaps between applies")
 [[ $(tail -n 1 <<<"$snapshots") == "$leader "* ]] || die "the leader $leader should be last: $snapshots"
 (($(wc -l <<<"$snapshots") == 4)) || die "one line for each of three peers: $snapshots"
 
-step "a backup that proves itself, and one that shares its files"
+step "a verified backup, and an incremental one"
 expect "backup save" . cairn backup save "$CAIRN_DATA/backups"
 cairn put after-backup yes
 expect "second backup" . cairn backup save "$CAIRN_DATA/backups"
@@ -179,23 +179,23 @@ expect "backup verify" . cairn backup verify "$CAIRN_DATA/backups"
 step "a fourth peer joins in two commands"
 expect "member add" 'added to cluster' cairn member add n4 --peer-urls=http://127.0.0.1:12380
 "$SCRIPTS/start-cluster.sh" n4 >/dev/null
-calmly has_voter n4
+eventually has_voter n4
 expect "get on the joined peer" '^yes$' cairn --endpoints="$(endpoint n4)" get after-backup
 
 expect "bounded staleness" '^yes$' cairn --endpoints="$(endpoint n4)" get after-backup --consistency=s --max-staleness=1s
 expect_failure "staleness of a linearizable read" 'requires --consistency=s' cairn get after-backup --max-staleness=1s
 
-step "a fifth takes the place of another in one, and the other ends"
+step "a fifth replaces a member in one command, and the replaced peer exits"
 expect "plan" 'joint-consensus step replaces n3 with n5' cairn member replace n3 --with n5=http://127.0.0.1:13380 --plan
 cairn member replace n3 --with n5=http://127.0.0.1:13380 >"$CAIRN_DATA/replace.txt" 2>&1 &
 replacing=$!
-calmly announced 13380
+eventually announced 13380
 "$SCRIPTS/start-cluster.sh" n5 >/dev/null
 wait "$replacing" || die "member replace: $(<"$CAIRN_DATA/replace.txt")"
-calmly ended n3
+eventually ended n3
 "$SCRIPTS/start-cluster.sh" n5 >/dev/null
 expect "member remove" 'removed from cluster' cairn member remove n4
-calmly ended n4
+eventually ended n4
 "$SCRIPTS/start-cluster.sh" >/dev/null
 [[ $(member_names) == "n1 n2 n5" ]] || die "the members are $(member_names)"
 
@@ -206,13 +206,13 @@ expect "backup restore" . cairn backup restore "$CAIRN_DATA/backups" --all "$CAI
 "$SCRIPTS/stop-cluster.sh" --purge >/dev/null
 mv "$CAIRN_DATA"/restored/n? "$CAIRN_DATA"
 
-step "two starts at once are as good as one, and no peer escapes a stop"
+step "concurrent starts start each peer once, and a stop reaches every peer"
 "$SCRIPTS/start-cluster.sh" >"$CAIRN_DATA/start.txt" 2>&1 &
 starting=$!
 expect "the second start" '^Try:$' "$SCRIPTS/start-cluster.sh"
 wait "$starting" || die "the first start: $(<"$CAIRN_DATA/start.txt")"
 expect "get after a restore" '^yes$' cairn get after-backup
-expect_failure "the old members" 'no place for n5' "$SCRIPTS/start-cluster.sh" n5
+expect_failure "the old members" 'n5 is not a member' "$SCRIPTS/start-cluster.sh" n5
 (($(compgen -G "$CAIRN_DATA/n?.pid" | wc -l) == 3)) || die "three pids should be on record: $(ls "$CAIRN_DATA")"
 rm "$CAIRN_DATA/n2.pid"
 three_stop

@@ -45,27 +45,27 @@ cp "$package" "$root/cairn.deb"
 inside dpkg --install /cairn.deb >"$work/install.out" 2>&1
 expect "the directory of the data" '^cairn 700$' inside stat -c '%U %a' /var/lib/cairn
 if command -v systemd-analyze >/dev/null; then
-  said=$(inside systemd-analyze verify "$UNIT" "${UNIT%.service}-backup.service" 2>&1 | grep -F cairn) || true
-  [[ -z $said ]] || die "systemd-analyze verify: $said"
+  warnings=$(inside systemd-analyze verify "$UNIT" "${UNIT%.service}-backup.service" 2>&1 | grep -F cairn) || true
+  [[ -z $warnings ]] || die "systemd-analyze verify: $warnings"
 fi
 
-step "the peer starts as the unit says, and tells systemd when it serves"
+step "the peer starts as the unit says, and notifies systemd when it is ready"
 mapfile -t environment < <(of_unit Environment)
 read -r -a command < <(of_unit ExecStart)
 # Stands in for systemd: prints the first notification it receives.
 python3 - "$root/run/notify" >"$work/notice.out" <<'PYTHON' &
 import os, socket, sys
-told = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
-told.bind(sys.argv[1])
+listener = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+listener.bind(sys.argv[1])
 os.chmod(sys.argv[1], 0o666)
-print(told.recv(4096).decode())
+print(listener.recv(4096).decode())
 PYTHON
-calmly test -S "$root/run/notify"
+eventually test -S "$root/run/notify"
 # No shell function here: the peer itself must be the child process.
 chroot "$root" env -i PATH="$PATH" "${environment[@]}" NOTIFY_SOCKET=/run/notify \
   setpriv --reuid="$(of_unit User)" --regid="$(of_unit Group)" --init-groups "${command[@]}" >"$work/peer.out" 2>&1 </dev/null &
 peer=$!
-calmly grep -qx READY=1 "$work/notice.out"
+eventually grep -qx READY=1 "$work/notice.out"
 expect "put" '^OK$' inside cairn put installed yes
 expect "doctor" '^no problems found: 1 members, leader n1' inside cairn doctor
 

@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 readonly SCRIPTS=$CAIRN_HOME/scripts
 readonly ENDPOINT=127.0.0.1:24379
 # A slow machine may need most of this, because the restart backoff grows to 30 s.
-readonly WITHIN_SECONDS=180
+readonly TIMEOUT_SECONDS=180
 # Free space low enough for writes to be rejected, but enough for a snapshot.
 readonly ALMOST=$((24 << 20))
 readonly HTTP_HOST=127.0.0.1 HTTP_PORT=24381
@@ -18,7 +18,7 @@ readonly DELETES_MAX=200
 
 work=$(mktemp -d)
 disk=$work/n1
-said=$work/said
+peer_output=$work/peer.out
 peer=
 mkdir "$disk"
 if ! mount -t tmpfs -o size=128m cairn-test "$disk"; then
@@ -29,7 +29,7 @@ fi
 
 clean_up() {
   local code=$?
-  ((code == 0)) || { warn "failed; what was said:"; tail -n 30 "$said" >&2 || true; }
+  ((code == 0)) || { warn "failed; the peer's output:"; tail -n 30 "$peer_output" >&2 || true; }
   if [[ -n $peer ]]; then
     kill "$peer" 2>/dev/null || true
     wait "$peer" 2>/dev/null || true
@@ -46,16 +46,16 @@ cairn() { "$SCRIPTS/cairn" --endpoints="$ENDPOINT" --command-timeout=30s --dial-
 
 # await WHAT COMMAND...
 await() {
-  local what=$1 deadline=$((SECONDS + WITHIN_SECONDS))
+  local what=$1 deadline=$((SECONDS + TIMEOUT_SECONDS))
   shift
   until "$@" >/dev/null 2>&1; do
     kill -0 "$peer" || die "start-peer.sh ended while waiting for: $what"
-    ((SECONDS < deadline)) || die "not within $WITHIN_SECONDS s: $what"
+    ((SECONDS < deadline)) || die "not within $TIMEOUT_SECONDS s: $what"
     sleep 0.5
   done
 }
 
-has_said() { grep -qF -- "$1" "$said"; }
+has_logged() { grep -qF -- "$1" "$peer_output"; }
 
 has_before() { [[ $(cairn get before --print-value-only) == yes ]]; }
 
@@ -78,39 +78,39 @@ step "a supervised peer starts on a small disk"
 # A process that a script starts with & ignores SIGINT unless the default handler is restored.
 CAIRN_PID_FILE=$work/pid env --default-signal=INT "$SCRIPTS/start-peer.sh" --supervise --name=n1 --data-dir="$disk" --log-max-bytes=64MiB \
   --listen-client-urls="http://$ENDPOINT" --listen-peer-urls=http://127.0.0.1:24380 --listen-metrics-urls="http://$HTTP_HOST:$HTTP_PORT" \
-  --disk-warn-bytes=48MiB --disk-purge-bytes=40MiB --disk-refuse-bytes=32MiB --disk-reserve-bytes=16MiB >"$said" 2>&1 &
+  --disk-warn-bytes=48MiB --disk-purge-bytes=40MiB --disk-refuse-bytes=32MiB --disk-reserve-bytes=16MiB >"$peer_output" 2>&1 &
 peer=$!
 await "a put" cairn put before yes
 
-step "its disk is filled: writes are refused, reads go on"
+step "its disk is filled: writes are rejected, reads continue"
 fill "$ALMOST"
 await "the refusal" eval '! cairn put more no'
 await "what cairn status says of it" eval 'cairn status | grep -q refusing'
 await "a read" has_before
 
-step "even the reserve is taken: it ends, and waits for room"
+step "the reserve is used up: it exits, and waits for free space"
 for ((n = 0; n < DELETES_MAX; n++)); do
   fill 0
-  ! has_said "cairn: stopped: " || break
+  ! has_logged "cairn: stopped: " || break
   large_delete >/dev/null 2>&1 || true
 done
-await "the end of the peer" has_said "cairn: stopped: "
+await "the end of the peer" has_logged "cairn: stopped: "
 fill 0
-await "the wait for room" has_said "the disk of the peer is full; starting it again when there is room"
+await "the wait for free space" has_logged "the peer's disk is full; restarting once there is free space"
 
-step "there is room: it comes back, and takes writes"
+step "space is freed: it restarts, and accepts writes"
 rm "$disk/full"
 await "a put" cairn put after yes
 await "what was written before" has_before
-(($(grep -cF "the disk of the peer is full" "$said") == 1)) || die "the wait should be said once"
+(($(grep -cF "the peer's disk is full" "$peer_output") == 1)) || die "the wait should be logged once"
 
-step "Ctrl-C ends the script and the peer"
+step "Ctrl-C stops the script and the peer"
 java=$(<"$work/pid")
 kill -INT "$peer"
-deadline=$((SECONDS + WITHIN_SECONDS))
+deadline=$((SECONDS + TIMEOUT_SECONDS))
 for pid in "$peer" "$java"; do
   while kill -0 "$pid" 2>/dev/null; do
-    ((SECONDS < deadline)) || die "process $pid still runs $WITHIN_SECONDS s after Ctrl-C: $(tr '\0' ' ' <"/proc/$pid/cmdline")"
+    ((SECONDS < deadline)) || die "process $pid still runs $TIMEOUT_SECONDS s after Ctrl-C: $(tr '\0' ' ' <"/proc/$pid/cmdline")"
     sleep 0.2
   done
 done

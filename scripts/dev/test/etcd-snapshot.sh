@@ -69,7 +69,7 @@ check_contents() {
   expect "the lease" "TTL\\(6000s\\).*attached keys\\(\\[leased\\]\\)" as_root lease timetolive --keys "$lease"
   expect "a user in her place" '^hello$' as_alice get /app/greeting --print-value-only
   expect_failure "a user elsewhere" 'permission denied' as_alice get key40
-  expect_failure "nobody" 'user name is empty' "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$ENDPOINT" get key40
+  expect_failure "no user" 'user name is empty' "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$ENDPOINT" get key40
 }
 
 # log_in: prints a token for alice.
@@ -109,7 +109,7 @@ lease=$("${anybody[@]}" lease grant 6000 | cut -d' ' -f2)
 check_contents
 token=$(log_in)
 
-step "etcd's tools take its snapshot"
+step "etcd's tools accept its snapshot"
 as_root snapshot save "$CAIRN_DATA/cairn.db" >/dev/null
 expect "snapshot status" '3\.6\.0' "$CAIRN_ETCD_BIN/etcdutl" snapshot status "$CAIRN_DATA/cairn.db" -w json
 served=$(served_hash)
@@ -120,7 +120,7 @@ step "an etcd starts from it"
 "$CAIRN_ETCD_BIN/etcdutl" snapshot restore "$CAIRN_DATA/cairn.db" --data-dir="$CAIRN_DATA/etcd" >/dev/null 2>&1
 "$CAIRN_ETCD_BIN/etcd" --data-dir="$CAIRN_DATA/etcd" --log-level=warn >"$CAIRN_DATA/etcd.log" 2>&1 </dev/null &
 etcd_pid=$!
-calmly as_root endpoint health >/dev/null 2>&1
+eventually as_root endpoint health >/dev/null 2>&1
 check_contents
 check_token
 token=$(log_in)
@@ -148,7 +148,7 @@ step "the same with TLS, from the data directory"
 expect "a key" '^value 400$' "$SCRIPTS/cairn" get key40
 expect "the last write" '^yes$' "$SCRIPTS/cairn" get after-etcd
 
-step "a damaged file is refused, and nothing is made of it"
+step "a damaged file is rejected, and no cluster is created"
 "$SCRIPTS/stop-cluster.sh" --purge >/dev/null
 head -c 1000000 "$CAIRN_DATA/etcd.db" >"$CAIRN_DATA/cut.db"
 expect_failure "a cut file" 'cut short' "$SCRIPTS/start-cluster.sh" --secure --from-etcd "$CAIRN_DATA/cut.db"
@@ -158,25 +158,25 @@ expect_failure "a cut file" 'cut short' "$SCRIPTS/start-cluster.sh" --secure --f
 step "so is the directory of an etcd that was killed before it had saved a write"
 "$CAIRN_ETCD_BIN/etcd" --data-dir="$CAIRN_DATA/etcd" --log-level=warn --backend-batch-interval=1h >"$CAIRN_DATA/etcd.log" 2>&1 </dev/null &
 etcd_pid=$!
-calmly as_root put only-logged yes >/dev/null 2>&1
+eventually as_root put only-logged yes >/dev/null 2>&1
 kill -KILL "$etcd_pid"
 wait "$etcd_pid" 2>/dev/null || true
 expect_failure "a killed etcd" 'could lose writes: its log has entries' "$SCRIPTS/start-cluster.sh" --from-etcd "$CAIRN_DATA/etcd"
 expect "its advice to accept the loss" '^n1 ' "$SCRIPTS/cairn" import etcd --skip-hash-check "$CAIRN_DATA/etcd/member/snap/db" \
   --all "$CAIRN_DATA/lossy" --initial-cluster=n1=http://127.0.0.1:2380
 
-step "a Cairn that follows an etcd until nobody writes to that one any more"
+step "a Cairn that follows an etcd until writes to that etcd stop"
 "$CAIRN_ETCD_BIN/etcd" --data-dir="$CAIRN_DATA/etcd" --log-level=warn --listen-client-urls="http://$OLD" \
   --advertise-client-urls="http://$OLD" --listen-peer-urls="http://127.0.0.1:$((OLD_PORT + 1))" >"$CAIRN_DATA/etcd.log" 2>&1 </dev/null &
 etcd_pid=$!
-calmly as_root_at "$OLD" endpoint health >/dev/null 2>&1
+eventually as_root_at "$OLD" endpoint health >/dev/null 2>&1
 as_root_at "$OLD" snapshot save "$CAIRN_DATA/old.db" >/dev/null
 (for ((i = 0; i < WRITES; i++)); do as_root_at "$OLD" put "followed/$i" "$i" >/dev/null; done) &
 writer_pid=$!
 "$SCRIPTS/start-cluster.sh" --from-etcd "$CAIRN_DATA/old.db" --exact >/dev/null
 "$SCRIPTS/cairn" --user=root:secret migrate --from="$OLD" --from-user=root:secret --quiet=5s >"$CAIRN_DATA/migrate.out" 2>&1 </dev/null &
 migration_pid=$!
-calmly is_copied followed/1
+eventually is_copied followed/1
 leader=$("$SCRIPTS/cairn" --user=root:secret leader)
 kill -KILL "$(<"$CAIRN_DATA/$leader.pid")"
 wait "$writer_pid"
@@ -186,6 +186,6 @@ wait "$migration_pid" || die "cairn migrate: $(<"$CAIRN_DATA/migrate.out")"
 expect "the last write" "^$((WRITES - 1))\$" as_root get "followed/$((WRITES - 1))" --print-value-only
 same "cairn migrate" "$(served_hash "$OLD")" "$(served_hash)"
 check_contents
-! grep "users or roles" "$CAIRN_DATA/migrate.out" || die "nobody changed them"
+! grep "users or roles" "$CAIRN_DATA/migrate.out" || die "users and roles did not change"
 
 say "passed: in and out of etcd"

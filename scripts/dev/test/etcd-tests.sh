@@ -8,7 +8,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 
 readonly PACKAGE=go.etcd.io/etcd/tests/v3/common
-readonly FOLDER=$CAIRN_HOME/target/etcd-tests
+readonly DIR=$CAIRN_HOME/target/etcd-tests
 # Multiplier for the tests' own timeouts.
 readonly PATIENCE=4
 
@@ -17,12 +17,12 @@ etcd=$("$CAIRN_HOME/scripts/dev/test/etcd.sh")
 build_if_needed
 find_java java
 peer_archive
-fits "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
+is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
 
-mkdir -p "$FOLDER"
-ln -sf "$etcd/etcdctl" "$etcd/etcdutl" "$FOLDER"
+mkdir -p "$DIR"
+ln -sf "$etcd/etcdctl" "$etcd/etcdutl" "$DIR"
 # A stand-in for the etcd binary. The tests wait for etcd's ready message and query its version.
-cat >"$FOLDER/etcd" <<SCRIPT
+cat >"$DIR/etcd" <<SCRIPT
 #!/usr/bin/env bash
 case \$1 in
   --version | --help) exec "$etcd/etcd" "\$@" ;;
@@ -32,20 +32,20 @@ export CAIRN_JAVA_OPTS=-XX:TieredStopAtLevel=1
 exec > >(sed -u 's/ serves clients on .*/&: ready to serve client requests/') 2>&1
 exec "$CAIRN_HOME/scripts/start-peer.sh" "\$@"
 SCRIPT
-chmod +x "$FOLDER/etcd"
+chmod +x "$DIR/etcd"
 
 cd "$CAIRN_HOME/scripts/dev/test/etcd"
 source=$(go list -f '{{.Dir}}' "$PACKAGE")
 # Many tests allow 10 s including cluster startup. Three JVMs on two cores may need most of that, so raise the timeouts
 # in a scratch copy.
-rm -rf "$FOLDER/source"
-install -D -m 644 -t "$FOLDER/source" go.mod go.sum "$source"/*.go
-sed -i -E "s/(WithTimeout\\(t.Context\\(\\), )/\\1$PATIENCE*/" "$FOLDER/source"/*.go
-CGO_ENABLED=0 go -C "$FOLDER/source" test -mod=mod -c -tags e2e -o "$FOLDER/tests"
+rm -rf "$DIR/source"
+install -D -m 644 -t "$DIR/source" go.mod go.sum "$source"/*.go
+sed -i -E "s/(WithTimeout\\(t.Context\\(\\), )/\\1$PATIENCE*/" "$DIR/source"/*.go
+CGO_ENABLED=0 go -C "$DIR/source" test -mod=mod -c -tags e2e -o "$DIR/tests"
 # The tests look for certificates relative to the source.
 cd "$source"
 code=0
-E2E_TEST_MINIMAL=true "$FOLDER/tests" -test.v -test.timeout=3h -test.run="${1:-.}" -bin-dir="$FOLDER" >"$FOLDER/output" 2>&1 || code=$?
-sed -n 's/^ *--- \(FAIL\|SKIP\): \([^ ]*\) .*/\1  \2/p' "$FOLDER/output"
-say "$(grep -c '^ *--- PASS' "$FOLDER/output") passed, $(grep -c '^ *--- FAIL' "$FOLDER/output") failed; all they said is in $FOLDER/output"
+E2E_TEST_MINIMAL=true "$DIR/tests" -test.v -test.timeout=3h -test.run="${1:-.}" -bin-dir="$DIR" >"$DIR/output" 2>&1 || code=$?
+sed -n 's/^ *--- \(FAIL\|SKIP\): \([^ ]*\) .*/\1  \2/p' "$DIR/output"
+say "$(grep -c '^ *--- PASS' "$DIR/output") passed, $(grep -c '^ *--- FAIL' "$DIR/output") failed; the output is in $DIR/output"
 exit "$code"

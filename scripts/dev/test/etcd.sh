@@ -8,23 +8,23 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 readonly MODULE=$CAIRN_HOME/scripts/dev/test/etcd
 
 version=$(sed -n 's|^\tgo.etcd.io/etcd/server/v3 \(v[^ ]*\).*|\1|p' "$MODULE/go.mod")
-readonly folder=$CAIRN_HOME/target/etcd-$version
+readonly dir=$CAIRN_HOME/target/etcd-$version
 
 # build_program PROGRAM PACKAGE: the binary gets its final name only once it is complete.
 build_program() {
-  [[ ! -x $folder/$1 ]] || return 0
-  (cd "$MODULE" && CGO_ENABLED=0 go build -trimpath -o "$folder/$1.new" "$2") >&2
-  mv "$folder/$1.new" "$folder/$1"
+  [[ ! -x $dir/$1 ]] || return 0
+  (cd "$MODULE" && CGO_ENABLED=0 go build -trimpath -o "$dir/$1.new" "$2") >&2
+  mv "$dir/$1.new" "$dir/$1"
 }
 
-if [[ ! -x $folder/etcd || ! -x $folder/etcdctl || ! -x $folder/etcdutl ]]; then
+if [[ ! -x $dir/etcd || ! -x $dir/etcdctl || ! -x $dir/etcdutl ]]; then
   if ! command -v go >/dev/null; then
     warn "NOT COMPARED with etcd $version: there is no Go to build it with"
     exit 0
   fi
-  mkdir -p "$folder"
+  mkdir -p "$dir"
   build_program etcd go.etcd.io/etcd/server/v3
   build_program etcdctl go.etcd.io/etcd/etcdctl/v3
   build_program etcdutl go.etcd.io/etcd/etcdutl/v3
 fi
-say "$folder"
+say "$dir"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Assertions on command output. Sourced after common.sh.
 
-readonly CALM_SECONDS=60
+readonly SETTLE_SECONDS=60
 
 step() { say "- $*"; }
 
@@ -15,21 +15,21 @@ expect() {
   grep -qE -- "$pattern" <<<"$output" || die "$what: '$*' should print $pattern, but printed: $output"
 }
 
-# expect_failure WHAT PATTERN COMMAND...: the command fails and says why.
+# expect_failure WHAT PATTERN COMMAND...: the command fails and prints a line that matches.
 expect_failure() {
   local what=$1 pattern=$2 output
   shift 2
   if output=$("$@" 2>&1); then
     die "$what: '$*' should fail, but printed: $output"
   fi
-  grep -qE -- "$pattern" <<<"$output" || die "$what: '$*' should say $pattern, but said: $output"
+  grep -qE -- "$pattern" <<<"$output" || die "$what: '$*' should print $pattern, but printed: $output"
 }
 
-# calmly COMMAND...: retries until it succeeds, for as long as a cluster may need to settle.
-calmly() {
-  local deadline=$((SECONDS + CALM_SECONDS))
+# eventually COMMAND...: retries until it succeeds, for as long as a cluster may need to settle.
+eventually() {
+  local deadline=$((SECONDS + SETTLE_SECONDS))
   until "$@"; do
-    ((SECONDS < deadline)) || die "still failing after $CALM_SECONDS s: $*"
+    ((SECONDS < deadline)) || die "still failing after $SETTLE_SECONDS s: $*"
     sleep 0.5
   done
 }

@@ -19,24 +19,24 @@ readonly SHORT_TTL=6
 # Fits the default --max-request-bytes in a put, but not in a transaction with conditions.
 readonly LARGEST_VALUE=$((1536 * 1024 - 42))
 
-folder=$(realpath "$(mktemp -d)")
-export CAIRN_DATA=$folder/cairn
+dir=$(realpath "$(mktemp -d)")
+export CAIRN_DATA=$dir/cairn
 unset CAIRN_ENDPOINTS CAIRN_USER
 declare -A pids=()
 
 clean_up() {
   local code=$?
-  ((code == 0)) || tail -n 20 "$folder"/*.out "$CAIRN_DATA"/*.log >&2 || true
+  ((code == 0)) || tail -n 20 "$dir"/*.out "$CAIRN_DATA"/*.log >&2 || true
   ((${#pids[@]} == 0)) || kill "${pids[@]}" 2>/dev/null || true
   "$SCRIPTS/stop-cluster.sh" --purge >/dev/null || true
-  rm -rf "$folder"
+  rm -rf "$dir"
   exit "$code"
 }
 trap clean_up EXIT
 
 # start NAME COMMAND...
 start() {
-  "${@:2}" >"$folder/$1.out" 2>&1 </dev/null &
+  "${@:2}" >"$dir/$1.out" 2>&1 </dev/null &
   pids[$1]=$!
 }
 
@@ -62,9 +62,9 @@ contents() { at "$1" get '' --prefix -w fields | sed -n '/^"Key"/,$p' | sha256su
 
 # start_etcd PROGRAM FLAG...
 start_etcd() {
-  start etcd "$@" --data-dir="$folder/etcd" --listen-client-urls="http://$ETCD" --advertise-client-urls="http://$ETCD" \
+  start etcd "$@" --data-dir="$dir/etcd" --listen-client-urls="http://$ETCD" --advertise-client-urls="http://$ETCD" \
     --listen-peer-urls=http://127.0.0.1:4380 --bcrypt-cost=4
-  calmly curl -fs -o /dev/null "http://$ETCD/health"
+  eventually curl -fs -o /dev/null "http://$ETCD/health"
 }
 
 grant() { at "$ETCD" lease grant "$1" | cut -d' ' -f2; }
@@ -99,21 +99,21 @@ has_expired() { [[ $(at "$ETCD" lease timetolive "$1") == *expired* ]]; }
 
 # Returns once a lease that nobody renews would have expired in either cluster.
 outlast_short_lease() {
-  calmly has_expired "$(grant $((SHORT_TTL + 3)))"
+  eventually has_expired "$(grant $((SHORT_TTL + 3)))"
 }
 
 # watch_from REVISION PATTERN: a watch of Cairn from that revision prints the pattern.
 watch_from() {
   start watch "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$CAIRN" --user=root:secret watch /app/ --prefix --rev="$1"
-  calmly grep -q "$2" "$folder/watch.out"
+  eventually grep -q "$2" "$dir/watch.out"
   stop watch 2>/dev/null || true
 }
 
 follow() {
   local migrate=("$SCRIPTS/cairn" --user=root:secret migrate --from="$ETCD" --from-user=root:secret) seen
-  at "$ETCD" snapshot save "$folder/etcd.db" >/dev/null 2>&1
-  (cd "$folder" && python3 -m zipfile -c etcd.db.zip etcd.db)
-  expect "the import" 'no lease expires' "$SCRIPTS/start-cluster.sh" --from-etcd "$folder/etcd.db.zip" --exact 1
+  at "$ETCD" snapshot save "$dir/etcd.db" >/dev/null 2>&1
+  (cd "$dir" && python3 -m zipfile -c etcd.db.zip etcd.db)
+  expect "the import" 'no lease expires' "$SCRIPTS/start-cluster.sh" --from-etcd "$dir/etcd.db.zip" --exact 1
   seen=$(revision "$ETCD")
   at "$ETCD" put /app/later written-meanwhile >/dev/null
   head -c "$LARGEST_VALUE" /dev/zero | tr '\0' x | at "$ETCD" put large >/dev/null
@@ -121,23 +121,23 @@ follow() {
   outlast_short_lease
 
   start migrate "${migrate[@]}" --quiet=1h
-  calmly has "$CAIRN" large
+  eventually has "$CAIRN" large
   stop migrate
   outlast_short_lease
   expect_failure "without a user" 'old cluster cannot be read.*--from-user' "$SCRIPTS/cairn" --user=root:secret migrate --from="$ETCD"
   start migrate "${migrate[@]}" --quiet=1s --hold-leases=1h
-  calmly grep -q 'point its clients' "$folder/migrate.out"
-  expect "the end" "both clusters hold the same data at revision $(revision "$ETCD") .* 2 leases" cat "$folder/migrate.out"
-  [[ $1 == 3.4 ]] || expect "the new role" 'users or roles' cat "$folder/migrate.out"
+  eventually grep -q 'point its clients' "$dir/migrate.out"
+  expect "the end" "both clusters hold the same data at revision $(revision "$ETCD") .* 2 leases" cat "$dir/migrate.out"
+  [[ $1 == 3.4 ]] || expect "the new role" 'users or roles' cat "$dir/migrate.out"
 
   check_users_and_leases "$CAIRN"
   watch_from $((seen + 1)) written-meanwhile
   outlast_short_lease
   has "$CAIRN" short-lived || die "a lease expired before its holder had to move"
   stop migrate
-  calmly lacks "$CAIRN" short-lived
+  eventually lacks "$CAIRN" short-lived
   stop holder
-  calmly lacks "$ETCD" short-lived
+  eventually lacks "$ETCD" short-lived
   [[ $(contents "$ETCD") == "$(contents "$CAIRN")" ]] || die "the copy differs"
   "$SCRIPTS/stop-cluster.sh" --purge >/dev/null
 }
@@ -149,19 +149,19 @@ import_directory() {
   [[ $1 != 3.[45] ]] || curl -fsS -o /dev/null -X PUT "http://$ETCD/v2/keys/network/config" -d value=old
   at "$ETCD" del missing >/dev/null
   stop etcd
-  "$SCRIPTS/start-cluster.sh" --from-etcd "$folder/etcd" 1 >"$folder/import.out" 2>&1 || die "the import failed"
-  [[ $1 != 3.[45] ]] || expect "keys of the v2 API" 'such as /network/config, are not imported' cat "$folder/import.out"
+  "$SCRIPTS/start-cluster.sh" --from-etcd "$dir/etcd" 1 >"$dir/import.out" 2>&1 || die "the import failed"
+  [[ $1 != 3.[45] ]] || expect "keys of the v2 API" 'such as /network/config, are not imported' cat "$dir/import.out"
   [[ $(contents "$CAIRN") == "$wanted" ]] || die "the imported keys differ"
   check_users_and_leases "$CAIRN"
   (($(revision "$CAIRN") > last + 1000000)) || die "the revision did not rise"
   watch_from "$last" 'has been compacted'
-  rm -r "$folder/etcd"
+  rm -r "$dir/etcd"
 }
 
 move_back() {
-  at "$CAIRN" snapshot save "$folder/cairn.db" >/dev/null 2>&1
+  at "$CAIRN" snapshot save "$dir/cairn.db" >/dev/null 2>&1
   at "$CAIRN" put /app/later written-to-cairn >/dev/null
-  "$CAIRN_ETCD_BIN/etcdutl" snapshot restore "$folder/cairn.db" --data-dir="$folder/etcd" >/dev/null 2>&1
+  "$CAIRN_ETCD_BIN/etcdutl" snapshot restore "$dir/cairn.db" --data-dir="$dir/etcd" >/dev/null 2>&1
   start_etcd "$CAIRN_ETCD_BIN/etcd"
   expect "migrate" '1 revisions copied' "$SCRIPTS/cairn" --endpoints="$ETCD" --user=root:secret \
     migrate --from="$CAIRN" --from-user=root:secret --quiet=1s --hold-leases=0s

@@ -54,7 +54,7 @@ contain() {
   ip netns exec "$name" unshare --mount --uts --pid --fork --kill-child \
     "$CAIRN_HOME/scripts/dev/test/image/contain.sh" "$name" "$root" "$volume" "$work/tls" "$@" >>"$work/$name.out" 2>&1 </dev/null &
   outer[$name]=$!
-  calmly knows_first "$name"
+  eventually knows_first "$name"
 }
 
 # knows_first NAME: true once the container's first process exists; records it in pid.
@@ -89,7 +89,7 @@ pod() { contain "cairn-$1" "${variables[@]}" -- /usr/bin/cairn-pod 3 "$DOMAIN"; 
 serving() {
   local name
   for name in "$@"; do
-    calmly inside "$name" cairn-healthy
+    eventually inside "$name" cairn-healthy
   done
 }
 
@@ -100,7 +100,7 @@ expect_voters() {
   (($(grep -c ', started, .*, false$' <<<"$list") == $1)) || die "there should be $1 voters: $list"
 }
 
-step "the image is what its digests say"
+step "the image matches its digests"
 python3 "$CAIRN_HOME/scripts/dev/test/image/unpack.py" "$image" "$work"
 mapfile -t run <"$work/run"
 mount -t tmpfs run /run
@@ -115,7 +115,7 @@ for i in 0 1 2 3 4; do
   network "cairn-$i" "$((10 + i))"
 done
 
-step "its entry point runs one peer, which knows when it is healthy and stops cleanly"
+step "its entry point runs one peer, which reports its health and stops cleanly"
 network single 9
 variables=("${run[@]:0:${#run[@]}-2}")
 # Make a mismatched class archive fail the start instead of merely slowing it down.
@@ -128,13 +128,13 @@ expect_failure "the library for S3" 'cannot reach' inside single bash -c \
   'AWS_ENDPOINT_URL=http://127.0.0.1:1 AWS_REGION=none AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b cairn backup list s3://backups/cairn'
 stop single
 
-step "the only pod of a restored release founds no empty cluster, and stops while it waits"
+step "the only pod of a restored release bootstraps no empty cluster, and stops while it waits"
 contain cairn-0 "${variables[@]}" -- /usr/bin/cairn-pod --bootstrapped 1 "$DOMAIN"
-calmly grep -q 'waits for the cluster' "$work/cairn-0.out"
+eventually grep -q 'waits for the cluster' "$work/cairn-0.out"
 stop cairn-0
 [[ ! -e $work/volumes/cairn-0/cairn-0 ]] || die "a pod that waits has made a data directory"
 
-step "three pods found a cluster with TLS"
+step "three pods bootstrap a cluster with TLS"
 "$CAIRN_HOME/scripts/cairn" cert ca --dir="$work/tls" >/dev/null
 "$CAIRN_HOME/scripts/cairn" cert peer tls --dir="$work/tls" --hosts="*.$DOMAIN,$DOMAIN,localhost,127.0.0.1" >/dev/null
 chown -R "$(<"$work/user")" "$work/tls"
@@ -152,7 +152,7 @@ pod 4
 serving cairn-3 cairn-4
 expect_voters 5
 
-step "one that lost its volume comes back by itself"
+step "one that lost its volume rejoins automatically"
 kill -KILL "${pid[cairn-1]}"
 wait "${outer[cairn-1]}" || true
 rm -rf "$work/volumes/cairn-1"

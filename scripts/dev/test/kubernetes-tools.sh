@@ -9,7 +9,7 @@ readonly KUBERNETES=1.34
 readonly CONDA=("kubernetes-"{server,node,client}"=$KUBERNETES" kubernetes-helm=4.2.0 coredns=1.8.4 etcd=3.4.16 rclone=1.73)
 readonly DEBIAN=(containerd runc containernetworking-plugins busybox-static)
 
-readonly folder=$CAIRN_HOME/target/kubernetes-$KUBERNETES
+readonly dir=$CAIRN_HOME/target/kubernetes-$KUBERNETES
 
 fetch() {
   local package
@@ -20,13 +20,13 @@ fetch() {
   done
 }
 
-if [[ ! -d $folder ]]; then
-  rm -rf "$folder.new"
-  mkdir -p "$folder.new"
-  if ! fetch "$folder.new" >&2; then
+if [[ ! -d $dir ]]; then
+  rm -rf "$dir.new"
+  mkdir -p "$dir.new"
+  if ! fetch "$dir.new" >&2; then
     warn "cannot fetch Kubernetes; that needs micromamba and Debian"
     exit 0
   fi
-  mv "$folder.new" "$folder"
+  mv "$dir.new" "$dir"
 fi
-say "$folder"
+say "$dir"

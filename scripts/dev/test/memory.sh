@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs three peers, each in a cgroup of 256 MiB and told nothing else, through small and large writes, snapshots and a catch-up.
+# Runs three peers, each in a cgroup of 256 MiB and with no memory setting, through small and large writes, snapshots and a catch-up.
 # Needs root, the memory controller of cgroup version 1 or 2, and the ports of n1 to n3.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
@@ -76,21 +76,21 @@ if ! mkdir "$groups-n1" 2>/dev/null || [[ ! -w $groups-n1/$limit_file ]]; then
 fi
 require_build
 
-step "a cgroup that is too small is refused"
+step "a cgroup that is too small is rejected"
 expect_failure "200 MiB" "the cgroup allows 200MiB, but a peer needs at least 256MiB" peer n1 200
 
 step "small writes"
 for name in "${NAMES[@]}"; do
   start "$name"
 done
-calmly ready n1
+eventually ready n1
 load --clients=1 --val-size=8
 load --clients=200
 running "${NAMES[@]}"
 
 step "values of 1 MB, while n3 is down"
 stop n3
-calmly ready n1
+eventually ready n1
 for _ in 1 2; do
   load --clients=32 --val-size=1100000 --key-space=300
   running n1 n2
@@ -100,7 +100,7 @@ done
 step "n3 catches up from a snapshot, while the writes go on"
 start n3
 load --clients=8 --val-size=1100000 --key-space=300
-calmly ready n3
+eventually ready n3
 expect "the catch-up" "installed the snapshot" cat "$directory/n3.log"
 running "${NAMES[@]}"
 say "passed: three peers in $LIMIT_MIB MiB each"

@@ -10,7 +10,7 @@ readonly PACKAGED=3.4.16
 readonly BUILT=(3.5.37 3.6.18)
 readonly SERVER=go.etcd.io/etcd/server/v3
 
-readonly folder=$CAIRN_HOME/target/etcd-$PACKAGED-to-${BUILT[-1]}
+readonly dir=$CAIRN_HOME/target/etcd-$PACKAGED-to-${BUILT[-1]}
 
 fetch() {
   local version
@@ -22,13 +22,13 @@ fetch() {
   done
 }
 
-if [[ ! -d $folder ]]; then
-  rm -rf "$folder.new"
-  mkdir -p "$folder.new"
-  if ! fetch "$folder.new" >&2; then
+if [[ ! -d $dir ]]; then
+  rm -rf "$dir.new"
+  mkdir -p "$dir.new"
+  if ! fetch "$dir.new" >&2; then
     warn "NOT TRIED: moving from etcd 3.4 to 3.6; that needs micromamba and Go"
     exit 0
   fi
-  mv "$folder.new" "$folder"
+  mv "$dir.new" "$dir"
 fi
-say "$folder"
+say "$dir"

@@ -20,7 +20,7 @@ unset CAIRN_CACERT CAIRN_CERT CAIRN_KEY
 
 clean_up() {
   local code=$?
-  ((code == 0)) || { warn "failed; the last lines of each log:"; tail -n 20 ./*.log said >&2 || true; }
+  ((code == 0)) || { warn "failed; the last lines of each log:"; tail -n 20 ./*.log doctor.out >&2 || true; }
   stop "${!pid[@]}"
   umount "$work/n3" 2>/dev/null || true
   rm -rf "$work"
@@ -90,25 +90,25 @@ follow() {
   eval "$command"
 }
 
-# diagnoses PATTERN: true if the doctor says so; leaves its words in the file "said".
+# diagnoses PATTERN: true if doctor reports it; leaves the output in doctor.out.
 diagnoses() {
-  cairn doctor >said 2>&1 || true
-  grep -qE -- "$1" said
+  cairn doctor >doctor.out 2>&1 || true
+  grep -qE -- "$1" doctor.out
 }
 
-is_well() { diagnoses '^no problems found: 3 members, .*equal data on n1, n2, n3$'; }
+is_healthy() { diagnoses '^no problems found: 3 members, .*equal data on n1, n2, n3$'; }
 
 step "three peers with users; the data directory of n3 is a mount point"
 on_network 1
 mkdir n3
 mount -t tmpfs -o size=4g cairn-test n3
 start_all
-calmly cairn put kept yes >/dev/null 2>&1
+eventually cairn put kept yes >/dev/null 2>&1
 { cairn user add root:secret && cairn user grant-role root root && cairn auth enable; } >/dev/null
 
 for damage in 'rm -r n3/raft' 'rm n3/identity'; do
   step "after $damage, the peer's advice brings it back"
-  calmly is_well
+  eventually is_healthy
   expect_failure "a reset of a running peer" 'another process uses' cairn member reset n3
   stop n3
   $damage
@@ -117,21 +117,21 @@ for damage in 'rm -r n3/raft' 'rm n3/identity'; do
   start n3
   serving n3
 done
-calmly is_well
+eventually is_healthy
 [[ -e n3/before-reset-1/identity && -d n3/before-reset-2/raft ]] || die "the old files are not kept"
 
 step "one peer moves without notice, and says how to announce it"
 stop n3
 host=127.0.9.3 start n3 --initial-cluster-state=existing --initial-cluster="${members%,*}"
-calmly grep -q 'but the cluster calls it at 127.0.1.3:2380' n3.log
+eventually grep -q 'but the cluster calls it at 127.0.1.3:2380' n3.log
 follow n3.log 'member update'
-calmly is_well
+eventually is_healthy
 
-step "without a majority, the tools work for those who know the password"
+step "without a majority, the tools work with a password"
 stop n1 n3
-calmly diagnoses '^there is no leader, so writes fail; 1 of 3 members respond'
-grep -q '^n1 does not respond' said || die "the doctor does not miss n1: $(<said)"
-calmly grep -q 'no leader; this peer cannot reach .*127.0.1.1:2380' n2.log
+eventually diagnoses '^there is no leader, so writes fail; 1 of 3 members respond'
+grep -q '^n1 does not respond' doctor.out || die "the doctor does not miss n1: $(<doctor.out)"
+eventually grep -q 'no leader; this peer cannot reach .*127.0.1.1:2380' n2.log
 expect_failure "status" '^n2 .* (follower|candidate) ' cairn status
 expect_failure "endpoint status" '^http://127.0.1.2:2379, .*no leader' cairn endpoint status --cluster
 expect_failure "member list" ', started, n3, ' "$SCRIPTS/cairn" member list
@@ -149,35 +149,35 @@ stop n2
 step "all addresses change"
 on_network 2
 start_all
-calmly diagnoses '3 of 3 members respond'
-grep -q '^n1 runs at http://127.0.2.1:2380, but the cluster calls it at 127.0.1.1:2380' said || die "wrong cause: $(<said)"
-calmly grep -q 'Addresses have changed' n1.log
+eventually diagnoses '3 of 3 members respond'
+grep -q '^n1 runs at http://127.0.2.1:2380, but the cluster calls it at 127.0.1.1:2380' doctor.out || die "wrong cause: $(<doctor.out)"
+eventually grep -q 'Addresses have changed' n1.log
 stop n1 n2 n3
-follow said 'recover commit' "s#DATA-DIR\.\.\.#n1 n2 n3#; s#NEW-ROOT#new#; s#NAME=PEER-URL,\.\.\.#$members#" >/dev/null
+follow doctor.out 'recover commit' "s#DATA-DIR\.\.\.#n1 n2 n3#; s#NEW-ROOT#new#; s#NAME=PEER-URL,\.\.\.#$members#" >/dev/null
 root=$work/new
 start_all
-calmly is_well
+eventually is_healthy
 expect "the data" '^yes$' cairn get kept
 
 step "two of three move, and one of them is elected"
 stop n1
-calmly cairn put n1 "is behind" >/dev/null 2>&1
+eventually cairn put n1 "is behind" >/dev/null 2>&1
 stop n2 n3
 start n1
 on_network 3
 for name in n2 n3; do start $name; done
 serving n1
-calmly diagnoses '^    run .cairn member update'
+eventually diagnoses '^    run .cairn member update'
 leader=$(cairn leader)
 export CAIRN_ENDPOINTS=$network.${leader#n}:2379
 follower=n$((5 - ${leader#n}))
-calmly grep -q 'but the cluster calls it at' $follower.log
+eventually grep -q 'but the cluster calls it at' $follower.log
 follow $follower.log 'member update'
-if ! follow said 'member update'; then
+if ! follow doctor.out 'member update'; then
   CAIRN_ENDPOINTS=$network.${follower#n}:2379
-  calmly follow said 'member update'
+  eventually follow doctor.out 'member update'
 fi
-calmly is_well
+eventually is_healthy
 stop n1 n2 n3
 
 if [[ -x ${CAIRN_ETCD_BIN:-}/etcd ]]; then
@@ -188,7 +188,7 @@ if [[ -x ${CAIRN_ETCD_BIN:-}/etcd ]]; then
   "$CAIRN_ETCD_BIN/etcd" --data-dir="$root/n1" --listen-client-urls="http://$CAIRN_ENDPOINTS" \
     --advertise-client-urls="http://$CAIRN_ENDPOINTS" >etcd.log 2>&1 &
   pid[etcd]=$!
-  calmly cairn put from etcd >/dev/null 2>&1
+  eventually cairn put from etcd >/dev/null 2>&1
   signal=TERM stop etcd
   before=$(find "$root" -printf '%p %m %s %C@\n')
   refused n1 --initial-cluster-token='our cluster'

@@ -8,14 +8,14 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # No bundled browsers: it drives the installed one.
 readonly PACKAGE=playwright-core@1.66.1
 
-readonly folder=$CAIRN_HOME/target/$PACKAGE
-if [[ ! -d $folder ]]; then
-  rm -rf "$folder.new"
-  mkdir -p "$folder.new"
-  if ! npm install --prefix "$folder.new" --no-save --no-audit --no-fund --ignore-scripts "$PACKAGE" >&2; then
+readonly dir=$CAIRN_HOME/target/$PACKAGE
+if [[ ! -d $dir ]]; then
+  rm -rf "$dir.new"
+  mkdir -p "$dir.new"
+  if ! npm install --prefix "$dir.new" --no-save --no-audit --no-fund --ignore-scripts "$PACKAGE" >&2; then
     warn "NOT TRIED in a browser: npm cannot fetch $PACKAGE"
     exit 0
   fi
-  mv "$folder.new" "$folder"
+  mv "$dir.new" "$dir"
 fi
-say "$folder"
+say "$dir"

@@ -9,7 +9,7 @@ readonly TOUR='## The 60-second tour'
 
 archives=("$CAIRN_HOME"/ratis-app/target/cairn-*.tar.gz)
 [[ -e ${archives[0]} ]] || die "no distribution to try; build it: mvn -q -DskipTests package"
-folder=$(mktemp -d)
+dir=$(mktemp -d)
 unset CAIRN_DATA CAIRN_ENDPOINTS
 # The least that a peer accepts.
 export CAIRN_MEMORY_LIMIT=256MiB
@@ -17,10 +17,10 @@ export CAIRN_MEMORY_LIMIT=256MiB
 clean_up() {
   local code=$?
   local unpacked
-  for unpacked in "$folder"/cairn-*/; do
+  for unpacked in "$dir"/cairn-*/; do
     "$unpacked/scripts/stop-cluster.sh" --purge >/dev/null || true
   done
-  rm -rf "$folder"
+  rm -rf "$dir"
   exit "$code"
 }
 trap clean_up EXIT
@@ -30,12 +30,12 @@ awk -v tour="$TOUR" '
   /^## / { inside = ($0 == tour) }
   /^```/ { block = inside && $0 == "```sh"; next }
   block { print }
-' "$CAIRN_HOME/README.md" >"$folder/tour.sh"
-(($(wc -l <"$folder/tour.sh") > 0)) || die "README.md has no sh block under '$TOUR'"
+' "$CAIRN_HOME/README.md" >"$dir/tour.sh"
+(($(wc -l <"$dir/tour.sh") > 0)) || die "README.md has no sh block under '$TOUR'"
 
-tar -xzf "${archives[-1]}" -C "$folder"
-cd "$folder"/cairn-*/
+tar -xzf "${archives[-1]}" -C "$dir"
+cd "$dir"/cairn-*/
 ! find . -name '*-tests.jar' -o -name 'cairn-testkit*' -o -name 'cairn-chaos*' -o -name 'junit*' -o -path ./scripts/dev | grep . \
   || die "the distribution contains test tooling"
-bash -euxo pipefail "$folder/tour.sh"
+bash -euxo pipefail "$dir/tour.sh"
 say "passed: every command of the tour"

@@ -39,12 +39,12 @@ tops() { cairn top --once --interval=500ms | grep -E "^$1 +[1-9]" >/dev/null; }
 # True once all three peers have loaded the new certificate.
 renewed() { (($(cat "$CAIRN_DATA"/n?.log | grep -c 'client port has new certificates') == 3)); }
 
-step "one command founds it, and root is let in by a certificate"
+step "one command creates it, and root authenticates with a certificate"
 "$SCRIPTS/start-cluster.sh" --secure
 expect "put as root" '^OK$' cairn put /app/greeting hello
 expect "who is root" '^Authentication Status: true$' cairn auth status
 
-step "a user with a password, and rights below one prefix"
+step "a user with a password, and permissions below one prefix"
 cairn role add app >/dev/null
 cairn role grant-permission app readwrite --prefix /app/ >/dev/null
 cairn user add alice:secret >/dev/null
@@ -74,7 +74,7 @@ expect "history" '^3 +put +12 B +- +20[-0-9T:.]+Z +alice +127.0.0.1:[0-9]+$' cai
 "$SCRIPTS/cairn" --endpoints="https://127.0.0.1:$(client_port n3)" bench put --key-prefix=/load/ --clients=1 --rate=20 --duration=10m >/dev/null &
 load=$!
 expect "requests" 'Z n3 127.0.0.1:[0-9]+ root Put /load/[^ ]+ OK received=[1-9]' cairn requests --prefix=/load/ --limit=3 --duration=2m
-calmly tops /load/
+eventually tops /load/
 kill "$load"
 load=
 
@@ -94,7 +94,7 @@ expect "get after a restart" '^yes$' cairn get /app/renewed
 expect_failure "plain" . env CAIRN_CACERT= CAIRN_CERT= CAIRN_KEY= "$SCRIPTS/cairn" \
   --endpoints="http://127.0.0.1:$(client_port n1)" --command-timeout=5s get /app/renewed
 
-step "the doctor looks at the stopped cluster"
+step "doctor inspects the stopped cluster"
 "$SCRIPTS/stop-cluster.sh" >/dev/null
 expect "one directory" '^no problems found: the data of n1 is intact, but not enough for a majority; not checked: n[23], n[23]$' \
   cairn doctor "$CAIRN_DATA/n1"

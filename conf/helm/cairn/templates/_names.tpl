@@ -2,7 +2,7 @@
 {{ .Release.Name | trunc 45 | trimSuffix "-" }}
 {{- end }}
 
-{{- /* What pods are called by each other, and all of them together. */ -}}
+{{- /* The DNS domain of the pods; on its own it resolves to all of them. */ -}}
 {{- define "cairn.domain" -}}
 {{ include "cairn.name" . }}-peers.{{ .Release.Namespace }}.svc
 {{- end }}
@@ -42,7 +42,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ include "cairn.scheme" . }}://{{ include "cairn.name" . }}.{{ .Release.Namespace }}.svc:2379
 {{- end }}
 
-{{- /* As whom the command cairn speaks to a cluster with TLS. */ -}}
+{{- /* The TLS identity of the cairn command. */ -}}
 {{- define "cairn.client" -}}
 - {name: CAIRN_CACERT, value: /tls/ca.crt}
 - {name: CAIRN_CERT, value: /tls/tls.crt}

@@ -11,7 +11,7 @@
   {{- end }}
 {{- end }}
 
-{{- /* A peer on an older claim would serve the old data beside the new cluster. Without a cluster to ask, lookup finds nothing. */}}
+{{- /* A peer on an older claim would serve the old data beside the new cluster. Without a cluster to query, lookup finds nothing. */}}
 {{- if .Release.IsInstall }}
   {{- with lookup "v1" "PersistentVolumeClaim" .Release.Namespace "" }}
     {{- $missing := $sourceClaims }}

@@ -8,7 +8,7 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-peers
-  # The founders wait for each other.
+  # The initial members wait for each other.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "cairn.selector" . | nindent 6 }}
@@ -37,7 +37,7 @@ spec:
       containers:
         - name: cairn
           image: {{ include "cairn.image" . }}
-          # Three found the cluster, however many there are later: scaling up does not restart the others.
+          # Three bootstrap the cluster, however many there are later: scaling up does not restart the others.
           command: [/usr/bin/cairn-pod, {{ if (.Values.bootstrap).method }}--bootstrapped, {{ end }}{{ min 3 (int .Values.replicas) | quote }}, {{ include "cairn.domain" . }}]
           securityContext: {{- include "cairn.confined" . | nindent 12 }}
           ports:

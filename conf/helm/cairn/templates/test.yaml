@@ -1,5 +1,5 @@
 {{- $secret := include "cairn.secret" . }}
-# helm test: whether every member that the cluster knows answers, by a read that a majority confirms.
+# helm test: whether every member responds to a linearizable read.
 apiVersion: v1
 kind: Pod
 metadata:

@@ -1,6 +1,6 @@
-"""Unpacks a container image as an engine does, and checks it on the way: unpack.py FILE.tar FOLDER
+"""Unpacks a container image as an engine does, and checks it on the way: unpack.py FILE.tar DIR
 
-Every digest and size must be right, from the index down to the layers. Leaves the root file system in FOLDER/root, and in FOLDER/run
+Every digest and size must be right, from the index down to the layers. Leaves the root file system in DIR/root, and in DIR/run
 the variables, a line with --, and the command, one word a line.
 """
 
@@ -12,13 +12,13 @@ import subprocess
 import sys
 import tarfile
 
-image, folder = pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2])
+image, directory = pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2])
 
 
 def blob(descriptor):
     """The path of what a descriptor names, if it is that."""
     algorithm, digest = descriptor["digest"].split(":")
-    path = folder / "layout" / "blobs" / algorithm / digest
+    path = directory / "layout" / "blobs" / algorithm / digest
     content = path.read_bytes()
     assert len(content) == descriptor["size"], f"size of {path}"
     assert hashlib.new(algorithm, content).hexdigest() == digest, f"digest of {path}"
@@ -31,27 +31,27 @@ def document(descriptor, kind):
 
 
 with tarfile.open(image) as tar:
-    tar.extractall(folder / "layout", filter="data")
-assert json.loads((folder / "layout/oci-layout").read_text()) == {"imageLayoutVersion": "1.0.0"}
-index = json.loads((folder / "layout/index.json").read_text())
+    tar.extractall(directory / "layout", filter="data")
+assert json.loads((directory / "layout/oci-layout").read_text()) == {"imageLayoutVersion": "1.0.0"}
+index = json.loads((directory / "layout/index.json").read_text())
 (only,) = index["manifests"]
 manifest = document(only, "manifest")
 config = document(manifest["config"], "config")
 assert only["platform"] == {"architecture": config["architecture"], "os": config["os"]}
 
 # What docker load of old reads must name the same blobs.
-(docker,) = json.loads((folder / "layout/manifest.json").read_text())
+(docker,) = json.loads((directory / "layout/manifest.json").read_text())
 for descriptor, path in zip([manifest["config"], *manifest["layers"]], [docker["Config"], *docker["Layers"]], strict=True):
-    assert blob(descriptor) == folder / "layout" / path
+    assert blob(descriptor) == directory / "layout" / path
 
-(folder / "root").mkdir()
+(directory / "root").mkdir()
 for layer, sum_of_tar in zip(manifest["layers"], config["rootfs"]["diff_ids"], strict=True):
     content = gzip.decompress(blob(layer).read_bytes())
     assert "sha256:" + hashlib.sha256(content).hexdigest() == sum_of_tar
-    subprocess.run(["tar", "--extract", "--directory", folder / "root"], input=content, check=True)
+    subprocess.run(["tar", "--extract", "--directory", directory / "root"], input=content, check=True)
     print(f"  a layer of {layer['size'] >> 20} MiB, {len(content) >> 20} MiB unpacked")
 
 run = config["config"]
 assert run["User"].split(":")[0] not in ("", "0", "root"), "the image runs as root"
-(folder / "run").write_text("\n".join([*run["Env"], "--", *run["Entrypoint"]]) + "\n")
-(folder / "user").write_text(run["User"] + "\n")
+(directory / "run").write_text("\n".join([*run["Env"], "--", *run["Entrypoint"]]) + "\n")
+(directory / "user").write_text(run["User"] + "\n")

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Clients that write to the release shop through its Service, and the check that nothing they were told is lost. Sourced.
+# Clients that write to the release shop through its Service, and the check that no acknowledged write is lost. Sourced.
 # The file acknowledged lists their keys. The files scheme and flags say how all clients connect, since that changes while they run.
 
 readonly WRITERS=2
@@ -34,7 +34,7 @@ start_writers() {
 
 acknowledged_more_than() { (($(wc -l <acknowledged) > $1)); }
 
-await_writes() { calmly acknowledged_more_than $(($(wc -l <acknowledged) + WRITERS)); }
+await_writes() { eventually acknowledged_more_than $(($(wc -l <acknowledged) + WRITERS)); }
 
 read_keys() { client "$1" get --prefix --keys-only /load/ >found; }
 
@@ -43,7 +43,7 @@ expect_keys() {
   local lost
   sort "$2" >expected
   [[ -s expected ]] || die "there are no keys to look for in $2"
-  calmly read_keys "$1"
+  eventually read_keys "$1"
   lost=$(sort found | comm -13 - expected)
   [[ -z $lost ]] || die "$1 lacks $(wc -l <<<"$lost") acknowledged keys: ${lost:0:200}"
 }
@@ -57,7 +57,7 @@ has_voters() {
 expect_cluster() {
   local i
   kubectl rollout status "statefulset/$1" --timeout="$PATIENCE" >/dev/null
-  calmly has_voters "$1" "$2"
+  eventually has_voters "$1" "$2"
   for ((i = 0; i < $2; i++)); do
     expect_keys "$1-$i.$1-peers" "$3"
   done

@@ -39,24 +39,24 @@ end_isolation() {
   running=$(jobs -pr)
   [[ -z $running ]] || kill -KILL "$running"
   for group in "${cgroups[@]}"; do
-    calmly quietly find "$group" -depth -type d -delete
+    eventually quietly find "$group" -depth -type d -delete
   done
 }
 
 # Inside: hides or protects all that a node writes to outside of its own directory.
 confine_mounts() {
-  local folder controllers setting
-  for folder in /run /var/log /var/lib; do
-    mount -t tmpfs tmpfs "$folder"
+  local dir controllers setting
+  for dir in /run /var/log /var/lib; do
+    mount -t tmpfs tmpfs "$dir"
   done
   # Shows the interfaces of this network namespace.
   mount -t sysfs sysfs /sys
   mount -o remount,bind,ro /sys
   mount -t tmpfs tmpfs /sys/fs/cgroup
   while read -r controllers _; do
-    folder=/sys/fs/cgroup/${controllers#name=}
-    mkdir "$folder"
-    mount -t cgroup -o "${controllers/name=/none,name=}" cgroup "$folder"
+    dir=/sys/fs/cgroup/${controllers#name=}
+    mkdir "$dir"
+    mount -t cgroup -o "${controllers/name=/none,name=}" cgroup "$dir"
   done < <(hierarchies)
   # Only the settings of this network stay writable.
   mount --bind /proc/sys/net /proc/sys/net

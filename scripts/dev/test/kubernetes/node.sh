@@ -38,12 +38,12 @@ make_credentials() {
 start_control_plane() {
   local client=(--kubeconfig="$KUBECONFIG" --leader-elect=false --secure-port=0)
   daemon store "$CAIRN_HOME/scripts/start-peer.sh" --data-dir="$work/store" --memory-limit=384MiB
-  calmly http_ok 2381 /readyz
+  eventually http_ok 2381 /readyz
   daemon api-server kube-apiserver --etcd-servers=http://127.0.0.1:2379 --advertise-address="$NODE" --service-cluster-ip-range="$SERVICES" \
     --tls-cert-file="$work/api.crt" --tls-private-key-file="$work/api.key" --token-auth-file="$work/tokens.csv" --authorization-mode=RBAC \
     --service-account-issuer=node --service-account-key-file="$work/api.key" --service-account-signing-key-file="$work/api.key" \
     --kubelet-preferred-address-types=InternalIP
-  calmly quietly kubectl get --raw /readyz
+  eventually quietly kubectl get --raw /readyz
   daemon controller-manager kube-controller-manager "${client[@]}" --flex-volume-plugin-dir="$work/plugins"
   daemon scheduler kube-scheduler "${client[@]}"
 }
@@ -76,7 +76,7 @@ restrict_oom_score_adj = true
 cni = {bin_dir = "$tools/debian/usr/lib/cni", conf_dir = "$work/cni"}
 TOML
   daemon containerd containerd --config="$work/containerd.toml"
-  calmly quietly ctr version
+  eventually quietly ctr version
   import_pause_image >/dev/null
   ctr --namespace=k8s.io images import "$1" >/dev/null
 }
@@ -156,6 +156,6 @@ start_node() {
   start_dns
   storage | kubectl create --filename=- >/dev/null
   kubectl label namespace default pod-security.kubernetes.io/enforce=restricted >/dev/null
-  calmly quietly kubectl wait node/node --for=condition=Ready
-  calmly quietly kubectl get serviceaccount default
+  eventually quietly kubectl wait node/node --for=condition=Ready
+  eventually quietly kubectl get serviceaccount default
 }

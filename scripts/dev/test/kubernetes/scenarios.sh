@@ -22,7 +22,7 @@ change() { helm upgrade "$1" conf/helm/cairn --reuse-values "${@:2}" >/dev/null;
 # delete_pods NAME...: returns when they are gone, and their successors exist.
 delete_pods() {
   kubectl delete pod "$@" >/dev/null
-  calmly quietly kubectl get pod "$@"
+  eventually quietly kubectl get pod "$@"
 }
 
 delete_claims() { kubectl delete persistentvolumeclaim --wait=false "$@" >/dev/null; }
@@ -103,7 +103,7 @@ back_up() {
   cp acknowledged covered
   change shop --set backup.enabled=true "$@"
   kubectl rollout status statefulset/shop-backup --timeout="$PATIENCE" >/dev/null
-  calmly logged shop-backup-0 '^verified: '
+  eventually logged shop-backup-0 '^verified: '
 }
 
 # An S3 server with a private CA, and the secret s3 for it.
@@ -166,7 +166,7 @@ restore() {
   uninstall
   documented storage.claimPrefix=restored s3://backups/shop backups-shop-backup-0/backups
   expect_nothing_lost
-  calmly logged shop-backup-0 '^verified: '
+  eventually logged shop-backup-0 '^verified: '
 }
 
 # Puts a snapshot of a real etcd on the claim etcd-snapshots. The file covered lists its keys.
@@ -174,7 +174,7 @@ snapshot_etcd() {
   local endpoint=http://127.0.0.1:3379 volume=etcd-snapshots
   daemon etcd etcd --data-dir=etcd --listen-client-urls="$endpoint" --advertise-client-urls="$endpoint" --listen-peer-urls=http://127.0.0.1:3380
   echo /load/from-etcd >covered
-  calmly quietly etcdctl --endpoints="$endpoint" put /load/from-etcd ''
+  eventually quietly etcdctl --endpoints="$endpoint" put /load/from-etcd ''
   volume "$volume" | kubectl create --filename=- >/dev/null
   quietly etcdctl --endpoints="$endpoint" snapshot save "volumes/$volume/etcd.db"
   kubectl create --filename=- >/dev/null <<YAML
@@ -192,7 +192,7 @@ import() {
   expect_failure "a wrong claim" 'there is no claim "snapshots"' "${attempt[@]}" --set bootstrap.from=snapshots/etcd.db
   expect_failure "a wrong file" 'wrong.db' "${attempt[@]}" --set bootstrap.from=etcd-snapshots/wrong.db
   "${attempt[@]}" --set bootstrap.from=etcd-snapshots/etcd.db >/dev/null
-  calmly logged moved-0 'uninstall and install again'
+  eventually logged moved-0 'uninstall and install again'
   helm uninstall moved --cascade foreground --wait >/dev/null
   documented bootstrap.method=import
   # This release has neither TLS nor users, and the writers are done.

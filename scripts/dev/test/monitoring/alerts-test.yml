@@ -13,7 +13,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
-              summary: a does not answer.
+              summary: a is unreachable.
               runbook: docs/operations.md#cairnpeerdown
 
   - interval: 1m
@@ -29,7 +29,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: critical}
             exp_annotations:
-              summary: a knows no leader.
+              summary: a has no leader.
               runbook: docs/operations.md#cairnnoleader
 
   - interval: 1m
@@ -76,7 +76,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
-              summary: The log of a stays close to its bound.
+              summary: The log of a is close to its size limit.
               runbook: docs/operations.md#cairnlogalmostfull
 
   - interval: 1m
@@ -92,7 +92,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
-              summary: a has changes, but takes no snapshot.
+              summary: a has changes, but no recent snapshot.
               runbook: docs/operations.md#cairnsnapshotoverdue
 
   - interval: 1m
@@ -154,5 +154,5 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
-              summary: A certificate of a ends in less than 14 days.
+              summary: A certificate of a expires in less than 14 days.
               runbook: docs/operations.md#cairncertificateexpiring
