@@ -22,7 +22,8 @@ version=${unpacked##*/cairn-}
 contains() { expect "$1" "$2" "$JAVA_HOME/bin/jar" --list --file "$1"; }
 
 step "every artifact of the BOM is published with sources and javadoc"
-for artifact in $(grep -oE 'cairn-[a-z-]+' repository/io/cairn/cairn-bom/*/*.pom | grep -vx cairn-bom); do
+artifacts=$(grep -oE 'cairn-[a-z-]+' repository/io/cairn/cairn-bom/*/*.pom | grep -vx cairn-bom)
+for artifact in $artifacts; do
   base=repository/io/cairn/$artifact/$version/$artifact-$version
   [[ -s $base.pom ]] || die "$base.pom is missing"
   contains "$base.jar" '\.class$'

@@ -1,6 +1,7 @@
 package io.cairn.client.concurrency;
 
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.Optional;
