@@ -221,7 +221,7 @@
                   <acceptPomPackaging>true</acceptPomPackaging>
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <fileTemplate>${project.basedir}/src/assembly/third-party.ftl</fileTemplate>
-                  <excludedGroups>^io\.cairn$</excludedGroups>
+                  <excludedGroups>io\.cairn</excludedGroups>
                   <includedScopes>compile,runtime</includedScopes>
                   <failOnMissing>true</failOnMissing>
                 </configuration>
