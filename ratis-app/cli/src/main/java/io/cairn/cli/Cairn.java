@@ -69,7 +69,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The command {@code cairn}: lists all others and runs one. */
 @Command(
         name = "cairn",
-        description = "Command-line client and administration tool for Cairn.",
+        description = "Command-line client and administration tool for Cairn",
         mixinStandardHelpOptions = true,
         abbreviateSynopsis = true,
         versionProvider = Cairn.VersionCommand.class,
@@ -124,8 +124,8 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     }
 
     /**
-     * Runs one command and exits with its exit code. Uses {@link System#exit} rather than halting, so that shutdown hooks
-     * can finish, for example releasing a lock.
+     * Runs one command and exits with its exit code. Uses {@link System#exit} rather than halting, so that shutdown
+     * hooks can finish, for example releasing a lock.
      */
     public static void main(String[] args) {
         shortenNameCache();

@@ -33,7 +33,7 @@ class CertCommandTest {
     }
 
     @Test
-    void shouldMakeAnAuthorityAndWhatItIssues() throws Exception {
+    void shouldCreateACaAndIssueCertificates() throws Exception {
         assertEquals(ExitCode.OK, cert("ca").exitCode());
         assertEquals(
                 ExitCode.OK, cert("peer", "n1", "--hosts=127.0.0.1,localhost").exitCode());
@@ -75,7 +75,7 @@ class CertCommandTest {
     }
 
     @Test
-    void shouldSayWhatIsMissing() {
+    void shouldReportMissingFiles() {
         assertTrue(cert("client").err().contains("create one: cairn cert ca"));
         assertEquals(ExitCode.OK, cert("ca").exitCode());
         assertEquals(ExitCode.BAD_ARGS, cert("client", "--for-user=cairn-peer").exitCode());

@@ -30,7 +30,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void shouldSayWhatIsWrongAndWhatToDo() {
+    void shouldReportProblemsWithAdvice() {
         cluster.stop(2);
         CommandLineRun run = at(0, "doctor");
         assertEquals(1, run.exitCode(), run.err());
@@ -43,7 +43,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void shouldMissBackupsUntilNobodyIsToMakeThem() {
+    void shouldReportOverdueBackupsUntilUnscheduled() {
         cluster.noteBackup(Duration.ofHours(11), Duration.ofHours(6));
         assertFalse(at(0, "doctor").out().contains("backup"), "one may fail");
         cluster.noteBackup(Duration.ofHours(13), Duration.ofHours(6));
@@ -246,7 +246,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void shouldSayWhyAChangeIsRefused() {
+    void shouldExplainARejectedChange() {
         cluster.stop(2);
         CommandLineRun run = at(0, "member", "remove", "n1");
         assertEquals(1, run.exitCode());

@@ -19,7 +19,7 @@ class CommandLineTest {
                 "endpoint | 1 | Error: cairn endpoint needs a command: status, health, hashkv | Run 'cairn endpoint --help' for usage.",
                 "get a --command-timeout 5 | 1 | Error: Invalid value for option '--command-timeout': invalid duration \"5\", want for example 5s or 250ms | Run 'cairn get --help' for usage.",
             })
-    void shouldSayInOneLineWhatIsWrongAndWhereHelpIs(String command, int exitCode, String line, String hint) {
+    void shouldPrintOneErrorLineAndAHelpHint(String command, int exitCode, String line, String hint) {
         CommandLineRun run = CommandLineRun.of(command.split(" "));
         assertEquals(line + "\n" + hint + "\n", run.err());
         assertEquals(exitCode, run.exitCode());
@@ -27,14 +27,14 @@ class CommandLineTest {
     }
 
     @Test
-    void shouldRefuseABadEndpoint() {
+    void shouldRejectABadEndpoint() {
         CommandLineRun run = CommandLineRun.of("get", "a", "--endpoints", "nowhere");
         assertEquals("Error: endpoint nowhere: want host:port\n", run.err());
         assertEquals(ExitCode.BAD_ARGS, run.exitCode());
     }
 
     @Test
-    void shouldSayThatNobodyListens() {
+    void shouldReportARefusedConnection() {
         CommandLineRun run = CommandLineRun.of("put", "a", "1", "--endpoints", "127.0.0.1:1", "--dial-timeout=100ms");
         assertEquals("Error: cannot reach 127.0.0.1:1: Connection refused\n", run.err());
         assertEquals(ExitCode.ERROR, run.exitCode());
@@ -58,13 +58,13 @@ class CommandLineTest {
     }
 
     @Test
-    void shouldHelpWithEachVerb() {
+    void shouldPrintHelpForCommandsAndAliases() {
         assertTrue(CommandLineRun.of("snapshot", "create", "--help").out().contains("--cluster"));
         assertTrue(CommandLineRun.of("--help").out().contains("compaction, compact"));
     }
 
     @Test
-    void shouldSayThatAFileForTlsCannotBeUsed() {
+    void shouldReportAnUnusableTlsFile() {
         CommandLineRun run = CommandLineRun.of("bench", "put", "--cacert=/nowhere/ca.pem");
         assertEquals(128, run.exitCode());
         assertTrue(run.err().contains("TLS cannot be set up: "), run.err());

@@ -178,7 +178,7 @@ class EtcdctlTextIT {
 
     @ParameterizedTest
     @MethodSource("mistakes")
-    void shouldRefuseAsEtcdctlDoes(String command) throws Exception {
+    void shouldRejectAsEtcdctlDoes(String command) throws Exception {
         String[] args = command.split(" ", -1);
         compare(etcd.etcdctl("", args), cairn("", args));
     }
@@ -299,7 +299,7 @@ class EtcdctlTextIT {
     }
 
     @Test
-    void shouldSayHealthWhereEtcdctlSaysIt() throws Exception {
+    void shouldPrintHealthToTheSameStreamAsEtcdctl() throws Exception {
         CommandLineRun expected = etcd.etcdctl("", "endpoint", "health");
         CommandLineRun actual = cairn("", "endpoint", "health");
         assertEquals(took(expected.err()), took(actual.err()));

@@ -145,8 +145,8 @@ final class FakeCairn implements AutoCloseable {
         servers.forEach(Server::shutdownNow);
     }
 
-    private static <T> void answer(StreamObserver<T> reply, T answer) {
-        reply.onNext(answer);
+    private static <T> void response(StreamObserver<T> reply, T response) {
+        reply.onNext(response);
         reply.onCompleted();
     }
 
@@ -182,7 +182,7 @@ final class FakeCairn implements AutoCloseable {
         @Override
         public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> reply) {
             boolean leader = led && FIRST_ID + peer == LEADER;
-            answer(
+            response(
                     reply,
                     PeerStatusResponse.newBuilder()
                             .setName(name(peer))
@@ -221,19 +221,19 @@ final class FakeCairn implements AutoCloseable {
                         .setAddress(name(i) + ":2380")
                         .setError(moved || servers.get(i).isShutdown() ? "Connection refused" : ""));
             }
-            answer(reply, found.build());
+            response(reply, found.build());
         }
 
         @Override
         public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> reply) {
             backups = request;
-            answer(reply, NoteBackupResponse.getDefaultInstance());
+            response(reply, NoteBackupResponse.getDefaultInstance());
         }
 
         @Override
         public void createSnapshot(CreateSnapshotRequest request, StreamObserver<CreateSnapshotResponse> reply) {
             snapshotsTaken.add(name(peer));
-            answer(
+            response(
                     reply,
                     CreateSnapshotResponse.newBuilder()
                             .setSnapshot(SNAPSHOT)
@@ -249,7 +249,7 @@ final class FakeCairn implements AutoCloseable {
 
         @Override
         public void listSnapshots(ListSnapshotsRequest request, StreamObserver<ListSnapshotsResponse> reply) {
-            answer(
+            response(
                     reply,
                     ListSnapshotsResponse.newBuilder().addSnapshots(SNAPSHOT).build());
         }
@@ -265,7 +265,7 @@ final class FakeCairn implements AutoCloseable {
                         .setAnswers(!servers.get(i).isShutdown())
                         .setCommit(40 + i));
             }
-            answer(reply, standings.build());
+            response(reply, standings.build());
         }
 
         @Override
@@ -275,7 +275,7 @@ final class FakeCairn implements AutoCloseable {
                     .setHeldBy("open")
                     .setWhy("it is being written")
                     .build();
-            answer(
+            response(
                     reply,
                     ExplainLogResponse.newBuilder()
                             .setMaxBytes(134_217_728)
@@ -319,7 +319,7 @@ final class FakeCairn implements AutoCloseable {
             if (!withUnstarted) {
                 list.removeMembers(endpoints.size());
             }
-            answer(reply, (listsMembers ? list : list.clearMembers()).build());
+            response(reply, (listsMembers ? list : list.clearMembers()).build());
         }
 
         @Override
@@ -343,7 +343,7 @@ final class FakeCairn implements AutoCloseable {
                     .setMemberId(FIRST_ID + peer)
                     .setRevision(revisions[peer])
                     .build();
-            answer(
+            response(
                     reply,
                     StatusResponse.newBuilder()
                             .setHeader(header)
@@ -355,14 +355,14 @@ final class FakeCairn implements AutoCloseable {
         @Override
         public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> reply) {
             leadersMade.add(name(peer) + " " + Long.toHexString(request.getTargetID()));
-            answer(reply, MoveLeaderResponse.getDefaultInstance());
+            response(reply, MoveLeaderResponse.getDefaultInstance());
         }
 
         /** Accepts only the expected revision: the lowest among the peers. */
         @Override
         public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> reply) {
             boolean lowest = Arrays.stream(revisions).min().orElseThrow() == request.getRevision();
-            answer(
+            response(
                     reply,
                     HashKVResponse.newBuilder()
                             .setHash(lowest ? hashes[peer] : peer)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.text.ExitCode;
+import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How {@code cairn lock} handles termination. Uses real processes, because it needs real signals. */
 class LockCommandTest {
-    private static final Duration WITHIN = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     /** Takes a while to clean up, as commands do. */
     private static final String CLEANS_UP =
@@ -55,20 +56,18 @@ class LockCommandTest {
                 .start();
     }
 
-    private static void await(Process process, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + WITHIN.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(process.isAlive(), "it has ended");
-            assertTrue(System.nanoTime() - deadline < 0, "did not happen");
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+    private static void whileRunning(Process process, String what, BooleanSupplier condition) {
+        Await.until(what, () -> {
+            assertTrue(process.isAlive(), "the process has exited");
+            return condition.getAsBoolean();
+        });
     }
 
     /** Terminates the process and returns its exit code. */
     private int exitCode(Process process) throws Exception {
         process.toHandle().destroy();
         try {
-            assertTrue(process.waitFor(WITHIN.toSeconds(), TimeUnit.SECONDS), "still runs");
+            assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "still runs");
             return process.exitValue();
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -77,20 +76,20 @@ class LockCommandTest {
     }
 
     @Test
-    void shouldGiveTheLockBackOnlyWhenItsCommandHasEnded() throws Exception {
+    void shouldReleaseTheLockOnlyAfterItsCommandExits() throws Exception {
         try (FakeEtcd etcd = FakeEtcd.free(this::revoked)) {
             Process process = lock(etcd, "--", "sh", "-c", CLEANS_UP);
-            await(process, () -> Files.exists(folder.resolve("started")));
+            whileRunning(process, "the command starts", () -> Files.exists(folder.resolve("started")));
             assertEquals(ExitCode.INTERRUPTED, exitCode(process));
             assertEquals(List.of(true), givenBack);
         }
     }
 
     @Test
-    void shouldFailWhenItIsToldToEndBeforeItHasTheLock() throws Exception {
+    void shouldFailWhenTerminatedBeforeItHasTheLock() throws Exception {
         try (FakeEtcd etcd = FakeEtcd.taken(this::revoked)) {
             Process process = lock(etcd, "touch", "started");
-            await(process, () -> etcd.watches() > 0);
+            whileRunning(process, "it waits for the lock", () -> etcd.watches() > 0);
             assertEquals(ExitCode.INTERRUPTED, exitCode(process));
             assertFalse(Files.exists(folder.resolve("started")));
             assertEquals(1, givenBack.size(), "it no longer queues");
@@ -98,7 +97,7 @@ class LockCommandTest {
     }
 
     @Test
-    void shouldEndWellWhenItHoldsTheLockForNoCommand() throws Exception {
+    void shouldExitWithZeroWhenTerminatedWithoutACommand() throws Exception {
         try (FakeEtcd etcd = FakeEtcd.free(this::revoked)) {
             Process process = lock(etcd);
             assertEquals("l/4d", process.inputReader(StandardCharsets.UTF_8).readLine());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -30,8 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
         matches = ".+",
         disabledReason = "SKIPPED: locks were NOT compared with etcdctl; pass -Dcairn.etcd.bin=<directory>")
 class LockQueueIT {
-    private static final Duration WITHIN = Duration.ofSeconds(60);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     static Path dir;
@@ -71,7 +70,7 @@ class LockQueueIT {
 
         void interrupt() throws InterruptedException {
             thread.interrupt();
-            thread.join(WITHIN.toMillis());
+            thread.join(TIMEOUT.toMillis());
             assertTrue(ended(), "ends when it is interrupted");
         }
     }
@@ -79,14 +78,6 @@ class LockQueueIT {
     private static String[] withEndpoint(String... args) {
         return Stream.concat(Stream.of("--endpoints=" + etcd.endpoint()), Stream.of(args))
                 .toArray(String[]::new);
-    }
-
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + WITHIN.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() - deadline < 0, what);
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
-        }
     }
 
     private static String withoutLease(String out) {
@@ -126,7 +117,7 @@ class LockQueueIT {
     }
 
     @Test
-    void shouldRefuseAsEtcdctlDoes() throws Exception {
+    void shouldRejectAsEtcdctlDoes() throws Exception {
         for (String command : List.of("lock", "elect", "elect e", "elect e a b")) {
             compare(command.split(" "));
         }
@@ -143,35 +134,35 @@ class LockQueueIT {
     @Test
     void shouldWaitForItsTurnBeforeAndBehindEtcdctl() throws Exception {
         Endless holder = new Endless("lock", "q");
-        await("it has the lock", () -> holder.out().equals("q/LEASE\n\n"));
+        Await.until("it has the lock", () -> holder.out().equals("q/LEASE\n\n"));
         Endless waiter = new Endless("lock", "q", "echo", "mine");
-        await("the other one queues", () -> queue("q") == 2);
+        Await.until("the other one queues", () -> queue("q") == 2);
         assertFalse(waiter.ended());
         holder.interrupt();
         assertEquals(ExitCode.INTERRUPTED, holder.exitCode);
-        await("it is the other one's turn", waiter::ended);
+        Await.until("it is the other one's turn", waiter::ended);
         assertEquals("mine\n", waiter.out());
         assertEquals(0, queue("q"));
 
         Endless again = new Endless("lock", "q");
-        await("it has the lock again", () -> again.out().equals("q/LEASE\n\n"));
+        Await.until("it has the lock again", () -> again.out().equals("q/LEASE\n\n"));
         CompletableFuture<String> theirs = CompletableFuture.supplyAsync(LockQueueIT::lockWithEtcdctl);
         again.interrupt();
-        assertEquals("theirs\n", theirs.get(WITHIN.toSeconds(), TimeUnit.SECONDS));
+        assertEquals("theirs\n", theirs.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }
 
     @Test
-    void shouldElectOneAfterTheOtherAndTellWhoListens() throws Exception {
+    void shouldElectInOrderAndNotifyObservers() throws Exception {
         Endless first = new Endless("elect", "e", "one");
-        await("the first leads", () -> first.out().equals("e/LEASE\none\n"));
+        Await.until("the first leads", () -> first.out().equals("e/LEASE\none\n"));
         Endless listener = new Endless("elect", "-l", "e");
-        await("the listener is told", () -> listener.out().equals("e/LEASE\none\n"));
+        Await.until("the listener is told", () -> listener.out().equals("e/LEASE\none\n"));
         Endless second = new Endless("elect", "e", "two", "-w", "json");
-        await("the second queues", () -> queue("e") == 2);
+        Await.until("the second queues", () -> queue("e") == 2);
         assertEquals("", second.out());
         first.interrupt();
-        await("the second leads", () -> second.out().contains("\"value\":\"dHdv\""));
-        await("the listener is told", () -> listener.out().equals("e/LEASE\none\ne/LEASE\ntwo\n"));
+        Await.until("the second leads", () -> second.out().contains("\"value\":\"dHdv\""));
+        Await.until("the listener is told", () -> listener.out().equals("e/LEASE\none\ne/LEASE\ntwo\n"));
         second.interrupt();
         listener.interrupt();
         assertEquals(0, queue("e"));

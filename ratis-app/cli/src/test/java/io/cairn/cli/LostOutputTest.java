@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Output failures: a full disk or a closed pipe. */
 class LostOutputTest {
-    private static final long WITHIN_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final String LOST = "Error: cannot write to standard output\n";
 
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -49,7 +49,7 @@ class LostOutputTest {
     }
 
     @Test
-    void shouldSayOnlyWhatWentWrongBefore() {
+    void shouldReportOnlyTheEarlierErrorWhenOutputIsLost() {
         assertEquals(ExitCode.BAD_ARGS, run("lock"));
         assertEquals(
                 "Error: lock takes a lock name argument and an optional command to execute\n",
@@ -58,7 +58,7 @@ class LostOutputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"watch k", "elect -l l", "lease keep-alive 4d"})
-    void shouldEndWhatHasNoOtherEnd(String command)
+    void shouldEndAnEndlessCommandWhenOutputIsLost(String command)
             throws IOException, ExecutionException, InterruptedException, TimeoutException {
         try (FakeEtcd etcd = FakeEtcd.taken(() -> {})) {
             String there = " --command-timeout=1m --dial-timeout=1m --endpoints=" + etcd.endpoint();
@@ -66,7 +66,7 @@ class LostOutputTest {
             Thread thread = new Thread(running);
             thread.start();
             try {
-                assertEquals(ExitCode.ERROR, running.get(WITHIN_SECONDS, TimeUnit.SECONDS));
+                assertEquals(ExitCode.ERROR, running.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
                 assertEquals(LOST, err.toString(StandardCharsets.UTF_8));
             } finally {
                 thread.interrupt();

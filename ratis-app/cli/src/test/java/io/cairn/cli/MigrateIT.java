@@ -193,7 +193,7 @@ class MigrateIT {
     }
 
     @Test
-    void shouldGoOnOnceTheNewClusterHasTheLimitsOfTheOldOne() {
+    void shouldResumeOnceTheNewClusterHasTheLimitsOfTheOldOne() {
         source.kv().put("a", "x".repeat(2000));
         source.kv().commit(Txn.when().then(Op.put("b", "1"), Op.put("c", "1"), Op.put("d", "1")));
         for (String limit : List.of("--max-request-bytes=1024", "--max-txn-ops=2")) {
@@ -215,7 +215,7 @@ class MigrateIT {
     }
 
     @Test
-    void shouldGoOnWhereItEnded() {
+    void shouldResumeWhereItStopped() {
         source.kv().put("a", "1");
         assertEquals(ExitCode.OK, migrate().exitCode());
         source.kv().put("a", "2");
@@ -248,7 +248,7 @@ class MigrateIT {
     }
 
     @Test
-    void shouldNoticeWhoeverElseWritesToTheCopy() throws Exception {
+    void shouldDetectOtherWritersToTheCopy() throws Exception {
         source.kv().put("a", "1");
         CompletableFuture<CommandLineRun> run = CompletableFuture.supplyAsync(() -> migrate(Await.LONG.toSeconds()));
         Await.until("the copy follows", () -> target.kv().get("a").isPresent());
@@ -260,7 +260,7 @@ class MigrateIT {
     }
 
     @Test
-    void shouldSayThatTheOldClusterHasCompactedWhatComesNext() {
+    void shouldFailWhenTheOldClusterHasCompactedTheNextRevision() {
         for (int i = 0; i < 5; i++) {
             source.kv().put("a", "x");
         }

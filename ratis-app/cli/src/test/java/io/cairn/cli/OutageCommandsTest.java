@@ -32,30 +32,30 @@ class OutageCommandsTest {
         return CommandLineRun.of((command + " --endpoints=" + String.join(",", endpoints)).split(" "));
     }
 
-    private static void assertSays(String expected, String said) {
-        assertTrue(said.contains(expected), said);
+    private static void assertPrints(String expected, String output) {
+        assertTrue(output.contains(expected), output);
     }
 
     @Test
-    void shouldSayThatNobodyLeadsAndWhoIsMissing() throws IOException {
+    void shouldReportNoLeaderAndTheMissingMembers() throws IOException {
         FakeCairn cluster = withHashes(7, 7, 7);
         cluster.loseLeader();
         cluster.stop(1);
         cluster.stop(2);
 
         String doctor = run(cluster.endpoints(), "doctor").out();
-        assertSays("there is no leader, so writes fail; 1 of 3 members respond", doctor);
-        assertSays("n3 does not respond", doctor);
-        assertSays("an empty one cannot join without a majority", doctor);
-        assertSays("there is no leader", run(cluster.endpoints(), "status").err());
-        assertSays(
+        assertPrints("there is no leader, so writes fail; 1 of 3 members respond", doctor);
+        assertPrints("n3 does not respond", doctor);
+        assertPrints("an empty one cannot join without a majority", doctor);
+        assertPrints("there is no leader", run(cluster.endpoints(), "status").err());
+        assertPrints(
                 ", f1, ", run(cluster.endpoints(), "endpoint status --cluster").out());
 
         CommandLineRun members = run(cluster.endpoints(), "member list --command-timeout=2s");
-        assertSays("f3, started, n3", members.out());
-        assertSays("may be out of date", members.err());
+        assertPrints("f3, started, n3", members.out());
+        assertPrints("may be out of date", members.err());
         assertEquals(1, members.exitCode());
-        assertSays(
+        assertPrints(
                 "nothing was changed, because no quorum",
                 run(cluster.endpoints(), "member reset data --command-timeout=200ms")
                         .err());
@@ -71,24 +71,24 @@ class OutageCommandsTest {
         List<String> living = cluster.endpoints().subList(0, 1);
 
         String doctor = run(living, "doctor").out();
-        assertSays("1 of 3 members respond", doctor);
-        assertSays("unreachable from n1 at n3:2380 (Connection refused)", doctor);
-        assertSays("\nn1 ", run(living, "status").out());
+        assertPrints("1 of 3 members respond", doctor);
+        assertPrints("unreachable from n1 at n3:2380 (Connection refused)", doctor);
+        assertPrints("\nn1 ", run(living, "status").out());
     }
 
     @Test
-    void shouldNameTheMemberWithOtherData() throws IOException {
+    void shouldNameTheMemberWithDifferentData() throws IOException {
         assertFalse(run(withHashes(7, 7, 7).endpoints(), "doctor").out().contains(" data"));
-        assertSays(
+        assertPrints(
                 "n3 has different data from n1, n2, which agree\n    stop it, run `cairn member reset",
                 run(withHashes(7, 7, 8).endpoints(), "doctor").out());
     }
 
     @Test
-    void shouldBlameNobodyWithoutAMajorityThatAgrees() throws IOException {
+    void shouldBlameNoMemberWithoutAnAgreeingMajority() throws IOException {
         FakeCairn cluster = withHashes(7, 8, 7);
         cluster.stop(2);
-        assertSays(
+        assertPrints(
                 "no majority agrees: [[n1], [n2]]\n    reset none of them",
                 run(cluster.endpoints(), "doctor").out());
     }
@@ -98,15 +98,15 @@ class OutageCommandsTest {
     void shouldNoticeDifferentRevisionsAtTheSameEntry() throws IOException {
         FakeCairn cluster = cluster(new long[] {31, 31, 90}, 7, 7, 7);
         cluster.restAtOneEntry();
-        assertSays(
+        assertPrints(
                 "n3 has different data from n1, n2",
                 run(cluster.endpoints(), "doctor").out());
     }
 
     @Test
-    void shouldSayWhoseDataWasNotCompared() throws IOException {
+    void shouldReportMembersWhoseDataWasNotCompared() throws IOException {
         // The third peer has no hash to give.
-        assertSays(
+        assertPrints(
                 "could not compare the data of n3: ",
                 run(withHashes(7, 7).endpoints(), "doctor").err());
     }
@@ -116,10 +116,10 @@ class OutageCommandsTest {
         String ours = withHashes(7, 7, 7).endpoints().get(0);
         FakeCairn other = cluster(new long[] {5}, 8);
         other.clusterId(0xc2);
-        String said = run(List.of(ours, other.endpoints().get(0)), "doctor").out();
-        assertSays("the endpoints belong to different clusters: ", said);
-        assertSays(other.endpoints() + " to c2", said);
-        assertEquals(2, said.lines().count(), said);
+        String output = run(List.of(ours, other.endpoints().get(0)), "doctor").out();
+        assertPrints("the endpoints belong to different clusters: ", output);
+        assertPrints(other.endpoints() + " to c2", output);
+        assertEquals(2, output.lines().count(), output);
     }
 
     @Test
@@ -127,9 +127,9 @@ class OutageCommandsTest {
         FakeCairn cluster = withHashes(7, 7, 7);
         cluster.loseLeader();
         cluster.move();
-        String said = run(cluster.endpoints(), "doctor").out();
-        assertSays("3 of 3 members respond\n    addresses have changed", said);
-        assertSays("n2 runs at http://new-n2:2380, but the cluster calls it at n2:2380", said);
-        assertFalse(said.contains("start its peer"), said);
+        String output = run(cluster.endpoints(), "doctor").out();
+        assertPrints("3 of 3 members respond\n    addresses have changed", output);
+        assertPrints("n2 runs at http://new-n2:2380, but the cluster calls it at n2:2380", output);
+        assertFalse(output.contains("start its peer"), output);
     }
 }

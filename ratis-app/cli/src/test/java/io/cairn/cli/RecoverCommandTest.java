@@ -24,7 +24,7 @@ class RecoverCommandTest {
                 "recover commit d --initial-cluster n1=http://h:1 --all x --bump-revision -1 | --bump-revision: must not be negative",
                 "recover commit d --initial-cluster n1=http://h:1 --name n2 --data-dir x | --initial-cluster has no member named n2",
             })
-    void shouldRefuseInOneLine(String command, String error) {
+    void shouldRejectInOneLine(String command, String error) {
         CommandLineRun run = CommandLineRun.of(command.split(" "));
         assertEquals("Error: " + error, run.err().lines().findFirst().orElse(""), run.err());
         assertTrue(run.exitCode() != 0);
@@ -33,7 +33,7 @@ class RecoverCommandTest {
 
     /** The command line alone has no server on its class path. */
     @Test
-    void shouldSayWhatTheOtherProcessSaid() {
+    void shouldRelayTheErrorOfTheStoreProcess() {
         CommandLineRun run = CommandLineRun.of("recover", "inspect", "d");
         assertTrue(run.err().contains("OfflineMain"), run.err());
         assertEquals(ExitCode.ERROR, run.exitCode());

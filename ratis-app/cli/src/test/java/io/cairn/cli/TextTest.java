@@ -51,7 +51,7 @@ class TextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "s", "5 s", "-5s", "5s!", "1d"})
-    void shouldRefuseWhatIsNoDuration(String text) {
+    void shouldRejectAnInvalidDuration(String text) {
         assertThrows(IllegalArgumentException.class, () -> GoDuration.parse(text));
     }
 
@@ -65,7 +65,7 @@ class TextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "\"a", "\"\\q\"", "\"\\x4\"", "\"\\xzz\""})
-    void shouldRefuseWhatIsNotQuoted(String text) {
+    void shouldRejectWhatIsNotQuoted(String text) {
         assertThrows(IllegalArgumentException.class, () -> GoQuoted.read(text, 0));
     }
 

@@ -19,11 +19,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a Cairn cluster. Create one and share it: it is thread-safe and multiplexes all calls over one connection.
- * It connects on first use, to one endpoint at a time, and fails over to the next.
+ * A client of a Cairn cluster. Create one and share it: it is thread-safe and multiplexes all calls over one
+ * connection. It connects on first use, to one endpoint at a time, and fails over to the next.
  *
- * <p>Reads are retried on other endpoints until the request timeout. So are puts, deletes and transactions, which
- * Cairn applies once. Other writes, and all writes to etcd, are retried only while it is certain that nothing was applied.
+ * <p>Reads are retried on other endpoints until the request timeout. So are puts, deletes and transactions, which Cairn
+ * applies once. Other writes, and all writes to etcd, are retried only while it is certain that nothing was applied.
  * Otherwise the call fails, and {@link CairnException#applied()} is UNKNOWN: the caller decides.
  *
  * <p>Locks and leader elections are built on top of a client; see the package {@code io.cairn.client.concurrency}.
@@ -166,13 +166,13 @@ public final class CairnClient implements AutoCloseable {
             this.endpoints = List.copyOf(endpoints);
         }
 
-        /** Time limit for one call including retries. Default: 7 s. */
+        /** Timeout for one call including retries; must be positive. Default: 7 s. */
         public Builder requestTimeout(Duration timeout) {
             this.requestTimeout = positive(timeout);
             return this;
         }
 
-        /** Time limit for finding an endpoint that can be reached. Default: 2 s. */
+        /** Timeout for finding a reachable endpoint; must be positive. Default: 2 s. */
         public Builder connectTimeout(Duration timeout) {
             this.connectTimeout = positive(timeout);
             return this;
@@ -182,9 +182,9 @@ public final class CairnClient implements AutoCloseable {
          * Sets the user to authenticate as. The client logs in on demand and again when its token expires. Harmless
          * while authentication is disabled on the cluster.
          */
-        public Builder user(String name, String passwordOfUser) {
+        public Builder user(String name, String userPassword) {
             this.user = name;
-            this.password = passwordOfUser;
+            this.password = userPassword;
             return this;
         }
 
@@ -195,8 +195,8 @@ public final class CairnClient implements AutoCloseable {
          * @param authorities PEM file of CA certificates
          */
         public Builder trust(Path authorities) {
-            Tls so = tls();
-            this.tls = new Tls(authorities, so.certificate(), so.key(), so.skipsVerification());
+            Tls current = tls();
+            this.tls = new Tls(authorities, current.certificate(), current.key(), current.skipsVerification());
             return this;
         }
 
@@ -208,15 +208,15 @@ public final class CairnClient implements AutoCloseable {
          * @param key PEM file with the unencrypted private key, in PKCS#8, PKCS#1 or SEC 1
          */
         public Builder certificate(Path certificate, Path key) {
-            Tls so = tls();
-            this.tls = new Tls(so.authorities(), certificate, key, so.skipsVerification());
+            Tls current = tls();
+            this.tls = new Tls(current.authorities(), certificate, key, current.skipsVerification());
             return this;
         }
 
         /** Enables TLS without verifying the server. For experiments only: allows man-in-the-middle attacks. */
         public Builder insecureSkipVerify() {
-            Tls so = tls();
-            this.tls = new Tls(so.authorities(), so.certificate(), so.key(), true);
+            Tls current = tls();
+            this.tls = new Tls(current.authorities(), current.certificate(), current.key(), true);
             return this;
         }
 
@@ -231,8 +231,8 @@ public final class CairnClient implements AutoCloseable {
         }
 
         /** Sets an observer that is notified of every call, for metrics. */
-        public Builder observer(CallObserver told) {
-            this.observer = told;
+        public Builder observer(CallObserver callObserver) {
+            this.observer = callObserver;
             return this;
         }
 

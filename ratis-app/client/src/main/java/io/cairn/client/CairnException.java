@@ -32,7 +32,7 @@ public final class CairnException extends RuntimeException {
         FAILED_PRECONDITION,
         /** The store has reached its quota. Reads and deletes still work. */
         NO_SPACE,
-        /** Members have different data, so the cluster refuses writes. */
+        /** Members have different data, so the cluster rejects writes. */
         CORRUPT,
         /** The caller is not authenticated or lacks permission. */
         PERMISSION_DENIED,

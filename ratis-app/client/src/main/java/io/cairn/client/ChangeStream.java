@@ -17,12 +17,12 @@ public final class ChangeStream implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
     private final Watch watch;
-    private @Nullable WatchEvents arrived;
+    private @Nullable WatchEvents buffered;
     private @Nullable CairnException end;
     private boolean closed;
 
     ChangeStream(Watches watches, KeyRange range, WatchOptions options) {
-        this.watch = watches.pulled(range, options, new Arrivals());
+        this.watch = watches.pulled(range, options, new Buffering());
     }
 
     ChangeStream open() {
@@ -44,23 +44,23 @@ public final class ChangeStream implements AutoCloseable {
     /** Like {@link #next}, but returns empty if no change arrives within the timeout. */
     public synchronized Optional<WatchEvents> poll(Duration timeout) throws InterruptedException {
         long began = System.nanoTime();
-        long patience = TimeUnit.NANOSECONDS.convert(timeout);
-        while (arrived == null) {
+        long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
+        while (buffered == null) {
             if (closed) {
                 throw new IllegalStateException("the stream is closed");
             }
             if (end != null) {
                 throw Errors.rethrown(end);
             }
-            long left = patience - (System.nanoTime() - began);
+            long left = timeoutNanos - (System.nanoTime() - began);
             if (left <= 0) {
                 return Optional.empty();
             }
             TimeUnit.NANOSECONDS.timedWait(this, left);
         }
-        WatchEvents taken = arrived;
-        arrived = null;
-        watch.more();
+        WatchEvents taken = buffered;
+        buffered = null;
+        watch.requestNext();
         return Optional.of(taken);
     }
 
@@ -68,26 +68,26 @@ public final class ChangeStream implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        arrived = null;
+        buffered = null;
         watch.close();
         notifyAll();
     }
 
-    private synchronized void arrive(@Nullable WatchEvents events, @Nullable CairnException why) {
-        arrived = events == null ? arrived : events;
+    private synchronized void buffer(@Nullable WatchEvents events, @Nullable CairnException why) {
+        buffered = events == null ? buffered : events;
         end = why;
         notifyAll();
     }
 
-    private final class Arrivals implements WatchListener {
+    private final class Buffering implements WatchListener {
         @Override
         public void events(WatchEvents events) {
-            arrive(events, null);
+            buffer(events, null);
         }
 
         @Override
         public void ended(CairnException why) {
-            arrive(null, why);
+            buffer(null, why);
         }
     }
 }

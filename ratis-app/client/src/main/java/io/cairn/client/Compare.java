@@ -6,8 +6,8 @@ import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
 
 /**
- * A condition of a {@link Txn}, evaluated before any of its operations. For a missing key, version, revisions and lease are
- * 0, and every condition on its value is false.
+ * A condition of a {@link Txn}, evaluated before any of its operations. For a missing key, version, revisions and lease
+ * are 0, and every condition on its value is false.
  */
 public final class Compare {
     private final io.cairn.api.etcd.Compare wire;

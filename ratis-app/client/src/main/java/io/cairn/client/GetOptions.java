@@ -72,15 +72,15 @@ public final class GetOptions {
         return with(template.toBuilder().setCountOnly(true));
     }
 
-    /** Reads from the local state of the peer that answers. Fast and needs no majority, but may be stale. */
+    /** Reads from the local state of the peer that responds. Fast and needs no majority, but may be stale. */
     public GetOptions serializable() {
         return new GetOptions(template.toBuilder().setSerializable(true).build(), null, minRevision);
     }
 
     /**
-     * Like {@link #serializable()}, but with bounded staleness: the result includes every write that was acknowledged more
-     * than {@code maxStaleness} before. A peer that cannot guarantee this is skipped; if none can within the request
-     * timeout, the read fails with UNAVAILABLE.
+     * Like {@link #serializable()}, but with bounded staleness: the result includes every write that was acknowledged
+     * more than {@code maxStaleness} before. A peer that cannot guarantee this is skipped; if none can within the
+     * request timeout, the read fails with UNAVAILABLE.
      *
      * @param maxStaleness 0 or more, in whole milliseconds
      */

@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * A key and its value at one revision of the store.
  *
- * @param value empty if only keys were asked for
- * @param createRevision revision of the put that created the key, counted anew after a delete
+ * @param value empty if only keys were requested
+ * @param createRevision revision of the put that created the key, counted again after a delete
  * @param modRevision revision of the put that wrote this value
  * @param version number of puts since the key was created, that one included
  * @param lease id of the lease that the key is attached to, 0 for none

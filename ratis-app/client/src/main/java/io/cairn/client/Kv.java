@@ -34,7 +34,7 @@ public final class Kv {
 
     /** The result of one operation. In a transaction only the revision of its header is set. */
     public sealed interface OpResult {
-        /** The member that answered, and the store's revision. */
+        /** The member that responded, and the store's revision. */
         Header header();
     }
 
@@ -42,7 +42,7 @@ public final class Kv {
      * The keys that a read found.
      *
      * @param header its revision is the store's current one, not the one that was read
-     * @param kvs the keys found, in the order asked for
+     * @param kvs the keys found, in the requested order
      * @param more whether the limit cut off further keys
      * @param count number of keys in the range, regardless of limit and filters
      */
@@ -66,7 +66,7 @@ public final class Kv {
      * An applied put.
      *
      * @param header its revision is that of the put
-     * @param previous the key before the put, if it existed and {@link PutOptions#prevKv()} asked for it
+     * @param previous the key before the put, if it existed and {@link PutOptions#prevKv()} was set
      */
     public record PutResult(Header header, Optional<KeyValue> previous) implements OpResult {
         static PutResult of(PutResponse wire) {
@@ -81,7 +81,7 @@ public final class Kv {
      *
      * @param header its revision is that of the delete (of its last part, if it was split), or the current one if nothing was deleted
      * @param deleted number of keys deleted
-     * @param previous the deleted keys, if {@link DeleteOptions#prevKv()} asked for them
+     * @param previous the deleted keys, if {@link DeleteOptions#prevKv()} was set
      */
     public record DeleteResult(Header header, long deleted, List<KeyValue> previous) implements OpResult {
         public DeleteResult {
@@ -186,9 +186,10 @@ public final class Kv {
     }
 
     /**
-     * Deletes a range of keys in one revision, if the cluster has the memory for that. Otherwise deletes it in ascending
-     * parts, which needs permission to read the range. Each part has a revision and a request timeout of its own. If one
-     * fails, the earlier ones stay deleted and the failure's {@code applied()} is UNKNOWN. For all or nothing, use a {@link Txn}.
+     * Deletes a range of keys in one revision, if the cluster has the memory for that. Otherwise deletes it in
+     * ascending parts, which needs permission to read the range. Each part has a revision and a request timeout of its
+     * own. If one fails, the earlier ones stay deleted and the failure's {@code applied()} is UNKNOWN. For all or
+     * nothing, use a {@link Txn}.
      */
     public DeleteResult delete(KeyRange range, DeleteOptions options) {
         return Calls.await(async.delete(range, options));

@@ -52,9 +52,9 @@ final class KvCalls {
         PendingCall<RangeResponse> result = new PendingCall<>(false);
         result.after(
                 calls.anywhere(KVGrpc.getRangeMethod(), request, options::headers, Effect.NONE, deadline.left()),
-                (answer, failure) -> {
-                    if (failure != null || answer.getHeader().getRevision() >= options.minRevision()) {
-                        result.end(answer, failure);
+                (response, failure) -> {
+                    if (failure != null || response.getHeader().getRevision() >= options.minRevision()) {
+                        result.end(response, failure);
                     } else if (request.getSerializable()) {
                         result.follow(
                                 read(request.toBuilder().setSerializable(false).build(), options, deadline));
@@ -99,8 +99,8 @@ final class KvCalls {
             result.follow(calls.anywhere(plain, request, Metadata::new, Effect.EACH_TIME, deadline.left()));
         }
 
-        private void sendIn(CompletableFuture<Session> coming) {
-            result.after(coming, (session, failure) -> {
+        private void sendIn(CompletableFuture<Session> pendingSession) {
+            result.after(pendingSession, (session, failure) -> {
                 if (failure == null) {
                     send(session);
                 } else {
@@ -112,14 +112,14 @@ final class KvCalls {
         private void send(Session session) {
             result.after(
                     calls.anywhere(inSession, request, session::headers, Effect.ONCE, deadline.left()),
-                    (answer, failure) -> {
+                    (response, failure) -> {
                         if (neverApplied(failure, Kind.RESPONSE_LOST)) {
                             sendIn(sessions.open(deadline));
                             return;
                         }
                         sessions.release(session);
                         if (failure == null) {
-                            result.complete(answer);
+                            result.complete(response);
                         } else {
                             failed(failure);
                         }
@@ -128,7 +128,7 @@ final class KvCalls {
 
         private void failed(Throwable failure) {
             if (neverApplied(failure, Kind.UNIMPLEMENTED)) {
-                sessions.refused();
+                sessions.markUnsupported();
                 sendPlain();
             } else {
                 result.completeExceptionally(failure);

@@ -51,17 +51,17 @@ public final class LeaseKeeper implements AutoCloseable {
         }
     }
 
-    /** @param askedNanos {@link System#nanoTime()} before the lease was requested; the TTL cannot start earlier */
-    LeaseKeeper(Supplier<CompletableFuture<Lease>> renewal, Lease lease, long askedNanos) {
-        this(renewal, lease.id(), lease.ttlSeconds(), askedNanos, new RealTime());
+    /** @param requestedNanos {@link System#nanoTime()} before the lease was requested; the TTL cannot start earlier */
+    LeaseKeeper(Supplier<CompletableFuture<Lease>> renewal, Lease lease, long requestedNanos) {
+        this(renewal, lease.id(), lease.ttlSeconds(), requestedNanos, new RealTime());
     }
 
-    LeaseKeeper(Supplier<CompletableFuture<Lease>> renewal, long id, long ttlSeconds, long askedNanos, Time time) {
+    LeaseKeeper(Supplier<CompletableFuture<Lease>> renewal, long id, long ttlSeconds, long requestedNanos, Time time) {
         this.renewal = renewal;
         this.id = id;
         this.ttlNanos = Duration.ofSeconds(ttlSeconds).toNanos();
         this.time = time;
-        this.renewedAt = askedNanos;
+        this.renewedAt = requestedNanos;
         pause();
     }
 
@@ -82,8 +82,8 @@ public final class LeaseKeeper implements AutoCloseable {
     }
 
     /**
-     * Completes with the reason once the lease is, or must be assumed, lost; of kind CANCELLED if the client was closed.
-     * Never completes after {@link #close()}. Callbacks must not block: use the {@code …Async} methods.
+     * Completes with the reason once the lease is, or must be assumed, lost; of kind CANCELLED if the client was
+     * closed. Never completes after {@link #close()}. Callbacks must not block: use the {@code …Async} methods.
      */
     public CompletableFuture<CairnException> lost() {
         return lost.copy();
@@ -102,20 +102,20 @@ public final class LeaseKeeper implements AutoCloseable {
         if (closed) {
             return;
         }
-        long asked = time.nanos();
+        long requestedAt = time.nanos();
         try {
             renewal.get()
-                    .orTimeout(Math.max(1, left(asked)), TimeUnit.NANOSECONDS)
-                    .whenComplete((renewed, failure) -> done(asked, Calls.cause(failure)));
+                    .orTimeout(Math.max(1, left(requestedAt)), TimeUnit.NANOSECONDS)
+                    .whenComplete((renewed, failure) -> done(requestedAt, Calls.cause(failure)));
         } catch (IllegalStateException clientClosed) {
             lose(Errors.closed(clientClosed));
         }
     }
 
-    private void done(long asked, @Nullable Throwable failure) {
+    private void done(long requestedAt, @Nullable Throwable failure) {
         if (failure == null) {
             // The server restarted the TTL after this instant, so this errs on the safe side.
-            renewedAt = asked;
+            renewedAt = requestedAt;
         } else if (failure instanceof TimeoutException) {
             lose(late(failure));
         } else if (failure instanceof CairnException why) {

@@ -38,7 +38,7 @@ public final class Leases {
      *
      * @param ttlSeconds time left; negative if there is no such lease
      * @param grantedSeconds its full time to live
-     * @param keys attached to it; empty unless asked for
+     * @param keys attached to it; empty unless requested
      */
     public record LeaseInfo(Header header, long id, long ttlSeconds, long grantedSeconds, List<Bytes> keys) {
         public LeaseInfo {
@@ -111,13 +111,13 @@ public final class Leases {
     }
 
     /**
-     * Like {@link #keepAlive(Lease)}, but measures the TTL from when the lease was requested. Use this if the holder must
-     * never consider a lease alive after the cluster has expired it.
+     * Like {@link #keepAlive(Lease)}, but measures the TTL from when the lease was requested. Use this if the holder
+     * must never consider a lease alive after the cluster has expired it.
      *
-     * @param askedNanos {@link System#nanoTime()} before the lease was requested
+     * @param requestedNanos {@link System#nanoTime()} before the lease was requested
      */
-    public LeaseKeeper keepAlive(Lease lease, long askedNanos) {
-        return new LeaseKeeper(() -> async.renew(lease.id()), lease, askedNanos);
+    public LeaseKeeper keepAlive(Lease lease, long requestedNanos) {
+        return new LeaseKeeper(() -> async.renew(lease.id()), lease, requestedNanos);
     }
 
     /** The calls of {@link Leases} without blocking. Futures behave like those of {@link Kv.Async}. */

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes a range in one request or, if the cluster refuses that as too large, in ascending parts. One step runs at a
+ * Deletes a range in one request or, if the cluster rejects that as too large, in ascending parts. One step runs at a
  * time.
  */
 final class RangeDelete {
@@ -37,11 +37,11 @@ final class RangeDelete {
     }
 
     CompletableFuture<DeleteResult> start(KeyRange range) {
-        result.after(delete.apply(range), (whole, failure) -> {
+        result.after(delete.apply(range), (outcome, failure) -> {
             if (isTooLarge(failure) && !range.end().isEmpty()) {
                 findPart(range, PART_KEYS);
             } else {
-                result.end(whole, failure);
+                result.end(outcome, failure);
             }
         });
         return result;

@@ -39,24 +39,24 @@ public final class Watch implements AutoCloseable {
     private final Connections connections;
     private final WatchCreateRequest request;
     private final WatchListener listener;
-    /** Whether {@link #more} has to be called after each call of the listener. */
-    private final boolean pulled;
-    /** First revision not delivered yet; 0 until the cluster has said where the watch starts. */
+    /** Whether {@link #requestNext} has to be called after each call of the listener. */
+    private final boolean pullBased;
+    /** First revision not delivered yet; 0 until the cluster has reported where the watch starts. */
     private volatile long next;
 
     private volatile boolean closed;
     private volatile @Nullable ClientCall<WatchRequest, WatchResponse> call;
     /** Whether a new login was tried since the cluster last accepted this watch. Prevents an endless login loop. */
-    private volatile boolean loggedInAnew;
+    private volatile boolean reauthenticated;
 
     /** Whether a pulled response is still unconsumed. While it is, no more are requested, even after a reconnect. */
     private boolean full;
 
-    Watch(Connections connections, WatchCreateRequest request, WatchListener listener, boolean pulled) {
+    Watch(Connections connections, WatchCreateRequest request, WatchListener listener, boolean pullBased) {
         this.connections = connections;
         this.request = request;
         this.listener = listener;
-        this.pulled = pulled;
+        this.pullBased = pullBased;
         this.next = request.getStartRevision();
     }
 
@@ -69,7 +69,7 @@ public final class Watch implements AutoCloseable {
                     .to(connections.endpoints().get(position))
                     .newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
             opened.start(new Responses(opened, position), headers);
-            ask(opened);
+            requestFirst(opened);
             opened.sendMessage(WatchRequest.newBuilder()
                     .setCreateRequest(request.toBuilder().setStartRevision(next))
                     .build());
@@ -81,7 +81,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    private synchronized void ask(ClientCall<WatchRequest, WatchResponse> opened) {
+    private synchronized void requestFirst(ClientCall<WatchRequest, WatchResponse> opened) {
         call = opened;
         if (!full) {
             opened.request(1);
@@ -89,7 +89,7 @@ public final class Watch implements AutoCloseable {
     }
 
     /** Requests the next response of a pull-based watch. */
-    synchronized void more() {
+    synchronized void requestNext() {
         full = false;
         ClientCall<WatchRequest, WatchResponse> running = call;
         if (running != null) {
@@ -97,7 +97,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    private void openAgain() {
+    private void reopen() {
         AFTER_PAUSE.execute(() -> {
             if (!closed) {
                 open();
@@ -116,7 +116,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** Ends the watch. A call to the listener that is under way still completes. */
+    /** Ends the watch. A call to the listener in progress still completes. */
     @Override
     public void close() {
         closed = true;
@@ -127,13 +127,13 @@ public final class Watch implements AutoCloseable {
     }
 
     private final class Responses extends ClientCall.Listener<WatchResponse> {
-        private final ClientCall<WatchRequest, WatchResponse> own;
+        private final ClientCall<WatchRequest, WatchResponse> stream;
         private final int position;
         /** Whether another call has replaced this one. */
         private boolean replaced;
 
-        Responses(ClientCall<WatchRequest, WatchResponse> own, int position) {
-            this.own = own;
+        Responses(ClientCall<WatchRequest, WatchResponse> stream, int position) {
+            this.stream = stream;
             this.position = position;
         }
 
@@ -143,44 +143,44 @@ public final class Watch implements AutoCloseable {
                 return;
             }
             if (response.getCanceled()) {
-                refused(response);
-                cancel(own);
+                canceled(response);
+                cancel(stream);
                 return;
             }
-            boolean told = response.getEventsCount() > 0;
+            boolean hasEvents = response.getEventsCount() > 0;
             synchronized (Watch.this) {
-                full = pulled && told;
+                full = pullBased && hasEvents;
             }
-            tell(response);
-            if (!pulled || !told) {
-                own.request(1);
+            deliver(response);
+            if (!pullBased || !hasEvents) {
+                stream.request(1);
             }
         }
 
         /** A peer that has never seen this token in use may consider it expired. */
-        private void refused(WatchResponse response) {
-            if (!loggedInAnew && connections.mayLogInAnew(response.getCancelReason())) {
-                loggedInAnew = true;
+        private void canceled(WatchResponse response) {
+            if (!reauthenticated && connections.mayReauthenticate(response.getCancelReason())) {
+                reauthenticated = true;
                 replaced = true;
-                openAgain();
+                reopen();
             } else {
-                end(refusal(response));
+                end(cancellation(response));
             }
         }
 
-        private void tell(WatchResponse response) {
-            long told = response.getHeader().getRevision();
+        private void deliver(WatchResponse response) {
+            long revision = response.getHeader().getRevision();
             if (response.getCreated()) {
-                loggedInAnew = false;
-                next = next == 0 ? told + 1 : next;
+                reauthenticated = false;
+                next = next == 0 ? revision + 1 : next;
                 return;
             }
             List<io.cairn.api.etcd.Event> events = response.getEventsList();
             if (!events.isEmpty()) {
                 listener.events(WatchEvents.of(response));
-                told = events.get(events.size() - 1).getKv().getModRevision();
+                revision = events.get(events.size() - 1).getKv().getModRevision();
             }
-            next = Math.max(next, told + 1);
+            next = Math.max(next, revision + 1);
         }
 
         @Override
@@ -188,23 +188,23 @@ public final class Watch implements AutoCloseable {
             if (closed || replaced) {
                 return;
             }
-            if (!loggedInAnew && connections.mayLogInAnew(status)) {
-                loggedInAnew = true;
-                openAgain();
+            if (!reauthenticated && connections.mayReauthenticate(status)) {
+                reauthenticated = true;
+                reopen();
                 return;
             }
             Endpoint endpoint = connections.endpoints().get(position);
             CairnException why = Errors.of(Calls.lost(status), true, false, endpoint.text());
             if (why.isTransient()) {
                 connections.failOver(position);
-                openAgain();
+                reopen();
             } else {
                 end(why);
             }
         }
     }
 
-    private static CairnException refusal(WatchResponse response) {
+    private static CairnException cancellation(WatchResponse response) {
         if (response.getCompactRevision() != 0) {
             return new CairnException(
                     Kind.COMPACTED, Applied.NO, "etcdserver: mvcc: required revision has been compacted", null);

@@ -17,8 +17,8 @@ public final class Watches {
     }
 
     /**
-     * Receives the events of a watch. Called by one thread at a time, and always on a network thread: it must be short and
-     * must not block on the client. The next events arrive only after it returns.
+     * Receives the events of a watch. Called by one thread at a time, and always on a network thread: it must be short
+     * and must not block on the client. The next events arrive only after it returns.
      */
     public interface WatchListener {
         /** Called with changes. All changes of one revision come in one call. */
@@ -60,7 +60,7 @@ public final class Watches {
      *
      * @param deleted false for a put
      * @param kv the key after the change; of a deleted one only key and modification revision are set
-     * @param previous the key before the change, if asked for and not compacted
+     * @param previous the key before the change, if requested and not compacted
      */
     public record WatchEvent(boolean deleted, KeyValue kv, Optional<KeyValue> previous) {
         private static WatchEvent of(Event wire) {
@@ -72,8 +72,8 @@ public final class Watches {
     }
 
     /**
-     * Starts a watch. When its connection breaks, it continues on another endpoint without missing an event, until it is
-     * closed or the cluster ends it.
+     * Starts a watch. When its connection breaks, it continues on another endpoint without missing an event, until it
+     * is closed or the cluster ends it.
      */
     public Watch start(KeyRange range, WatchOptions options, WatchListener listener) {
         Watch watch = new Watch(connections, options.request(range), listener, false);

@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Kv.PutResult;
+import io.cairn.testkit.Await;
 import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 /** Uses real gRPC. The first endpoint is chosen at random, so tests that depend on it are repeated. */
 class FailoverTest {
     /** Timeout for calls that succeed or fail immediately; generous enough for a slow machine. */
-    private static final Duration PATIENT = Duration.ofSeconds(120);
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(120);
+
+    /** Ends well before the deadline of a call, which would also cancel it. */
+    private static final Duration BEFORE_DEADLINE = LONG_TIMEOUT.dividedBy(2);
 
     /** Timeout for calls that get no response. The request must arrive within half of it. */
     private static final Duration IN_VAIN = Duration.ofSeconds(6);
@@ -31,8 +34,8 @@ class FailoverTest {
     private static final Status UNAVAILABLE = Status.UNAVAILABLE.withDescription("gone");
 
     @RepeatedTest(6)
-    void shouldWriteThroughAnotherEndpointWhenNobodyListens() throws IOException {
-        try (FakeServer peer = FakeServer.answering();
+    void shouldWriteThroughAnotherEndpointWhenOneRefusesConnections() throws IOException {
+        try (FakeServer peer = FakeServer.responding();
                 CairnClient client = client(FakeServer.nobody(), peer.endpoint())) {
             assertEquals(2, client.kv().put("a", "1").header().revision());
             assertEquals(1, peer.calls());
@@ -42,7 +45,7 @@ class FailoverTest {
     @RepeatedTest(6)
     void shouldReadFromAnotherEndpointWhenOneIsUnavailable() throws IOException {
         try (FakeServer bad = FakeServer.failing(UNAVAILABLE);
-                FakeServer good = FakeServer.answering();
+                FakeServer good = FakeServer.responding();
                 CairnClient client = client(bad.endpoint(), good.endpoint())) {
             assertEquals(7, count(client));
             assertEquals(1, good.calls());
@@ -52,7 +55,7 @@ class FailoverTest {
     @RepeatedTest(3)
     void shouldReadFromAnotherEndpointWhenOneIsSilent() throws IOException {
         try (FakeServer silent = FakeServer.silent();
-                FakeServer good = FakeServer.answering();
+                FakeServer good = FakeServer.responding();
                 CairnClient client = client(IN_VAIN, silent.endpoint(), good.endpoint())) {
             assertEquals(7, count(client));
         }
@@ -71,7 +74,7 @@ class FailoverTest {
     }
 
     @Test
-    void shouldNotKnowAboutAWriteWithoutAnAnswer() throws IOException {
+    void shouldReportUnknownForAWriteWithoutAResponse() throws IOException {
         try (FakeServer silent = FakeServer.silent();
                 FakeServer other = FakeServer.silent();
                 CairnClient client = client(IN_VAIN, silent.endpoint(), other.endpoint())) {
@@ -83,12 +86,12 @@ class FailoverTest {
     }
 
     @Test
-    void shouldNotKnowAboutAWriteWhoseConnectionBroke() throws Exception {
+    void shouldReportUnknownForAWriteWhoseConnectionBroke() throws Exception {
         try (FakeServer silent = FakeServer.silent();
                 FakeServer other = FakeServer.silent();
                 CairnClient client = client(silent.endpoint(), other.endpoint())) {
             CompletableFuture<PutResult> put = client.kv().async().put("a", "1");
-            await(() -> silent.calls() + other.calls() > 0);
+            Await.until("a server has the call", BEFORE_DEADLINE, () -> silent.calls() + other.calls() > 0);
             silent.stop();
             other.stop();
             ExecutionException failed = assertThrows(ExecutionException.class, put::get);
@@ -102,7 +105,7 @@ class FailoverTest {
     void shouldRepeatAWriteThatFoundNoLeader() throws IOException {
         Status noLeader = Status.UNAVAILABLE.withDescription("etcdserver: no leader");
         try (FakeServer alone = FakeServer.failing(noLeader);
-                FakeServer good = FakeServer.answering();
+                FakeServer good = FakeServer.responding();
                 CairnClient client = client(alone.endpoint(), good.endpoint())) {
             assertEquals(2, client.kv().put("a", "1").header().revision());
             assertEquals(1, good.calls());
@@ -120,11 +123,11 @@ class FailoverTest {
             assertEquals(Applied.NO, failure.applied());
             assertTrue(alone.calls() > 1);
         }
-        assertTrue(System.nanoTime() - start < PATIENT.toNanos());
+        assertTrue(System.nanoTime() - start < LONG_TIMEOUT.toNanos());
     }
 
     @Test
-    void shouldGiveUpSoonWhenNobodyListensAnywhere() throws IOException {
+    void shouldFailFastWhenNoEndpointIsReachable() throws IOException {
         long start = System.nanoTime();
         try (CairnClient client = client(FakeServer.nobody(), FakeServer.nobody())) {
             CairnException failure = put(client);
@@ -133,13 +136,13 @@ class FailoverTest {
             assertTrue(String.valueOf(failure.getMessage()).startsWith("cannot reach 127.0.0.1:"));
             assertTrue(String.valueOf(failure.getMessage()).endsWith("Connection refused"));
         }
-        assertTrue(System.nanoTime() - start < PATIENT.toNanos() / 2);
+        assertTrue(System.nanoTime() - start < LONG_TIMEOUT.toNanos() / 2);
     }
 
     /** Reconnect backoff must not fail calls for as long again as the outage lasted (up to two minutes). */
     @Test
-    void shouldReachAPeerSoonThatWasAwayForLong() throws IOException {
-        FakeServer gone = FakeServer.answering();
+    void shouldReconnectQuicklyAfterALongOutage() throws IOException {
+        FakeServer gone = FakeServer.responding();
         gone.close();
         long away = System.nanoTime();
         try (CairnClient client = client(gone.endpoint())) {
@@ -177,9 +180,9 @@ class FailoverTest {
             for (int i = 0; i < calls.size(); i++) {
                 int sent = i + 1;
                 CompletableFuture<?> call = calls.get(i).get();
-                await(() -> silent.calls() == sent);
+                Await.until("the server has the call", BEFORE_DEADLINE, () -> silent.calls() == sent);
                 assertTrue(call.cancel(true));
-                await(() -> silent.cancelled() == sent);
+                Await.until("the call is cancelled", BEFORE_DEADLINE, () -> silent.cancelled() == sent);
             }
             assertEquals(calls.size(), silent.calls());
         }
@@ -200,25 +203,16 @@ class FailoverTest {
     }
 
     @Test
-    void shouldRefuseCallsOnceClosed() throws IOException {
-        try (FakeServer peer = FakeServer.answering()) {
+    void shouldRejectCallsOnceClosed() throws IOException {
+        try (FakeServer peer = FakeServer.responding()) {
             CairnClient client = client(peer.endpoint());
             client.close();
             assertThrows(IllegalStateException.class, () -> client.kv().put("a", "1"));
         }
     }
 
-    /** Times out well before the call deadline, which would also end the call. */
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENT.toNanos() / 2;
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, "did not happen");
-            Thread.sleep(5);
-        }
-    }
-
     private static CairnClient client(String... endpoints) {
-        return client(PATIENT, endpoints);
+        return client(LONG_TIMEOUT, endpoints);
     }
 
     private static CairnClient client(Duration timeout, String... endpoints) {

@@ -38,7 +38,7 @@ final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable {
         this.port = server.getPort();
     }
 
-    static FakeServer answering(BindableService... more) throws IOException {
+    static FakeServer responding(BindableService... more) throws IOException {
         return new FakeServer(0, null, false, more);
     }
 
@@ -57,7 +57,7 @@ final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable {
 
     /** An endpoint where nothing listens. */
     static String nobody() throws IOException {
-        FakeServer peer = answering();
+        FakeServer peer = responding();
         peer.close();
         return peer.endpoint();
     }
@@ -77,7 +77,7 @@ final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> reply) {
-        answer(
+        response(
                 PutResponse.newBuilder()
                         .setHeader(ResponseHeader.newBuilder().setRevision(2))
                         .build(),
@@ -86,17 +86,17 @@ final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable {
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> reply) {
-        answer(RangeResponse.newBuilder().setCount(7).build(), reply);
+        response(RangeResponse.newBuilder().setCount(7).build(), reply);
     }
 
-    private <T> void answer(T answer, StreamObserver<T> reply) {
+    private <T> void response(T response, StreamObserver<T> reply) {
         calls.incrementAndGet();
         if (failure != null) {
             reply.onError(failure.asRuntimeException());
         } else if (silent) {
             ((ServerCallStreamObserver<T>) reply).setOnCancelHandler(cancelled::incrementAndGet);
         } else {
-            reply.onNext(answer);
+            reply.onNext(response);
             reply.onCompleted();
         }
     }

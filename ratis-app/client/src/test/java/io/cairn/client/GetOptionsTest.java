@@ -14,7 +14,7 @@ class GetOptionsTest {
             Metadata.Key.of("cairn-max-staleness-ms", Metadata.ASCII_STRING_MARSHALLER);
 
     @Test
-    void shouldSayTheBoundOfStalenessInAHeader() {
+    void shouldSendTheStalenessBoundInAHeader() {
         GetOptions bounded =
                 GetOptions.DEFAULTS.serializable(Duration.ofSeconds(2)).limit(3).keysOnly();
         assertEquals("2000", bounded.headers().get(HEADER));
@@ -26,7 +26,7 @@ class GetOptionsTest {
 
     /** A transaction is a single request, so a staleness bound on one of its reads would be silently lost. */
     @Test
-    void shouldTakeNoBoundWithinATransaction() {
+    void shouldRejectAStalenessBoundInATransaction() {
         GetOptions bounded = GetOptions.DEFAULTS.serializable(Duration.ofSeconds(2));
         assertThrows(IllegalArgumentException.class, () -> Op.get(KeyRange.key("k"), bounded));
     }

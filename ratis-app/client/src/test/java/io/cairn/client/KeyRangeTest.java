@@ -41,7 +41,7 @@ class KeyRangeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "host", "host:", "host:0", "host:70000", "ftp://host:1", "http://host:1/x", "a b:1"})
-    void shouldRefuseAnEndpointThatIsNotHostAndPort(String text) {
+    void shouldRejectAnEndpointThatIsNotHostAndPort(String text) {
         assertThrows(IllegalArgumentException.class, () -> Endpoint.parse(text));
     }
 

@@ -11,6 +11,7 @@ import io.cairn.api.etcd.LeaseKeepAliveResponse;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Leases.Lease;
+import io.cairn.testkit.Await;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -28,7 +29,7 @@ class LeaseKeeperTest {
     /** Longer than a stall on a loaded machine. */
     private static final long TTL_SECONDS = 5;
 
-    private static final long WITHIN_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     /** Renewals are a third of the TTL apart, so the fourth comes when the lease would have expired. */
     private static final int RENEWALS = 4;
@@ -40,15 +41,15 @@ class LeaseKeeperTest {
     /** Renews leases for as long as the test allows. */
     private final class Renewing extends LeaseGrpc.LeaseImplBase {
         @Override
-        public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> answers) {
+        public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> responses) {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(LeaseKeepAliveRequest request) {
                     renewals.incrementAndGet();
                     if (broken) {
-                        answers.onError(Status.UNAVAILABLE.asRuntimeException());
+                        responses.onError(Status.UNAVAILABLE.asRuntimeException());
                     } else {
-                        answers.onNext(LeaseKeepAliveResponse.newBuilder()
+                        responses.onNext(LeaseKeepAliveResponse.newBuilder()
                                 .setID(request.getID())
                                 .setTTL(ttl)
                                 .build());
@@ -63,7 +64,7 @@ class LeaseKeeperTest {
                 @Override
                 public void onCompleted() {
                     if (!broken) {
-                        answers.onCompleted();
+                        responses.onCompleted();
                     }
                 }
             };
@@ -82,21 +83,17 @@ class LeaseKeeperTest {
 
     @Test
     void shouldRenewItsLeaseUntilThatIsGone() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Renewing());
+        try (FakeServer peer = FakeServer.responding(new Renewing());
                 CairnClient client = client(peer)) {
             assertEquals(77, client.leases().renew(77).id());
             LeaseKeeper keeper = client.leases().keepAlive(lease(TTL_SECONDS));
             int before = renewals.get();
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHIN_SECONDS);
-            while (renewals.get() < before + RENEWALS && System.nanoTime() < deadline) {
-                TimeUnit.MILLISECONDS.sleep(20);
-            }
-            assertTrue(renewals.get() >= before + RENEWALS, "renewals: " + renewals);
+            Await.until("the lease is renewed beyond its TTL", () -> renewals.get() >= before + RENEWALS);
             assertFalse(keeper.lost().isDone(), "it is renewed");
             ttl = 0;
             assertEquals(
                     Kind.NOT_FOUND,
-                    keeper.lost().get(WITHIN_SECONDS, TimeUnit.SECONDS).kind());
+                    keeper.lost().get(TIMEOUT_SECONDS, TimeUnit.SECONDS).kind());
             CairnException gone =
                     assertThrows(CairnException.class, () -> client.leases().renew(77));
             assertEquals(Kind.NOT_FOUND, gone.kind());
@@ -104,13 +101,13 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void shouldTakeItForLostWhenNobodyRenewedItInTime() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Renewing());
+    void shouldReportLossWhenNotRenewedInTime() throws Exception {
+        try (FakeServer peer = FakeServer.responding(new Renewing());
                 CairnClient client = client(peer)) {
             broken = true;
             long start = System.nanoTime();
             LeaseKeeper keeper = client.leases().keepAlive(lease(1));
-            CairnException why = keeper.lost().get(WITHIN_SECONDS, TimeUnit.SECONDS);
+            CairnException why = keeper.lost().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             assertEquals(Kind.TIMEOUT, why.kind());
             assertTrue(System.nanoTime() - start >= TimeUnit.SECONDS.toNanos(1), "not before its time");
         }
@@ -149,7 +146,7 @@ class LeaseKeeperTest {
 
     /** Each renewal takes 5 s to fail. After the second, 6 s of the 48 s remain, which is less than a third. */
     @Test
-    void shouldLookAgainWhenItsTimeIsOverAndNotLater() {
+    void shouldCheckAgainNoLaterThanTheExpiry() {
         Virtual time = new Virtual();
         long granted = time.nanos();
         List<Long> asked = new ArrayList<>();
@@ -172,17 +169,17 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void shouldGoOnAfterFailuresWhileThereIsTime() {
+    void shouldRetryRenewalsUntilTheTtlElapses() {
         Virtual time = new Virtual();
-        Deque<CompletableFuture<Lease>> answers = new ArrayDeque<>();
-        LeaseKeeper keeper = new LeaseKeeper(answers::remove, 77, 48, time.nanos(), time);
+        Deque<CompletableFuture<Lease>> responses = new ArrayDeque<>();
+        LeaseKeeper keeper = new LeaseKeeper(responses::remove, 77, 48, time.nanos(), time);
         for (int i = 0; i < 4; i++) {
-            answers.add(down());
-            answers.add(CompletableFuture.completedFuture(new Lease(new Header(1, 1, 1, 1), 77, 48)));
+            responses.add(down());
+            responses.add(CompletableFuture.completedFuture(new Lease(new Header(1, 1, 1, 1), 77, 48)));
             time.run();
             time.run();
         }
-        assertEquals(0, answers.size(), "all were asked for");
+        assertEquals(0, responses.size(), "all were asked for");
         assertFalse(keeper.lost().isDone());
     }
 
@@ -190,39 +187,46 @@ class LeaseKeeperTest {
     @Test
     void shouldKnowAtOnceThatItWasPausedForTooLong() {
         Virtual time = new Virtual();
-        CompletableFuture<Lease> answer = new CompletableFuture<>();
-        LeaseKeeper keeper = new LeaseKeeper(() -> answer, 77, 48, time.nanos(), time);
+        CompletableFuture<Lease> response = new CompletableFuture<>();
+        LeaseKeeper keeper = new LeaseKeeper(() -> response, 77, 48, time.nanos(), time);
         time.run();
         assertTrue(keeper.isAlive());
         time.pass(Duration.ofSeconds(32));
         assertFalse(keeper.isAlive());
         assertEquals(Kind.TIMEOUT, keeper.lost().join().kind());
-        answer.complete(new Lease(new Header(1, 1, 1, 1), 77, 48));
+        response.complete(new Lease(new Header(1, 1, 1, 1), 77, 48));
         assertFalse(keeper.isAlive(), "somebody has been told so");
     }
 
     @Test
-    void shouldSayThatItsClientWasClosed() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Renewing())) {
+    void shouldReportThatItsClientWasClosed() throws Exception {
+        try (FakeServer peer = FakeServer.responding(new Renewing())) {
             CairnClient client = client(peer);
             LeaseKeeper keeper = client.leases().keepAlive(lease(TTL_SECONDS));
             client.close();
             assertEquals(
                     Kind.CANCELLED,
-                    keeper.lost().get(WITHIN_SECONDS, TimeUnit.SECONDS).kind());
+                    keeper.lost().get(TIMEOUT_SECONDS, TimeUnit.SECONDS).kind());
         }
     }
 
     @Test
-    void shouldStopWhenClosed() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Renewing());
-                CairnClient client = client(peer)) {
-            LeaseKeeper keeper = client.leases().keepAlive(lease(2));
-            keeper.close();
-            int before = renewals.get();
-            TimeUnit.SECONDS.sleep(2);
-            assertTrue(renewals.get() <= before + 1, "but for one under way");
-            assertFalse(keeper.lost().isDone());
-        }
+    void shouldStopWhenClosed() {
+        Virtual time = new Virtual();
+        LeaseKeeper keeper = new LeaseKeeper(
+                () -> {
+                    renewals.incrementAndGet();
+                    return down();
+                },
+                77,
+                TTL_SECONDS,
+                time.nanos(),
+                time);
+        keeper.close();
+        time.pass(Duration.ofSeconds(TTL_SECONDS));
+        time.run();
+        assertEquals(0, renewals.get());
+        assertFalse(keeper.isAlive());
+        assertFalse(keeper.lost().isDone());
     }
 }

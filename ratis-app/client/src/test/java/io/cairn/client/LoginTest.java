@@ -86,7 +86,7 @@ class LoginTest {
     }
 
     @Test
-    void shouldLogInAgainWhenTheTokenHasEnded() {
+    void shouldLogInAgainWhenTheTokenHasExpired() {
         try (CairnClient client = client("secret")) {
             client.kv().put("a", "1");
             for (Status ended : List.of(
@@ -132,15 +132,15 @@ class LoginTest {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 CairnClient client = client("secret")) {
             CompletableFuture<?> stuck = client.status().async().etcd("127.0.0.1:" + silent.getLocalPort());
-            CairnException answer =
+            CairnException response =
                     assertThrows(CairnException.class, () -> client.status().etcd(living));
-            assertEquals(CairnException.Kind.UNIMPLEMENTED, answer.kind(), "only a server says this");
+            assertEquals(CairnException.Kind.UNIMPLEMENTED, response.kind(), "only a server says this");
             assertFalse(stuck.isDone());
         }
     }
 
     @Test
-    void shouldTellWhenThePasswordIsWrong() {
+    void shouldFailWhenThePasswordIsWrong() {
         try (CairnClient client = client("wrong")) {
             CairnException failure =
                     assertThrows(CairnException.class, () -> client.kv().put("a", "1"));
@@ -188,19 +188,19 @@ class LoginTest {
     /** Rejects a watch as etcd does: creates it, then cancels it with the reason. */
     private final class Changes extends WatchGrpc.WatchImplBase {
         @Override
-        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
+        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
             boolean known = logins.get() > 1;
             return new StreamObserver<>() {
                 @Override
                 public void onNext(WatchRequest request) {
-                    answers.onNext(WatchResponse.newBuilder()
+                    responses.onNext(WatchResponse.newBuilder()
                             .setCreated(true)
                             .setCanceled(!known)
                             .setCancelReason(
                                     known ? "" : "rpc error: code = Unauthenticated desc = " + refusal.getDescription())
                             .build());
                     if (known) {
-                        answers.onNext(WatchResponse.newBuilder()
+                        responses.onNext(WatchResponse.newBuilder()
                                 .addEvents(Event.getDefaultInstance())
                                 .build());
                     }

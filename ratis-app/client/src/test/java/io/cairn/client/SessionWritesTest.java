@@ -74,7 +74,7 @@ class SessionWritesTest {
     @BeforeEach
     void start() throws IOException {
         Scripted sessions = new Scripted();
-        server = FakeServer.answering(() -> ServerInterceptors.intercept(sessions, sessions));
+        server = FakeServer.responding(() -> ServerInterceptors.intercept(sessions, sessions));
         client = CairnClient.builder(List.of(server.endpoint()))
                 .requestTimeout(Duration.ofMinutes(2))
                 .connectTimeout(Duration.ofMinutes(2))
@@ -93,8 +93,8 @@ class SessionWritesTest {
         client.kv().put("a", "1");
     }
 
-    private Applied failedPut(Status... answers) {
-        return assertThrows(CairnException.class, () -> put(answers)).applied();
+    private Applied failedPut(Status... responses) {
+        return assertThrows(CairnException.class, () -> put(responses)).applied();
     }
 
     @Test
@@ -129,7 +129,7 @@ class SessionWritesTest {
     }
 
     @Test
-    void shouldSayWhatIsKnown() {
+    void shouldReportWhetherTheWriteWasApplied() {
         assertEquals(Applied.NO, failedPut(Status.NOT_FOUND));
         assertEquals(Applied.UNKNOWN, failedPut(BROKEN, Status.NOT_FOUND));
         assertEquals(

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Uses real gRPC, against a server scripted by the test. */
 class WatchTest {
-    private static final long WITHIN_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final BlockingQueue<StreamObserver<WatchResponse>> streams = new LinkedBlockingQueue<>();
     private final BlockingQueue<Long> starts = new LinkedBlockingQueue<>();
@@ -38,12 +38,12 @@ class WatchTest {
     /** Reports every new watch to the test. */
     private final class Watched extends WatchGrpc.WatchImplBase {
         @Override
-        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
+        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(WatchRequest request) {
                     starts.add(request.getCreateRequest().getStartRevision());
-                    streams.add(answers);
+                    streams.add(responses);
                 }
 
                 @Override
@@ -53,7 +53,7 @@ class WatchTest {
 
                 @Override
                 public void onCompleted() {
-                    answers.onCompleted();
+                    responses.onCompleted();
                 }
             };
         }
@@ -87,7 +87,7 @@ class WatchTest {
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        T next = queue.poll(WITHIN_SECONDS, TimeUnit.SECONDS);
+        T next = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertTrue(next != null, "nothing came");
         return next;
     }
@@ -99,9 +99,9 @@ class WatchTest {
     }
 
     @Test
-    void shouldGoOnOverAnotherEndpointWhereItWas() throws Exception {
-        try (FakeServer one = FakeServer.answering(new Watched());
-                FakeServer two = FakeServer.answering(new Watched());
+    void shouldResumeOnAnotherEndpointAtTheSameRevision() throws Exception {
+        try (FakeServer one = FakeServer.responding(new Watched());
+                FakeServer two = FakeServer.responding(new Watched());
                 CairnClient client = client(one, two)) {
             Watch watch = client.watches().start(KeyRange.prefix(""), WatchOptions.DEFAULTS, new Listener());
             assertEquals(0, next(starts), "from now on");
@@ -132,8 +132,8 @@ class WatchTest {
 
     /** A put acts as a barrier: it shares the connection, so its response follows everything sent before it. */
     @Test
-    void shouldAskForNoMoreThanItsReaderTakes() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Watched());
+    void shouldRequestNoMoreThanItsReaderConsumes() throws Exception {
+        try (FakeServer peer = FakeServer.responding(new Watched());
                 CairnClient client = client(peer)) {
             Watch watch = client.watches().pulled(KeyRange.all(), WatchOptions.DEFAULTS, new Listener());
             watch.open();
@@ -148,7 +148,7 @@ class WatchTest {
                 assertEquals("+a@" + revision, next(told));
                 client.kv().put("b", "1");
                 assertEquals(0, told.size(), "it was not asked for");
-                watch.more();
+                watch.requestNext();
             }
             watch.close();
         }
@@ -156,7 +156,7 @@ class WatchTest {
 
     @Test
     void shouldReadWhatChangedUntilTheClusterEndsIt() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Watched());
+        try (FakeServer peer = FakeServer.responding(new Watched());
                 CairnClient client = client(peer);
                 ChangeStream changes = client.watches().tail(KeyRange.all(), WatchOptions.DEFAULTS.fromRevision(3))) {
             assertEquals(3, next(starts));
@@ -176,32 +176,32 @@ class WatchTest {
 
     @Test
     void shouldWakeItsReaderWhenItIsClosed() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Watched());
+        try (FakeServer peer = FakeServer.responding(new Watched());
                 CairnClient client = client(peer)) {
             ChangeStream changes = client.watches().tail(KeyRange.all(), WatchOptions.DEFAULTS);
             CompletableFuture<Class<?>> read = CompletableFuture.supplyAsync(
                     () -> assertThrows(Exception.class, changes::next).getClass());
             next(streams);
             changes.close();
-            assertEquals(IllegalStateException.class, read.get(WITHIN_SECONDS, TimeUnit.SECONDS));
+            assertEquals(IllegalStateException.class, read.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         }
     }
 
     @Test
     void shouldEndWithItsClient() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Watched())) {
+        try (FakeServer peer = FakeServer.responding(new Watched())) {
             CairnClient client = client(peer);
             client.watches().start(KeyRange.key("a"), WatchOptions.DEFAULTS, new Listener());
             next(streams);
             client.close();
             assertEquals(
-                    Kind.CANCELLED, ended.get(WITHIN_SECONDS, TimeUnit.SECONDS).kind());
+                    Kind.CANCELLED, ended.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).kind());
         }
     }
 
     @Test
-    void shouldEndWhenWhatItAskedForIsCompacted() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Watched());
+    void shouldEndWhenItsRevisionIsCompacted() throws Exception {
+        try (FakeServer peer = FakeServer.responding(new Watched());
                 CairnClient client = client(peer)) {
             client.watches()
                     .start(
@@ -210,14 +210,14 @@ class WatchTest {
                             new Listener());
             assertEquals(3, next(starts));
             next(streams).onNext(at(0).setCanceled(true).setCompactRevision(5).build());
-            CairnException why = ended.get(WITHIN_SECONDS, TimeUnit.SECONDS);
+            CairnException why = ended.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             assertEquals(Kind.COMPACTED, why.kind());
         }
     }
 
     @Test
     void shouldEndWhenItMayNotWatch() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Watched());
+        try (FakeServer peer = FakeServer.responding(new Watched());
                 CairnClient client = client(peer)) {
             client.watches().start(KeyRange.key("a"), WatchOptions.DEFAULTS, new Listener());
             next(streams)
@@ -226,13 +226,13 @@ class WatchTest {
                             .asRuntimeException());
             assertEquals(
                     Kind.PERMISSION_DENIED,
-                    ended.get(WITHIN_SECONDS, TimeUnit.SECONDS).kind());
+                    ended.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).kind());
         }
     }
 
     @Test
     void shouldReportAMissingPermission() throws Exception {
-        try (FakeServer peer = FakeServer.answering(new Watched());
+        try (FakeServer peer = FakeServer.responding(new Watched());
                 CairnClient client = client(peer);
                 ChangeStream changes = client.watches().tail(KeyRange.all(), WatchOptions.DEFAULTS.fromRevision(3))) {
             String reason = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A complete cluster inside this JVM, on free loopback ports, for tests, demos and development. Peers are named n1, n2
- * and so on. Several clusters can run at once. Thread-safe.
+ * and so on. Methods that take a name throw {@link IllegalArgumentException} unless it is that of a running peer or,
+ * for {@link #start(String)}, a stopped one. Several clusters can run at once. Thread-safe.
  *
  * <pre>{@code
  * try (CairnCluster cluster = CairnCluster.start(3)) {
@@ -63,6 +64,7 @@ public final class CairnCluster implements AutoCloseable {
         return builder().peers(peers).start();
     }
 
+    /** Returns a builder for a cluster with other than the default settings. */
     public static Builder builder() {
         return new Builder();
     }
@@ -94,7 +96,10 @@ public final class CairnCluster implements AutoCloseable {
         return peer;
     }
 
-    /** Returns the leader's name, ignoring cut-off and paused peers. Waits if an election is in progress. */
+    /**
+     * Returns the leader's name, ignoring cut-off and paused peers. Waits up to two minutes for an election, then
+     * throws {@link IllegalStateException}.
+     */
     public String leader() throws InterruptedException {
         long began = System.nanoTime();
         while (System.nanoTime() - began < READY_TIMEOUT.toNanos()) {
@@ -205,7 +210,10 @@ public final class CairnCluster implements AutoCloseable {
         peer(name).faults().advanceClock(time);
     }
 
-    /** Deletes a stopped peer's files. On restart, it recovers all data from the other peers. */
+    /**
+     * Deletes a stopped peer's files, or throws {@link IllegalStateException} if it is running. On restart, it recovers
+     * all data from the other peers.
+     */
     public synchronized void wipe(String name) {
         addresses(name);
         if (running.containsKey(name)) {
@@ -275,7 +283,7 @@ public final class CairnCluster implements AutoCloseable {
         }
     }
 
-    /** Configures a cluster. */
+    /** Configures a cluster. Not thread-safe. */
     public static final class Builder {
         /** A short election timeout speeds up tests, and peers in one JVM rarely miss heartbeats. */
         private final Map<String, String> settings = new LinkedHashMap<>(Map.of("election-timeout", "500ms"));

@@ -61,13 +61,13 @@ public final class CairnPeer implements AutoCloseable {
 
     /** Records why the peer had to stop, for waiting threads and the application's callback. */
     private static final class Stop {
-        private final Consumer<String> told;
+        private final Consumer<String> listener;
         private final CompletableFuture<Void> done = new CompletableFuture<>();
         private final AtomicBoolean stopped = new AtomicBoolean();
         private volatile @Nullable String why;
 
-        Stop(Consumer<String> told) {
-            this.told = told;
+        Stop(Consumer<String> listener) {
+            this.listener = listener;
         }
 
         void because(String what, Throwable cause) {
@@ -76,7 +76,7 @@ public final class CairnPeer implements AutoCloseable {
                 why = reason;
                 try {
                     LOG.error("a peer stopped: {}", what, cause);
-                    told.accept(reason);
+                    listener.accept(reason);
                 } finally {
                     done.complete(null);
                 }
@@ -94,6 +94,7 @@ public final class CairnPeer implements AutoCloseable {
         return new Builder(name, data);
     }
 
+    /** This peer's member name. */
     public String name() {
         return config.log().name();
     }
@@ -126,17 +127,17 @@ public final class CairnPeer implements AutoCloseable {
     /**
      * Waits until this peer serves clients. The first start of a cluster needs all of its initial members.
      *
-     * @throws IllegalStateException this peer has stopped, or is not ready in time; the message says why
+     * @throws IllegalStateException if this peer has stopped, or is not ready in time; the message says why
      */
-    public void awaitReady(Duration within) throws InterruptedException {
+    public void awaitReady(Duration timeout) throws InterruptedException {
         long began = System.nanoTime();
         while (!isReady()) {
             String why = stop.why;
             if (why != null) {
                 throw new IllegalStateException(name() + " stopped: " + why);
             }
-            if (System.nanoTime() - began > within.toNanos()) {
-                throw new IllegalStateException(name() + " is not ready after " + within + ": it "
+            if (System.nanoTime() - began > timeout.toNanos()) {
+                throw new IllegalStateException(name() + " is not ready after " + timeout + ": it "
                         + peer.info().status().getReason());
             }
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
@@ -144,17 +145,17 @@ public final class CairnPeer implements AutoCloseable {
     }
 
     /**
-     * Replicates a command of up to {@code max-request-bytes} (default: 1.5 MiB), which every peer's {@link StateMachine}
-     * applies in log order. The command is applied once, even across leader changes. It is refused while this peer, or
-     * another that responds, has no state machine.
+     * Replicates a command of up to {@code max-request-bytes} (default: 1.5 MiB), which every peer's
+     * {@link StateMachine} applies in log order. The command is applied once, even across leader changes. It is
+     * rejected while this peer, or another that responds, has no state machine.
      *
      * @return the local state machine's result; fails with a {@link SubmitException} within about 7 seconds. May
      *     complete on the apply thread, which must not be blocked: chain work with the {@code …Async} methods
      */
     public CompletableFuture<Bytes> submit(Bytes command) {
-        CompletableFuture<Bytes> answer = new CompletableFuture<>();
-        peer.submit(command).whenComplete((outcome, failure) -> SubmitException.complete(answer, outcome, failure));
-        return answer;
+        CompletableFuture<Bytes> result = new CompletableFuture<>();
+        peer.submit(command).whenComplete((outcome, failure) -> SubmitException.complete(result, outcome, failure));
+        return result;
     }
 
     /** Transfers leadership, completes in-flight requests, and releases threads, ports and files. */
@@ -216,8 +217,8 @@ public final class CairnPeer implements AutoCloseable {
         }
 
         /**
-         * Sets the registry in which the peer's metrics appear, under {@code cairn.<name>}, until it is closed. Peers with
-         * different names can share one.
+         * Sets the registry in which the peer's metrics appear, under {@code cairn.<name>}, until it is closed. Peers
+         * with different names can share one.
          */
         public Builder metrics(MetricRegistry registry) {
             this.registry = registry;
@@ -229,8 +230,8 @@ public final class CairnPeer implements AutoCloseable {
          * the cluster, or a non-deterministic state machine. Runs on one of the peer's threads and must not block. The
          * peer closes itself afterwards.
          */
-        public Builder onStop(Consumer<String> told) {
-            this.onStop = told;
+        public Builder onStop(Consumer<String> listener) {
+            this.onStop = listener;
             return this;
         }
 

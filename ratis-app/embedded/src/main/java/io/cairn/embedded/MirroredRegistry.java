@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peer's own registry, whose metrics also appear in the program's registry under dotted names. Nothing flows the other
- * way, so {@code /metrics} shows only the peer. Thread-safe.
+ * A peer's own registry, whose metrics also appear in the program's registry under dotted names. Nothing flows the
+ * other way, so {@code /metrics} shows only the peer. Thread-safe.
  */
 final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MirroredRegistry.class);

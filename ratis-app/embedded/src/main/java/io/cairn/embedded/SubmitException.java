@@ -26,21 +26,21 @@ public final class SubmitException extends RuntimeException {
         return changedNothing;
     }
 
-    static void complete(CompletableFuture<Bytes> answer, @Nullable Outcome outcome, @Nullable Throwable failure) {
+    static void complete(CompletableFuture<Bytes> future, @Nullable Outcome outcome, @Nullable Throwable failure) {
         if (outcome instanceof Outcome.ApplicationResult applied) {
-            answer.complete(applied.result());
+            future.complete(applied.result());
         } else if (outcome instanceof Outcome.Rejected rejected) {
-            answer.completeExceptionally(new SubmitException("rejected: " + rejected.reason(), true, null));
+            future.completeExceptionally(new SubmitException("rejected: " + rejected.reason(), true, null));
         } else if (outcome instanceof Outcome.Failed failed) {
             String message = "the command changed nothing, because the state machine threw " + failed.cause();
-            answer.completeExceptionally(new SubmitException(message, true, failed.cause()));
-        } else if (failure instanceof NoStateMachineException refused) {
-            answer.completeExceptionally(
-                    new SubmitException(refused.getMessage() + "; the command was not applied", true, null));
+            future.completeExceptionally(new SubmitException(message, true, failed.cause()));
+        } else if (failure instanceof NoStateMachineException missing) {
+            future.completeExceptionally(
+                    new SubmitException(missing.getMessage() + "; the command was not applied", true, null));
         } else if (failure instanceof UnavailableException unavailable) {
-            answer.completeExceptionally(of(unavailable));
+            future.completeExceptionally(of(unavailable));
         } else {
-            answer.completeExceptionally(new SubmitException("unexpected: " + failure, false, failure));
+            future.completeExceptionally(new SubmitException("unexpected: " + failure, false, failure));
         }
     }
 

@@ -29,7 +29,7 @@ class CairnClusterTest {
     }
 
     @Test
-    void shouldGoOnWithoutOnePeerAndTakeItBack() throws Exception {
+    void shouldServeWithoutOnePeerAndLetItRejoin() throws Exception {
         long began = System.nanoTime();
         try (CairnCluster cluster = CairnCluster.start(3)) {
             System.out.println("a cluster of three was ready after "
@@ -52,7 +52,7 @@ class CairnClusterTest {
     }
 
     @Test
-    void shouldRunEachCommandOnceWhoeverLeads() throws Exception {
+    void shouldApplyEachCommandOnceAcrossLeaderChanges() throws Exception {
         try (CairnCluster cluster =
                 CairnCluster.builder().peers(3).stateMachine(new Counter()).start()) {
             int sum = 0;
@@ -123,7 +123,7 @@ class CairnClusterTest {
     }
 
     @Test
-    void shouldSayThatACommandChangedNothing() throws Exception {
+    void shouldReportThatACommandChangedNothing() throws Exception {
         try (CairnCluster cluster =
                 CairnCluster.builder().stateMachine(new Counter()).start()) {
             ExecutionException failed = assertThrows(
@@ -136,7 +136,7 @@ class CairnClusterTest {
     }
 
     @Test
-    void shouldKeepItsFilesWhereItIsToldTo(@TempDir Path directory) {
+    void shouldKeepItsFilesInTheGivenDirectory(@TempDir Path directory) {
         CairnCluster.Builder builder = CairnCluster.builder().peers(3).dataDirectory(directory);
         try (CairnCluster cluster = builder.start();
                 CairnCluster other = CairnCluster.start(1)) {
@@ -153,7 +153,7 @@ class CairnClusterTest {
     }
 
     @Test
-    void shouldSayWhatIsWrong(@TempDir Path directory) throws Exception {
+    void shouldRejectInvalidArguments(@TempDir Path directory) throws Exception {
         IllegalArgumentException wrong = assertThrows(
                 IllegalArgumentException.class,
                 () -> CairnCluster.builder().setting("election-timeout", "soon").start());

@@ -35,7 +35,7 @@ class FaultsTest {
     }
 
     @Test
-    void shouldCutOffAndPauseALeader() throws Exception {
+    void shouldIsolateAndPauseALeader() throws Exception {
         try (CairnCluster cluster = CairnCluster.start(3)) {
             String old = cluster.leader();
             try (CairnClient behind = patient(cluster.peer(old).endpoints()).build()) {
@@ -66,7 +66,7 @@ class FaultsTest {
 
     /** The state machine blocks the apply path, so the peer goes silent with the write accepted but unanswered. */
     @Test
-    void shouldAnswerAWriteOnceWhoseOnlyPeerWasKilled() throws Exception {
+    void shouldApplyAWriteOnceWhoseOnlyPeerWasKilled() throws Exception {
         CompletableFuture<Bytes> held = new CompletableFuture<>();
         StateMachine machine = (command, keys) ->
                 command.isEmpty() ? held.join() : Objects.requireNonNullElse(keys.get(command), Bytes.EMPTY);

@@ -76,7 +76,7 @@ class OutageTest {
 
     @Test
     @Tag("slow")
-    void shouldGoOnAfterAMinuteWithoutServers() throws Exception {
+    void shouldRecoverAfterAMinuteWithoutServers() throws Exception {
         Values seen = new Values(new CopyOnWriteArrayList<>());
         try (CairnCluster cluster = CairnCluster.start(1);
                 CairnClient client = CairnClient.builder(cluster.endpoints()).build()) {

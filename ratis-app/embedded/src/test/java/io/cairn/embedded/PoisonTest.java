@@ -74,7 +74,7 @@ class PoisonTest {
     }
 
     @Test
-    void shouldRefuseCommandsUntilEveryMemberHasAStateMachine() throws Exception {
+    void shouldRejectCommandsUntilEveryMemberHasAStateMachine() throws Exception {
         List<CairnPeer.Builder> members = members("n1", "n2");
         CairnPeer with = start(members.get(0).stateMachine(new Counter()));
         CairnPeer without = start(members.get(1));

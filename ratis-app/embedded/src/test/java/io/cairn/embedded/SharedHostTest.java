@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.cairn.testkit.Await;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -100,17 +100,13 @@ class SharedHostTest {
                 CairnCluster.start(3).close();
             }
             assertEquals(own, Thread.getDefaultUncaughtExceptionHandler());
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-            List<String> left;
-            do {
-                TimeUnit.MILLISECONDS.sleep(50);
-                left = threads().stream()
-                        .filter(thread -> !before.contains(thread))
-                        .map(Thread::getName)
-                        .filter(SHARED_THREADS.asMatchPredicate().negate())
-                        .toList();
-            } while (!left.isEmpty() && System.nanoTime() - deadline < 0);
-            assertEquals(List.of(), left);
+            Await.passes(() -> assertEquals(
+                    List.of(),
+                    threads().stream()
+                            .filter(thread -> !before.contains(thread))
+                            .map(Thread::getName)
+                            .filter(SHARED_THREADS.asMatchPredicate().negate())
+                            .toList()));
             assertFalse(Thread.currentThread().isInterrupted());
         } finally {
             Thread.setDefaultUncaughtExceptionHandler(null);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs the examples in docs/client.md. */
 @CairnTest
 class ClientRecipesTest {
-    private static final long WITHIN_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
     private static final Path DOCS = Path.of("../../docs/client.md");
     private static final Path THIS = Path.of("src/test/java/io/cairn/junit/ClientRecipesTest.java");
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -123,7 +123,7 @@ class ClientRecipesTest {
                 scheduler.fail(why);
             }
         });
-        assertEquals("start", scheduler.did.poll(WITHIN_SECONDS, TimeUnit.SECONDS));
+        assertEquals("start", scheduler.did.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         candidate.close();
         assertEquals("stop", scheduler.did.poll());
     }
@@ -211,7 +211,7 @@ class ClientRecipesTest {
     }
 
     @Test
-    @Timeout(WITHIN_SECONDS)
+    @Timeout(TIMEOUT_SECONDS)
     void shouldMissNoChangeOfSettings(CairnClient client) throws InterruptedException {
         Service service = new Service(client, new ArrayList<>());
         KeyRange keys = KeyRange.prefix("config/");

@@ -18,6 +18,7 @@ import io.cairn.client.concurrency.LeaderListener;
 import io.cairn.client.concurrency.LeaderObserver;
 import io.cairn.client.concurrency.Leadership;
 import io.cairn.embedded.CairnCluster;
+import io.cairn.testkit.Await;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,9 +28,9 @@ import org.junit.jupiter.api.Test;
 /** Client elections on a cluster that loses its Raft leader. */
 @CairnTest(peers = 3)
 class ElectionsTest {
-    private static final long WITHIN_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
-    private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
 
     private class Scheduler implements ElectionListener {
@@ -41,17 +42,17 @@ class ElectionsTest {
 
         @Override
         public void elected(Leadership leadership) {
-            told.add("+" + name + " " + leadership.isLeader());
+            events.add("+" + name + " " + leadership.isLeader());
         }
 
         @Override
         public void deposed(Leadership leadership) {
-            told.add("-" + name + " " + leadership.isLeader());
+            events.add("-" + name + " " + leadership.isLeader());
         }
 
         @Override
         public void ended(CairnException why) {
-            told.add(name + " ended " + why.kind());
+            events.add(name + " ended " + why.kind());
         }
     }
 
@@ -68,7 +69,7 @@ class ElectionsTest {
     }
 
     private static String next(BlockingQueue<String> queue) throws InterruptedException {
-        String next = queue.poll(WITHIN_SECONDS, TimeUnit.SECONDS);
+        String next = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertNotNull(next, "nothing came");
         return next;
     }
@@ -85,12 +86,10 @@ class ElectionsTest {
         LeaderObserver observer = LeaderElections.of(client).observe("team", new Onlooker());
         assertEquals("nobody", next(seen));
         LeaderCandidate one = LeaderElections.of(client).run("team", "one", new Scheduler("one"));
-        assertEquals("+one true", next(told));
+        assertEquals("+one true", next(events));
         assertEquals("one", next(seen));
         LeaderCandidate two = LeaderElections.of(client).run("team", "two", new Scheduler("two"));
-        while (client.kv().getAll("team/").size() < 2) {
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+        Await.until("both are candidates", () -> client.kv().getAll("team/").size() >= 2);
         String peer = cluster.leader();
         cluster.stop(peer);
         Leadership term = one.leadership().orElseThrow();
@@ -99,18 +98,18 @@ class ElectionsTest {
         cluster.start(peer);
 
         term.close();
-        assertEquals("-one false", next(told), "it resigned by itself");
-        assertEquals("+two true", next(told));
+        assertEquals("-one false", next(events), "it resigned by itself");
+        assertEquals("+two true", next(events));
         assertEquals("two", next(seen));
         assertEquals(
                 Kind.FAILED_PRECONDITION,
                 assertThrows(CairnException.class, () -> term.proclaim("?")).kind());
 
         two.close();
-        assertEquals("-two true", next(told), "stops before it lets others lead");
-        assertEquals("+one true", next(told), "and the first one's turn comes again");
+        assertEquals("-two true", next(events), "stops before it lets others lead");
+        assertEquals("+one true", next(events), "and the first one's turn comes again");
         one.close();
-        assertEquals("-one true", next(told));
+        assertEquals("-one true", next(events));
         assertFalse(one.isLeader());
         assertTrue(LeaderElections.of(client).leader("team").first().isEmpty());
         observer.close();
@@ -119,7 +118,7 @@ class ElectionsTest {
 
     /** Part of the leader's work may already be running when the callback fails. */
     @Test
-    void shouldDeposeWhoFailedToBegin(CairnClient client) throws Exception {
+    void shouldDeposeALeaderWhoseListenerThrows(CairnClient client) throws Exception {
         LeaderCandidate candidate = LeaderElections.of(client).run("failing", "one", new Scheduler("one") {
             @Override
             public void elected(Leadership leadership) {
@@ -127,22 +126,22 @@ class ElectionsTest {
                 throw new IllegalStateException("cannot begin");
             }
         });
-        assertEquals("+one true", next(told));
-        assertEquals("-one true", next(told));
+        assertEquals("+one true", next(events));
+        assertEquals("-one true", next(events));
         candidate.close();
         assertTrue(LeaderElections.of(client).leader("failing").first().isEmpty(), "it has resigned");
     }
 
     @Test
-    void shouldSayThatItsClientWasClosed(CairnCluster cluster) throws Exception {
+    void shouldReportThatItsClientWasClosed(CairnCluster cluster) throws Exception {
         CairnClient own = CairnClient.connect(cluster.endpoints().toArray(String[]::new));
         LeaderCandidate candidate = LeaderElections.of(own).run("closed", "one", new Scheduler("one"));
-        assertEquals("+one true", next(told));
+        assertEquals("+one true", next(events));
         LeaderObserver observer = LeaderElections.of(own).observe("closed", new Onlooker());
         assertEquals("one", next(seen));
         own.close();
-        assertEquals("-one false", next(told));
-        assertEquals("one ended CANCELLED", next(told));
+        assertEquals("-one false", next(events));
+        assertEquals("one ended CANCELLED", next(events));
         assertEquals("ended CANCELLED", next(seen));
         candidate.close();
         observer.close();

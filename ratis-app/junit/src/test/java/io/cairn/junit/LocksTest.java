@@ -15,6 +15,7 @@ import io.cairn.client.Txn;
 import io.cairn.client.concurrency.HeldLock;
 import io.cairn.client.concurrency.Locks;
 import io.cairn.embedded.CairnCluster;
+import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -26,12 +27,12 @@ import org.junit.jupiter.api.Test;
 /** Client locks on a cluster that loses peers. */
 @CairnTest(peers = 3)
 class LocksTest {
-    private static final long WITHIN_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
     /** Longer than a stall on a loaded machine. */
     private static final Duration TTL = Duration.ofSeconds(30);
 
-    private static final Duration LONG = Duration.ofSeconds(WITHIN_SECONDS);
+    private static final Duration LONG = Duration.ofSeconds(TIMEOUT_SECONDS);
 
     private static <T> FutureTask<T> start(Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
@@ -40,15 +41,12 @@ class LocksTest {
     }
 
     private static <T> T got(FutureTask<T> task) throws Exception {
-        return task.get(WITHIN_SECONDS, TimeUnit.SECONDS);
+        return task.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    private static void awaitQueue(CairnClient client, String name, int length) throws InterruptedException {
-        long began = System.nanoTime();
-        while (client.kv().getAll(name + "/").size() != length) {
-            assertTrue(System.nanoTime() - began < LONG.toNanos(), "never " + length + " in the queue");
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+    private static void awaitQueue(CairnClient client, String name, int length) {
+        Await.until(
+                length + " in the queue", () -> client.kv().getAll(name + "/").size() == length);
     }
 
     @Test
@@ -76,15 +74,15 @@ class LocksTest {
     }
 
     @Test
-    void shouldSayForEverThatItWasLost(CairnClient client) throws Exception {
+    void shouldStayLostOnceLost(CairnClient client) throws Exception {
         HeldLock lock = Locks.of(client).ttl(TTL).acquire("lost");
         client.kv().delete(lock.key().text());
         assertEquals(
                 Kind.NOT_FOUND,
-                lock.lost().get(WITHIN_SECONDS, TimeUnit.SECONDS).kind());
+                lock.lost().get(TIMEOUT_SECONDS, TimeUnit.SECONDS).kind());
         assertFalse(lock.isHeld());
         // A callback may use the client.
-        lock.lost().thenAccept(why -> client.kv().put("after", "1")).get(WITHIN_SECONDS, TimeUnit.SECONDS);
+        lock.lost().thenAccept(why -> client.kv().put("after", "1")).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         lock.close();
         try (HeldLock again = Locks.of(client).acquire("lost")) {
             assertTrue(again.isHeld());
@@ -137,7 +135,7 @@ class LocksTest {
         own.close();
         assertEquals(
                 Kind.CANCELLED,
-                lock.lost().get(WITHIN_SECONDS, TimeUnit.SECONDS).kind());
+                lock.lost().get(TIMEOUT_SECONDS, TimeUnit.SECONDS).kind());
         assertFalse(lock.isHeld());
         ExecutionException ended = assertThrows(ExecutionException.class, () -> got(waiter));
         assertTrue(ended.getCause() instanceof CairnException || ended.getCause() instanceof IllegalStateException);
@@ -172,7 +170,7 @@ class LocksTest {
     }
 
     @Test
-    void shouldRefuseWhatMakesNoSense(CairnClient client) {
+    void shouldRejectAnEmptyNameAndAShortTtl(CairnClient client) {
         assertThrows(IllegalArgumentException.class, () -> Locks.of(client).acquire(""));
         assertThrows(IllegalArgumentException.class, () -> Locks.of(client).ttl(Duration.ofMillis(999)));
     }

@@ -26,7 +26,7 @@ public final class CairnHealthAutoConfiguration {
         return new CairnHealthIndicator(client);
     }
 
-    /** Up if a majority of the cluster answers a read. */
+    /** Up if a majority of the cluster confirms a read. */
     static final class CairnHealthIndicator extends AbstractHealthIndicator {
         /** The key that etcd's own health check reads. It need not exist. */
         private static final KeyRange ANY = KeyRange.key("health");

@@ -20,7 +20,7 @@ public final class CairnLockRegistry implements LockRegistry<Lock> {
     /** Locks that a thread holds or is waiting for. */
     private final ConcurrentMap<String, SharedLock> inUse = new ConcurrentHashMap<>();
 
-    /** @param locks determines the TTL: how long a lock outlives its holder */
+    /** Creates a thread-safe registry. The TTL of {@code locks} is how long a lock outlives its holder. */
     public CairnLockRegistry(Locks locks) {
         this.locks = locks;
     }
@@ -30,10 +30,9 @@ public final class CairnLockRegistry implements LockRegistry<Lock> {
         return new RegistryLock(this, PREFIX + URLEncoder.encode(lockKey.toString(), StandardCharsets.UTF_8));
     }
 
-    /** Returns the named lock and adds a reference, to be released with {@link #letGo}. */
+    /** Returns the named lock and adds a reference, to be released with {@link #release}. */
     SharedLock use(String name) {
-        return inUse.compute(
-                name, (key, known) -> (known == null ? new SharedLock(locks, name) : known).usedOnceMore());
+        return inUse.compute(name, (key, known) -> (known == null ? new SharedLock(locks, name) : known).retain());
     }
 
     /** Returns the named lock, which must be in use. */
@@ -46,9 +45,9 @@ public final class CairnLockRegistry implements LockRegistry<Lock> {
     }
 
     /** @param uses how many references from {@link #use} to release */
-    void letGo(String name, int uses) {
+    void release(String name, int uses) {
         for (int i = 0; i < uses; i++) {
-            inUse.computeIfPresent(name, (key, known) -> known.usedOnceLess() ? known : null);
+            inUse.computeIfPresent(name, (key, known) -> known.releaseReference() ? known : null);
         }
     }
 }

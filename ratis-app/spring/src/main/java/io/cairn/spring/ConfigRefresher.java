@@ -50,17 +50,17 @@ final class ConfigRefresher implements SmartLifecycle {
         return DaemonThreads.of("cairn-config", () -> follow(cluster, source));
     }
 
-    private boolean isWanted() {
+    private boolean isActive() {
         return threads.contains(Thread.currentThread());
     }
 
     private void follow(CairnClient cluster, CairnPropertySource source) {
         try {
-            while (isWanted()) {
+            while (isActive()) {
                 try {
                     refreshAndWait(cluster, source);
                 } catch (RuntimeException e) {
-                    if (isWanted()) {
+                    if (isActive()) {
                         LOG.warn("refreshing {} failed; retrying", source.getName(), e);
                         Thread.sleep(PAUSE.toMillis());
                     }

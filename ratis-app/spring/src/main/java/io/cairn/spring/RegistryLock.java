@@ -72,7 +72,7 @@ final class RegistryLock implements Lock {
             }
             return uses == 0;
         } finally {
-            registry.letGo(name, uses);
+            registry.release(name, uses);
         }
     }
 
@@ -80,7 +80,7 @@ final class RegistryLock implements Lock {
     @Override
     public void unlock() {
         boolean kept = registry.used(name).unlock();
-        registry.letGo(name, 1);
+        registry.release(name, 1);
         if (!kept) {
             throw new ConcurrentModificationException(
                     "the lock " + name + " was lost before it was released; another client may have held it since");

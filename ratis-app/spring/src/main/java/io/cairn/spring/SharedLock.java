@@ -27,13 +27,13 @@ final class SharedLock {
     }
 
     /** Increments the reference count. Not thread-safe. */
-    SharedLock usedOnceMore() {
+    SharedLock retain() {
         users++;
         return this;
     }
 
     /** Decrements the reference count and returns whether the lock is still in use. */
-    boolean usedOnceLess() {
+    boolean releaseReference() {
         users--;
         return users > 0;
     }

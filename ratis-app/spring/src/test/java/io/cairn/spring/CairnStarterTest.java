@@ -46,7 +46,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 /** Small real applications against a real cluster. */
 @CairnTest
 class CairnStarterTest {
-    private static final long WITHIN_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
@@ -76,7 +76,7 @@ class CairnStarterTest {
     }
 
     @Test
-    void shouldConnectAndTellHealthAndMetrics(CairnCluster cluster) {
+    void shouldConnectAndReportHealthAndMetrics(CairnCluster cluster) {
         CairnClient client;
         try (ConfigurableApplicationContext spring = start(Measured.class, endpoints(cluster))) {
             client = spring.getBean(CairnClient.class);
@@ -129,7 +129,7 @@ class CairnStarterTest {
     }
 
     @Test
-    void shouldSayWhichPropertyIsWrong() {
+    void shouldNameTheInvalidProperty() {
         Exception wrong = assertThrows(
                 Exception.class,
                 () -> start(Application.class, "cairn.tls.certificate=client.pem")
@@ -143,17 +143,17 @@ class CairnStarterTest {
 
     /** Spring's leader detects lost leadership only through its lock, which it reacquires repeatedly. */
     @Test
-    void shouldTellSpringsLeaderThatItLeadsNoMore(CairnCluster cluster) throws Exception {
-        BlockingQueue<String> told = new LinkedBlockingQueue<>();
+    void shouldNotifySpringOfLostLeadership(CairnCluster cluster) throws Exception {
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
         DefaultCandidate candidate = new DefaultCandidate("one", "boss") {
             @Override
             public void onGranted(Context context) {
-                told.add("granted");
+                events.add("granted");
             }
 
             @Override
             public void onRevoked(Context context) {
-                told.add("revoked");
+                events.add("revoked");
             }
         };
         try (ConfigurableApplicationContext spring = start(Application.class, endpoints(cluster))) {
@@ -162,13 +162,13 @@ class CairnStarterTest {
             initiator.setHeartBeatMillis(10);
             initiator.setBusyWaitMillis(10);
             initiator.start();
-            assertEquals("granted", told.poll(WITHIN_SECONDS, TimeUnit.SECONDS));
+            assertEquals("granted", events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
             cluster.client()
                     .kv()
                     .getAll("spring/boss/")
                     .forEach(lock -> cluster.client().leases().revoke(lock.lease()));
-            assertEquals("revoked", told.poll(WITHIN_SECONDS, TimeUnit.SECONDS));
-            assertEquals("granted", told.poll(WITHIN_SECONDS, TimeUnit.SECONDS), "it queues again");
+            assertEquals("revoked", events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            assertEquals("granted", events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS), "it queues again");
             initiator.stop();
         }
     }
@@ -185,13 +185,13 @@ class CairnStarterTest {
             FutureTask<Boolean> neighbour =
                     new FutureTask<>(() -> registry.obtain("orders/1").tryLock());
             new Thread(neighbour).start();
-            assertFalse(neighbour.get(WITHIN_SECONDS, TimeUnit.SECONDS));
+            assertFalse(neighbour.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
             assertTrue(registry.obtain("orders").tryLock(), "another one, though a directory of it in the store");
             registry.obtain("orders").unlock();
             registry.obtain("orders/1").unlock();
             assertFalse(theirs.tryLock(10, TimeUnit.MILLISECONDS));
             registry.obtain("orders/1").unlock();
-            assertTrue(theirs.tryLock(WITHIN_SECONDS, TimeUnit.SECONDS));
+            assertTrue(theirs.tryLock(TIMEOUT_SECONDS, TimeUnit.SECONDS));
             assertThrows(
                     IllegalMonitorStateException.class,
                     () -> registry.obtain("orders/1").unlock());
@@ -223,7 +223,7 @@ class CairnStarterTest {
     }
 
     private static Object heard(ConfigurableApplicationContext spring) throws InterruptedException {
-        return spring.getBean(Listening.class).heard.poll(WITHIN_SECONDS, TimeUnit.SECONDS);
+        return spring.getBean(Listening.class).heard.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test

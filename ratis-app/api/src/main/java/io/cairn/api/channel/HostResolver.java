@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a host name with an underscore, as Docker Swarm and Compose make them. gRPC's own resolver refuses these.
+ * Resolves a host name with an underscore, as Docker Swarm and Compose make them. gRPC's own resolver rejects these.
  */
 final class HostResolver extends NameResolver {
     private static final String SCHEME = "host";

@@ -39,7 +39,7 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "save",
             description = {
-                "Saves the state of the connected peer as a verified backup.",
+                "Saves the state of the connected peer as a verified backup",
                 "Shares unchanged files with earlier backups in TARGET. Verifies the backup by opening a scratch"
                         + " copy and comparing its hash with the peer's."
             })
@@ -67,14 +67,14 @@ public final class BackupCommand extends CommandGroup {
             try (BackupTarget opened = staging.open(target)) {
                 // Fail early if the target is unusable.
                 opened.store().list();
-                BackupSaver.Made made =
+                BackupSaver.Result result =
                         new BackupSaver(client, console(), timeout).save(Peers.connected(client), opened);
                 // It may have repaired files of backups that are recorded as corrupt.
-                Scrub.recordIntact(opened.store(), made.name());
+                Scrub.recordIntact(opened.store(), result.name());
                 if (wantsJson()) {
-                    print(made.json());
+                    print(result.json());
                 } else {
-                    made.describe(console()::line);
+                    result.describe(console()::line);
                 }
                 return ExitCode.OK;
             } catch (IOException e) {
@@ -97,14 +97,15 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "verify",
             description = {
-                "Verifies a backup.",
+                "Verifies a backup",
                 "Reads all files, opens a scratch copy and compares its hash with that of the source peer."
             })
     static final class Verify extends CliCommand {
         @Parameters(
                 paramLabel = "BACKUP",
-                description = "a backup, a directory of backups or s3://BUCKET/PREFIX (selects the newest), or a file"
-                        + " from etcdctl snapshot save")
+                description =
+                        "s3://BUCKET/PREFIX or a directory of backups (selects the newest), a single backup, or a file"
+                                + " from etcdctl snapshot save")
         private String source = "";
 
         @Mixin
@@ -112,28 +113,28 @@ public final class BackupCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            Map<String, String> proof = staging.local(
+            Map<String, String> report = staging.local(
                     source,
                     found -> StoreProcess.backup(console(), List.of("verify", "--path=" + found.path()))
                             .get(0));
-            String path = BackupStaging.named(source, proof);
-            BackupStaging.recordIntact(source, Path.of(proof.getOrDefault("path", "")));
-            boolean compared = Boolean.parseBoolean(proof.get("compared"));
+            String path = BackupStaging.named(source, report);
+            BackupStaging.recordIntact(source, Path.of(report.getOrDefault("path", "")));
+            boolean compared = Boolean.parseBoolean(report.get("compared"));
             if (wantsJson()) {
                 print(new Json()
                         .put("path", path)
-                        .put("revision", Long.parseLong(proof.getOrDefault("revision", "0")))
-                        .put("hash", proof.getOrDefault("hash", ""))
+                        .put("revision", Long.parseLong(report.getOrDefault("revision", "0")))
+                        .put("hash", report.getOrDefault("hash", ""))
                         .put("compared", compared)
-                        .put("files", Long.parseLong(proof.getOrDefault("files", "0")))
-                        .put("bytes", Long.parseLong(proof.getOrDefault("bytes", "0")))
-                        .put("verified", StoreProcess.time(proof, "verified")));
+                        .put("files", Long.parseLong(report.getOrDefault("files", "0")))
+                        .put("bytes", Long.parseLong(report.getOrDefault("bytes", "0")))
+                        .put("verified", StoreProcess.time(report, "verified")));
             } else {
                 console()
-                        .line(path + " is intact: revision " + proof.get("revision") + ", "
-                                + proof.get("files") + " files, "
-                                + ByteSize.format(Long.parseLong(proof.getOrDefault("bytes", "0"))) + ", hash "
-                                + proof.get("hash")
+                        .line(path + " is intact: revision " + report.get("revision") + ", "
+                                + report.get("files") + " files, "
+                                + ByteSize.format(Long.parseLong(report.getOrDefault("bytes", "0"))) + ", hash "
+                                + report.get("hash")
                                 + (compared
                                         ? " as on the peer"
                                         : " (a snapshot file does not record the peer's hash)"));
@@ -145,14 +146,15 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "restore",
             description = {
-                "Creates the data directories of a new cluster from a backup.",
+                "Creates the data directories of a new cluster from a backup",
                 "For one member, use --name and --data-dir; for all members, --all."
             })
     static final class Restore extends CliCommand {
         @Parameters(
                 paramLabel = "BACKUP",
-                description = "a backup, a directory of backups or s3://BUCKET/PREFIX (selects the newest), or a file"
-                        + " from etcdctl snapshot save")
+                description =
+                        "s3://BUCKET/PREFIX or a directory of backups (selects the newest), a single backup, or a file"
+                                + " from etcdctl snapshot save")
         private String source = "";
 
         @Mixin

@@ -31,7 +31,7 @@ final class BackupLoop {
 
     static final int ONCE_ATTEMPTS = 6;
 
-    /** How often to look up while waiting: clocks jump, machines get suspended, and clusters get restored. */
+    /** How often to recheck while waiting: clocks jump, machines get suspended, and clusters get restored. */
     private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
 
     /** A backup is due soon if at most 1/SOON of the interval is left. */
@@ -145,7 +145,7 @@ final class BackupLoop {
         }
     }
 
-    /** Also tells the operator what is new about it. */
+    /** Also logs notices that are new. */
     private BackupInventory inventory(long clusterId) throws IOException {
         BackupInventory backups = BackupInventory.of(target.store(), clusterId);
         Set<String> current = backups.notices();

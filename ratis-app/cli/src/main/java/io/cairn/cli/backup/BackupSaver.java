@@ -37,8 +37,8 @@ final class BackupSaver {
         this.timeout = timeout;
     }
 
-    /** @param proof the verification result */
-    record Made(BackupSaved saved, Map<String, String> proof, Added added) {
+    /** @param report the verification result */
+    record Result(BackupSaved saved, Map<String, String> report, Added added) {
         String name() {
             return DirectoryBackups.name(saved.directory());
         }
@@ -49,7 +49,7 @@ final class BackupSaver {
                     + amount(saved.files(), saved.bytes()) + ", of which "
                     + amount(saved.receivedFiles(), saved.receivedBytes()) + " were new"
                     + (added.isRemote() ? "; uploaded " + amount(added.uploadedFiles(), added.uploadedBytes()) : ""));
-            lines.accept("verified: opened, and its hash " + proof.get("hash") + " matches that of " + saved.peer()
+            lines.accept("verified: opened, and its hash " + report.get("hash") + " matches that of " + saved.peer()
                     + (added.isRemote() ? "; all its files were read back from the store" : ""));
         }
 
@@ -69,14 +69,14 @@ final class BackupSaver {
             if (added.isRemote()) {
                 json.put("uploaded_files", added.uploadedFiles()).put("uploaded_bytes", added.uploadedBytes());
             }
-            return json.put("hash", proof.getOrDefault("hash", ""))
-                    .put("verified", StoreProcess.time(proof, "verified"));
+            return json.put("hash", report.getOrDefault("hash", ""))
+                    .put("verified", StoreProcess.time(report, "verified"));
         }
     }
 
-    Made save(Peer peer, BackupTarget target) throws IOException {
+    Result save(Peer peer, BackupTarget target) throws IOException {
         BackupSaved saved = receive(peer, target);
-        return new Made(saved, verify(saved.directory()), target.add(saved.directory(), console::error));
+        return new Result(saved, verify(saved.directory()), target.add(saved.directory(), console::error));
     }
 
     /** Deletes the backup if verification fails; the next attempt takes a new one. */

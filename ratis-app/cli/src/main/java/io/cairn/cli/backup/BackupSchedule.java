@@ -19,7 +19,7 @@ import java.util.TreeSet;
  */
 record BackupSchedule(Duration every, RetentionRule keep) {
     /** Clocks of two machines may differ by this much. */
-    private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(1);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
     /** @throws IllegalArgumentException for an interval that is not positive */
     BackupSchedule {
@@ -31,7 +31,7 @@ record BackupSchedule(Duration every, RetentionRule keep) {
     /** The latest backup that is not dated in the future. */
     Optional<BackupName> last(Collection<BackupName> good, Instant now) {
         return good.stream()
-                .filter(backup -> !backup.time().isAfter(now.plus(CLOCKS_DIFFER)))
+                .filter(backup -> !backup.time().isAfter(now.plus(MAX_CLOCK_SKEW)))
                 .max(Comparator.comparing(BackupName::time).thenComparing(Comparator.naturalOrder()));
     }
 

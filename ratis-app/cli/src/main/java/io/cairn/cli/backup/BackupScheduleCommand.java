@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schedule",
         description = {
-            "Saves verified backups periodically and deletes old ones.",
+            "Saves verified backups periodically and deletes old ones",
             "Runs until it is stopped, and retries after failures. Deletes a backup only once a newer one exists.",
             "Every peer reports the age of the last good backup: see cairn doctor and the metric"
                     + " cairn_backup_age_seconds."
@@ -95,7 +95,7 @@ final class BackupScheduleCommand extends ClientCommand {
     protected int run(CairnClient client) {
         BackupSchedule checked = Objects.requireNonNull(schedule);
         try (BackupTarget opened = staging.open(target)) {
-            BackupLoop loop = new BackupLoop(checked, opened, new Backed(client), new WallClock(), this::say);
+            BackupLoop loop = new BackupLoop(checked, opened, new LiveCluster(client), new WallClock(), this::log);
             if (once) {
                 loop.once();
             } else {
@@ -111,7 +111,7 @@ final class BackupScheduleCommand extends ClientCommand {
     }
 
     /** With JSON, standard output has nothing but the backups that were made. */
-    private void say(String line) {
+    private void log(String line) {
         if (wantsJson()) {
             console().error(line);
         } else {
@@ -120,10 +120,10 @@ final class BackupScheduleCommand extends ClientCommand {
         console().flush();
     }
 
-    private final class Backed implements BackupLoop.Cluster {
+    private final class LiveCluster implements BackupLoop.Cluster {
         private final CairnClient client;
 
-        private Backed(CairnClient client) {
+        private LiveCluster(CairnClient client) {
             this.client = client;
         }
 
@@ -154,14 +154,14 @@ final class BackupScheduleCommand extends ClientCommand {
             String endpoint = healthyEndpoint();
             PeerStatus status = client.status().peer(endpoint);
             Peer peer = new Peer(status.name(), status.id(), endpoint);
-            BackupSaver.Made made = new BackupSaver(client, console(), timeout).save(peer, target);
+            BackupSaver.Result result = new BackupSaver(client, console(), timeout).save(peer, target);
             if (wantsJson()) {
-                print(made.json());
+                print(result.json());
                 console().flush();
             } else {
-                made.describe(BackupScheduleCommand.this::say);
+                result.describe(BackupScheduleCommand.this::log);
             }
-            return made.name();
+            return result.name();
         }
 
         @Override

@@ -125,13 +125,13 @@ final class BackupStaging {
         if (e instanceof FileAlreadyExistsException) {
             return e.getMessage() + ": a file of that name exists";
         }
-        boolean tells = e.getMessage() != null && (!(e instanceof FileSystemException f) || f.getReason() != null);
-        return tells ? Objects.requireNonNull(e.getMessage()) : e.toString();
+        boolean hasReason = e.getMessage() != null && (!(e instanceof FileSystemException f) || f.getReason() != null);
+        return hasReason ? Objects.requireNonNull(e.getMessage()) : e.toString();
     }
 
     /** A path in the staging directory means nothing to the user, who named the store. */
-    static String named(String source, Map<String, String> proof) {
-        String path = proof.getOrDefault("path", "");
+    static String named(String source, Map<String, String> report) {
+        String path = report.getOrDefault("path", "");
         return S3Address.is(source)
                 ? address(source) + String.valueOf(Path.of(path).getFileName())
                 : path;

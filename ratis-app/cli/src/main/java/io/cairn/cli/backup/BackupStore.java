@@ -44,7 +44,7 @@ interface BackupStore extends AutoCloseable {
     /**
      * Deletes a backup, or returns false if that would delete something else too. A partly deleted one is never listed.
      *
-     * @param steps is told which of the two happened
+     * @param steps receives a log line for either outcome
      */
     boolean delete(StoredBackup backup, Consumer<String> steps) throws IOException;
 

@@ -17,7 +17,7 @@ sealed interface BackupTarget extends AutoCloseable permits DirectoryTarget, Buc
     /**
      * Adds a verified backup from {@link #directory} to the {@link #store}, and repairs damaged files that it shares.
      *
-     * @param steps is told of each repair
+     * @param steps receives a log line for each repair
      */
     Added add(Path backup, Consumer<String> steps) throws IOException;
 

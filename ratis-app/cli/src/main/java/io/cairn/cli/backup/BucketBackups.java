@@ -56,7 +56,7 @@ final class BucketBackups implements BackupStore {
         }
     }
 
-    /** False for a manifest that is missing: somebody is deleting that backup. */
+    /** False for a manifest that is missing: another process is deleting that backup. */
     private boolean isDamaged(String name) throws IOException {
         try {
             return objects.readText(name, BackupText.MANIFEST)
@@ -155,7 +155,7 @@ final class BucketBackups implements BackupStore {
 
     /**
      * Downloads a backup. Does not verify it against its manifest. Leaves out the {@code verified} file: a restore does
-     * not need it, and would refuse a damaged one.
+     * not need it, and would reject a damaged one.
      *
      * @param into the parent directory for the download
      * @return the backup's directory, in the local layout

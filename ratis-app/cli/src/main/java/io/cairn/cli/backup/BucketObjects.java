@@ -105,7 +105,7 @@ final class BucketObjects {
         }
     }
 
-    /** Some stores answer with an error for an object that has rotted. A listing tells that from an outage. */
+    /** Some stores return an error for a corrupt object. A listing distinguishes that from an outage. */
     private <T> Optional<T> read(String key, long size, Bucket.Reader<T> reader) throws IOException {
         try {
             return bucket.read(key, size, reader);

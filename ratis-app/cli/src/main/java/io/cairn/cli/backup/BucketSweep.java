@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Deletes what remains of backups that have an intent but no manifest. A data file goes only if such an intent lists it,
- * which proves that Cairn wrote it, and if no other backup or upload of any cluster does. Use an instance once.
+ * Deletes what remains of backups that have an intent but no manifest. A data file goes only if such an intent lists
+ * it, which proves that Cairn wrote it, and if no other backup or upload of any cluster does. Use an instance once.
  */
 final class BucketSweep {
     private final BucketObjects objects;

@@ -71,7 +71,7 @@ final class DirectoryBackups implements BackupStore {
                 : parts == 3 && !name(entry).startsWith(".");
     }
 
-    /** Something in the backup's directory that is no part of it. A restore refuses such a backup. */
+    /** A file in the backup's directory that is not part of it. A restore rejects such a backup. */
     private Optional<String> foreignFile(StoredBackup backup) {
         Path directory = root.resolve(backup.name());
         Set<Path> own = new HashSet<>(Set.of(directory));

@@ -18,7 +18,7 @@ final class DirectoryTarget implements BackupTarget {
 
     /** @param root created if missing */
     DirectoryTarget(Path root) throws IOException {
-        this.root = Files.createDirectories(root.toAbsolutePath().normalize(), StagingDirectory.ONLY_MINE);
+        this.root = Files.createDirectories(root.toAbsolutePath().normalize(), StagingDirectory.OWNER_ONLY);
         this.store = new DirectoryBackups(this.root);
     }
 

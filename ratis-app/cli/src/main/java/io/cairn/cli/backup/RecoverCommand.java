@@ -26,7 +26,7 @@ public final class RecoverCommand extends CommandGroup {
     @Command(
             name = "inspect",
             description = {
-                "Checks the data directories of stopped peers, without changing them.",
+                "Checks the data directories of stopped peers, without changing them",
                 "Reports which is the most advanced, and what a recovery from it would lose."
             })
     static final class Inspect extends CliCommand {
@@ -166,7 +166,7 @@ public final class RecoverCommand extends CommandGroup {
     @Command(
             name = "commit",
             description = {
-                "Creates a new cluster from the most advanced surviving directory.",
+                "Creates a new cluster from the most advanced surviving directory",
                 "Keeps its entire log. The old directories are not modified, and peers that run on them cannot"
                         + " join the new cluster."
             })

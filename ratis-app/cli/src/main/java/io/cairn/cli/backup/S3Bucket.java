@@ -41,7 +41,7 @@ final class S3Bucket implements Bucket {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     /** Socket read timeout. */
-    private static final Duration SILENT_FOR = Duration.ofSeconds(30);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
     /** Base timeout per attempt, excluding transfer time. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(1);
@@ -76,7 +76,7 @@ final class S3Bucket implements Bucket {
     private static S3Bucket connect(S3Address address) throws IOException {
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
                 .connectionTimeout(CONNECT_TIMEOUT)
-                .socketTimeout(SILENT_FOR);
+                .socketTimeout(READ_TIMEOUT);
         Optional<CaBundle> bundle = CaBundle.configured();
         if (bundle.isPresent()) {
             TrustManager[] trusted = bundle.get().trustManagers();
@@ -129,7 +129,7 @@ final class S3Bucket implements Bucket {
         }
     }
 
-    private static AwsRequestOverrideConfiguration within(long bytes) {
+    private static AwsRequestOverrideConfiguration timeoutFor(long bytes) {
         return AwsRequestOverrideConfiguration.builder()
                 .apiCallAttemptTimeout(ATTEMPT_TIMEOUT.plusSeconds(bytes / BYTES_PER_SECOND_MIN))
                 .build();
@@ -141,7 +141,7 @@ final class S3Bucket implements Bucket {
                 "list",
                 () -> client
                         .listObjectsV2Paginator(request ->
-                                request.bucket(address.bucket()).prefix(prefix).overrideConfiguration(within(0)))
+                                request.bucket(address.bucket()).prefix(prefix).overrideConfiguration(timeoutFor(0)))
                         .contents()
                         .stream()
                         .filter(object -> object.key().startsWith(prefix)
@@ -171,7 +171,7 @@ final class S3Bucket implements Bucket {
                         request -> request.bucket(address.bucket())
                                 .key(key)
                                 .checksumCRC32C(sum)
-                                .overrideConfiguration(within(checksum.size())),
+                                .overrideConfiguration(timeoutFor(checksum.size())),
                         body));
     }
 
@@ -180,7 +180,7 @@ final class S3Bucket implements Bucket {
         return call("read", () -> {
             try {
                 return Optional.of(client.getObject(
-                        request -> request.bucket(address.bucket()).key(key).overrideConfiguration(within(size)),
+                        request -> request.bucket(address.bucket()).key(key).overrideConfiguration(timeoutFor(size)),
                         (response, content) -> consume(content, response.contentLength(), reader)));
             } catch (S3Exception e) {
                 if (e.statusCode() == NOT_FOUND && !code(e).equals(NO_BUCKET)) {
@@ -246,7 +246,7 @@ final class S3Bucket implements Bucket {
         call(
                 "delete",
                 () -> client.deleteObject(
-                        request -> request.bucket(address.bucket()).key(key).overrideConfiguration(within(0))));
+                        request -> request.bucket(address.bucket()).key(key).overrideConfiguration(timeoutFor(0))));
     }
 
     /** @param action what the request does with objects, for errors */
@@ -255,8 +255,8 @@ final class S3Bucket implements Bucket {
             return request.get();
         } catch (S3Exception e) {
             throw isTransient(e)
-                    ? new TransientStoreException(refusal(e, action), e)
-                    : new IOException(refusal(e, action), e);
+                    ? new TransientStoreException(describe(e, action), e)
+                    : new IOException(describe(e, action), e);
         } catch (SdkException | UncheckedIOException e) {
             throw explain(e);
         }
@@ -306,7 +306,7 @@ final class S3Bucket implements Bucket {
                 : Objects.toString(e.awsErrorDetails().errorCode(), "");
     }
 
-    private String refusal(S3Exception e, String action) {
+    private String describe(S3Exception e, String action) {
         if (code(e).equals(NO_BUCKET)) {
             return "there is no bucket " + address.bucket() + " at " + store()
                     + "; check its name and AWS_ENDPOINT_URL. Cairn does not create buckets";

@@ -47,7 +47,7 @@ final class Scrub {
 
     /** Reads a backup that turned out to be corrupt, and records, if it may, which files are damaged. */
     static void recordDamage(BackupStore store, String name) {
-        examine(store, name, Scrub::condemn);
+        examine(store, name, Scrub::diagnose);
     }
 
     private interface Examination {
@@ -77,7 +77,7 @@ final class Scrub {
     }
 
     /** If no file explains why a backup is corrupt, the backup as a whole is. */
-    private void condemn(StoredBackup backup) throws IOException {
+    private void diagnose(StoredBackup backup) throws IOException {
         check(backup);
         if (backup.problem().isEmpty() && scrubRecord(backup).damage().isEmpty()) {
             opened.put(backup.name(), false);
@@ -103,7 +103,7 @@ final class Scrub {
         return backup.scrubRecord().checked().filter(time -> !time.isAfter(now)).orElse(Instant.EPOCH);
     }
 
-    /** They may have been repaired since, or a read may have failed for a passing reason. */
+    /** They may have been repaired since, or a read may have failed transiently. */
     private void recheckDamaged(long limit) throws IOException {
         for (StoredBackup backup : backups) {
             for (DataFile file : backup.files()) {

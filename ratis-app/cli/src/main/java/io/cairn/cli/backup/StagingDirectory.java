@@ -16,18 +16,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The local directory in which backups are verified before upload, or to which they are downloaded. Locked by one process
- * at a time; the next process deletes a killed one's leftovers. The user names only its parent, which may hold
+ * The local directory in which backups are verified before upload, or to which they are downloaded. Locked by one
+ * process at a time; the next process deletes a killed one's leftovers. The user names only its parent, which may hold
  * anything.
  */
 final class StagingDirectory implements AutoCloseable {
     private static final String LOCK = ".lock";
 
-    /** Without it, the directory for a bucket could be somebody's directory of the same name. */
+    /** Without it, the directory for a bucket could be an unrelated directory of the same name. */
     private static final String PREFIX = "cairn-staging-";
 
     /** Backups contain clients' secrets and data from which passwords can be guessed. */
-    static final FileAttribute<Set<PosixFilePermission>> ONLY_MINE =
+    static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private final Path path;
@@ -59,9 +59,9 @@ final class StagingDirectory implements AutoCloseable {
         Path path = root.toAbsolutePath().normalize().resolve(PREFIX + name);
         FileChannel channel;
         try {
-            Files.createDirectories(path, ONLY_MINE);
+            Files.createDirectories(path, OWNER_ONLY);
             // It may have existed already. This fails if it belongs to another user.
-            Files.setPosixFilePermissions(path, ONLY_MINE.value());
+            Files.setPosixFilePermissions(path, OWNER_ONLY.value());
             channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (FileSystemException e) {
             throw new IOException(

@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * A backup in a directory or a bucket, as its text files and the sizes of its data files describe it.
  *
- * @param name a {@link BackupName}, unless somebody renamed its directory
+ * @param name a {@link BackupName}, unless its directory was renamed
  * @param manifest empty if it is damaged
  * @param state the lines of its {@code state} file; none if that is damaged
  * @param problem why it cannot be restored; empty if no damage is known
@@ -95,7 +95,7 @@ record StoredBackup(
         return verified().isPresent() && problem.isEmpty();
     }
 
-    /** Whether the manifest proves that it is of this cluster, and nobody has set it apart by renaming it. */
+    /** Whether the manifest proves that it is of this cluster, and it has not been set apart by renaming. */
     boolean belongsTo(long cluster) {
         return clusterId().equals(Optional.of(cluster))
                 && BackupName.parse(name).isPresent();

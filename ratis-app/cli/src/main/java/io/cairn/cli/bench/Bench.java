@@ -52,14 +52,14 @@ final class Bench {
             var operations = IntStream.range(0, plan.clients())
                     .mapToObj(workload::operation)
                     .toList();
-            BenchRecorder clock = new BenchRecorder(plan);
+            BenchRecorder recorder = new BenchRecorder(plan);
             List<CompletableFuture<Void>> clients = new ArrayList<>();
             for (int i = 0; i < plan.clients(); i++) {
-                clients.add(new BenchClient(plan, operations.get(i), clock, i).start());
+                clients.add(new BenchClient(plan, operations.get(i), recorder, i).start());
             }
             // Ends soon after the run, because every request has a deadline.
             clients.forEach(CompletableFuture::join);
-            return clock.result();
+            return recorder.result();
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
         }

@@ -7,24 +7,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * One closed loop: sends the next request when the last one is answered. Runs in the callbacks of its connection,
+ * One closed loop: sends the next request when the last one completes. Runs in the callbacks of its connection,
  * without a thread. With a fixed rate, latency counts from when the request was due, so that a stall is not hidden.
  */
 final class BenchClient {
     private final Supplier<CompletableFuture<?>> operation;
-    private final BenchRecorder clock;
+    private final BenchRecorder recorder;
     private final long intervalNanos;
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private long dueNanos;
 
-    BenchClient(BenchPlan plan, Supplier<CompletableFuture<?>> operation, BenchRecorder clock, int number) {
+    BenchClient(BenchPlan plan, Supplier<CompletableFuture<?>> operation, BenchRecorder recorder, int number) {
         this.operation = operation;
-        this.clock = clock;
+        this.recorder = recorder;
         this.intervalNanos = plan.rate() == 0 ? 0 : TimeUnit.SECONDS.toNanos(plan.clients()) / plan.rate();
-        this.dueNanos = clock.startNanos() + (intervalNanos == 0 ? 0 : intervalNanos * number / plan.clients());
+        this.dueNanos = recorder.startNanos() + (intervalNanos == 0 ? 0 : intervalNanos * number / plan.clients());
     }
 
-    /** Completes when the time is up and the last request is answered. */
+    /** Completes when the time is up and the last request has completed. */
     CompletableFuture<Void> start() {
         next();
         return finished;
@@ -32,7 +32,7 @@ final class BenchClient {
 
     private void next() {
         long now = System.nanoTime();
-        if (clock.isOver(now) || clock.isOver(dueNanos)) {
+        if (recorder.isOver(now) || recorder.isOver(dueNanos)) {
             finished.complete(null);
         } else if (intervalNanos == 0) {
             send(now);
@@ -53,7 +53,7 @@ final class BenchClient {
     private void send(long sinceNanos) {
         operation.get().whenComplete((response, failure) -> {
             Status status = Bench.status(failure);
-            clock.answered(status, sinceNanos);
+            recorder.record(status, sinceNanos);
             if (status.isOk()) {
                 next();
             } else {

@@ -40,10 +40,10 @@ final class BenchRecorder {
     }
 
     /**
-     * Records a response, unless it came during the warm-up or too late. With a fixed rate, what counts is when its request
-     * was due: otherwise the slowest requests would be left out.
+     * Records a response, unless it came during the warm-up or too late. With a fixed rate, what counts is when its
+     * request was due: otherwise the slowest requests would be left out.
      */
-    void answered(Status status, long sinceNanos) {
+    void record(Status status, long sinceNanos) {
         long now = System.nanoTime();
         long at = plan.rate() == 0 ? now : sinceNanos;
         if (at - measureNanos < 0 || at - endNanos > 0) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Watches of the same keys, each on its own stream. Tells when all have received a revision. Thread-safe. */
+/** Watches of the same keys, each on its own stream. Signals when all have received a revision. Thread-safe. */
 final class BenchWatchers {
     /** As many as the nodes of a mid-sized cluster that follow one configuration. */
     static final int COUNT = 100;

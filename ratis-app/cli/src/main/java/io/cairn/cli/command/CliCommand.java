@@ -44,8 +44,8 @@ public abstract class CliCommand implements Callable<Integer> {
         return globals().format() == Format.JSON;
     }
 
-    /** etcdctl refuses tables of keys and values only after it has sent the request. */
-    protected final void refuseTable() {
+    /** etcdctl rejects tables of keys and values only after it has sent the request. */
+    protected final void rejectTableFormat() {
         if (globals().format() == Format.TABLE) {
             throw new CliException(ExitCode.BAD_FEATURE, "table not supported as output format");
         }

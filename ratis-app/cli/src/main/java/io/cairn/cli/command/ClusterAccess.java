@@ -112,11 +112,11 @@ public record ClusterAccess(
             }
             int colon = user.indexOf(':');
             return colon < 0
-                    ? new UserPassword(user, ask())
+                    ? new UserPassword(user, prompt())
                     : new UserPassword(user.substring(0, colon), user.substring(colon + 1));
         }
 
-        private static String ask() {
+        private static String prompt() {
             char[] typed = Terminal.isInteractive() ? System.console().readPassword("Password: ") : null;
             if (typed == null) {
                 throw badArguments("no password: give --user name:password, or --password");

@@ -144,7 +144,7 @@ public final class GlobalOptions {
         return access.connect(commandTimeout(), dialTimeout());
     }
 
-    /** Connects for a command that nobody watches, and that should rather be late than fail. */
+    /** Connects with longer default timeouts, for unattended commands. */
     public CairnClient connectUnattended() {
         return access().connect(
                         Objects.requireNonNullElse(commandTimeout, UNATTENDED_COMMAND_TIMEOUT),

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
 
-/** A command that asks the connected peer, or with {@code --cluster} all members, and lists the responses. */
+/** A command that queries the connected peer, or with {@code --cluster} all members, and lists the responses. */
 public abstract class PeerQueryCommand<T> extends ClientCommand {
     @Option(names = "--cluster", description = "query every member")
     private boolean cluster;
@@ -28,20 +28,21 @@ public abstract class PeerQueryCommand<T> extends ClientCommand {
     protected abstract Function<String, CompletableFuture<T>> call(CairnClient client);
 
     /** Adds one response to both output formats. */
-    protected abstract void add(Peer peer, T answer, Table rows, List<Json> objects);
+    protected abstract void add(Peer peer, T response, Table rows, List<Json> objects);
 
     @Override
     protected final int run(CairnClient client) {
         int exitCode = ExitCode.OK;
         List<Peer> peers = Peers.chosen(client, cluster);
-        List<Response<T>> answers = Peers.ask(peers.stream().map(Peer::endpoint).toList(), call(client));
+        List<Response<T>> responses =
+                Peers.query(peers.stream().map(Peer::endpoint).toList(), call(client));
         for (int i = 0; i < peers.size(); i++) {
-            if (answers.get(i) instanceof Response.Success<T> given) {
+            if (responses.get(i) instanceof Response.Success<T> given) {
                 add(peers.get(i), given.value(), table, list);
             } else {
                 console()
                         .error("Error: " + peers.get(i).label() + ": "
-                                + answers.get(i).error());
+                                + responses.get(i).error());
                 exitCode = ExitCode.ERROR;
             }
         }

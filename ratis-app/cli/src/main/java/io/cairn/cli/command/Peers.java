@@ -71,12 +71,12 @@ public final class Peers {
     public static Peer connected(CairnClient client) {
         String failures = "";
         for (String endpoint : client.endpoints()) {
-            Response<EtcdStatus> answer = Response.of(client.status().async().etcd(endpoint));
-            if (answer instanceof Response.Success<EtcdStatus> given) {
+            Response<EtcdStatus> response = Response.of(client.status().async().etcd(endpoint));
+            if (response instanceof Response.Success<EtcdStatus> given) {
                 long id = given.value().header().memberId();
                 return new Peer(name(members(lists(client)), id), id, endpoint);
             }
-            failures = answer.error();
+            failures = response.error();
         }
         throw new CliException(ExitCode.ERROR, failures);
     }
@@ -88,8 +88,8 @@ public final class Peers {
 
     /** Member id of the leader in the newest term that any peer knows; 0 for none. */
     public static long leader(CairnClient client, List<String> endpoints) {
-        return ask(endpoints, client.status().async()::etcd).stream()
-                .flatMap(answer -> answer.either(Stream::of, error -> Stream.<EtcdStatus>of()))
+        return query(endpoints, client.status().async()::etcd).stream()
+                .flatMap(response -> response.either(Stream::of, error -> Stream.<EtcdStatus>of()))
                 .filter(status -> status.leader() != 0)
                 .max(Comparator.comparingLong(EtcdStatus::raftTerm))
                 .map(EtcdStatus::leader)
@@ -108,7 +108,7 @@ public final class Peers {
     }
 
     /** Calls all endpoints at once. Responses are in the order of the endpoints. */
-    public static <T> List<Response<T>> ask(List<String> endpoints, Function<String, CompletableFuture<T>> call) {
+    public static <T> List<Response<T>> query(List<String> endpoints, Function<String, CompletableFuture<T>> call) {
         List<Supplier<Response<T>>> pending =
                 endpoints.stream().map(endpoint -> start(endpoint, call)).toList();
         return pending.stream().map(Supplier::get).toList();
@@ -119,8 +119,8 @@ public final class Peers {
             return () -> new Response.Failure<>("it has never started");
         }
         try {
-            CompletableFuture<T> answer = call.apply(endpoint);
-            return () -> Response.of(answer);
+            CompletableFuture<T> response = call.apply(endpoint);
+            return () -> Response.of(response);
         } catch (IllegalArgumentException unusable) {
             return () -> new Response.Failure<>(String.valueOf(unusable.getMessage()));
         }
@@ -137,10 +137,10 @@ public final class Peers {
     /** By endpoint; lacks those that do not respond. */
     private static Map<String, MemberList> lists(CairnClient client) {
         List<String> endpoints = client.endpoints();
-        List<Response<MemberList>> answers = ask(endpoints, client.members().async()::listAt);
+        List<Response<MemberList>> responses = query(endpoints, client.members().async()::listAt);
         Map<String, MemberList> lists = new LinkedHashMap<>();
         for (int i = 0; i < endpoints.size(); i++) {
-            if (answers.get(i) instanceof Response.Success<MemberList> given) {
+            if (responses.get(i) instanceof Response.Success<MemberList> given) {
                 lists.put(endpoints.get(i), given.value());
             }
         }
@@ -168,8 +168,8 @@ public final class Peers {
     }
 
     /**
-     * The id of a member given by its name or, as in etcdctl, by its hexadecimal id. If a name looks like an id, the name
-     * wins.
+     * The id of a member given by its name or, as in etcdctl, by its hexadecimal id. If a name looks like an id, the
+     * name wins.
      */
     public static long memberId(CairnClient client, String nameOrId) {
         List<Peer> peers = all(client);
@@ -235,7 +235,7 @@ public final class Peers {
         }
 
         /** Whether the peer was reached, and itself gave the error. */
-        default boolean isRefusal() {
+        default boolean isRejection() {
             return error().startsWith("etcdserver: ") || error().startsWith("cairn: ");
         }
 

@@ -80,8 +80,8 @@ public final class StoreProcess {
     private static List<String> output(Console console, Process process) throws IOException {
         Thread stopper = new Thread(process::destroy);
         Runtime.getRuntime().addShutdownHook(stopper);
-        StringBuilder complaint = new StringBuilder();
-        Thread errors = new Thread(() -> drain(process, complaint), "offline-errors");
+        StringBuilder stderr = new StringBuilder();
+        Thread errors = new Thread(() -> drain(process, stderr), "offline-errors");
         errors.start();
         try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
             List<String> lines = new ArrayList<>();
@@ -100,7 +100,7 @@ public final class StoreProcess {
             int exit = process.waitFor();
             errors.join();
             if (exit != 0) {
-                throw new CliException(ExitCode.ERROR, complaint.toString().strip());
+                throw new CliException(ExitCode.ERROR, stderr.toString().strip());
             }
             return lines;
         } catch (InterruptedException e) {

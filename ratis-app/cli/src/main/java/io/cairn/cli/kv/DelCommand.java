@@ -39,7 +39,7 @@ public final class DelCommand extends ClientCommand implements TxnCommand.Operat
 
     @Override
     protected void check() {
-        refuseTable();
+        rejectTableFormat();
         range();
     }
 

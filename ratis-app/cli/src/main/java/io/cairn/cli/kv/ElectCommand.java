@@ -35,7 +35,7 @@ public final class ElectCommand extends SessionCommand {
 
     @Override
     protected void check() {
-        refuseTable();
+        rejectTableFormat();
         if (args().isEmpty() || args().size() > NAME_AND_PROPOSAL) {
             throw badArguments("elect takes one election name argument and an optional proposal argument");
         }

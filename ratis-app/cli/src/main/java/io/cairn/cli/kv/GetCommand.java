@@ -80,7 +80,7 @@ public final class GetCommand extends ClientCommand implements TxnCommand.Operat
 
     @Override
     protected void check() {
-        refuseTable();
+        rejectTableFormat();
         range();
         options();
         if (printValueOnly && globals().format() != Format.SIMPLE) {

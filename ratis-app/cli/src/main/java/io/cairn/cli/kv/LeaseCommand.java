@@ -275,10 +275,10 @@ public final class LeaseCommand extends CommandGroup {
             long renewedAt = time.nanos();
             long ttlNanos = 0;
             while (true) {
-                long asked = time.nanos();
+                long requestedAt = time.nanos();
                 try {
                     Lease lease = renewal.get();
-                    renewedAt = asked;
+                    renewedAt = requestedAt;
                     ttlNanos = TimeUnit.SECONDS.toNanos(lease.ttlSeconds());
                     show.accept(lease);
                     time.sleep(ttlNanos / RENEWALS);

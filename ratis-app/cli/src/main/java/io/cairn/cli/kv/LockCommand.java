@@ -42,7 +42,7 @@ public final class LockCommand extends SessionCommand {
 
     @Override
     protected void check() {
-        refuseTable();
+        rejectTableFormat();
         if (args().isEmpty()) {
             throw badArguments("lock takes a lock name argument and an optional command to execute");
         }
@@ -91,7 +91,7 @@ public final class LockCommand extends SessionCommand {
         /** Time for a command to clean up after SIGTERM. */
         private static final Duration GRACE = Duration.ofSeconds(30);
 
-        /** Limit after SIGKILL: orphans that nobody reaps never seem to end. */
+        /** Limit after SIGKILL: unreaped orphans never appear to exit. */
         private static final Duration AFTER_KILL = Duration.ofSeconds(5);
 
         private static final int BUFFER = 8 << 10;
@@ -109,7 +109,7 @@ public final class LockCommand extends SessionCommand {
                 Process running = start(builder);
                 copy(running.getInputStream(), out);
                 int exitCode = running.waitFor();
-                refuseIfStopped();
+                failIfStopped();
                 return exitCode;
             } catch (InterruptedException | IOException e) {
                 stop();
@@ -118,14 +118,14 @@ public final class LockCommand extends SessionCommand {
         }
 
         private synchronized Process start(ProcessBuilder builder) throws IOException, InterruptedException {
-            refuseIfStopped();
+            failIfStopped();
             Process started = builder.start();
             process = started;
             return started;
         }
 
-        /** Waits until a stop that is under way has finished. */
-        private synchronized void refuseIfStopped() throws InterruptedException {
+        /** Waits until a stop in progress has finished. */
+        private synchronized void failIfStopped() throws InterruptedException {
             if (stopped) {
                 throw new InterruptedException("the command was stopped");
             }
@@ -147,11 +147,11 @@ public final class LockCommand extends SessionCommand {
             }
         }
 
-        private static boolean ended(List<ProcessHandle> all, Duration within) {
+        private static boolean ended(List<ProcessHandle> all, Duration timeout) {
             CompletableFuture<?>[] ends =
                     all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new);
             try {
-                CompletableFuture.allOf(ends).get(within.toNanos(), TimeUnit.NANOSECONDS);
+                CompletableFuture.allOf(ends).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
                 return true;
             } catch (TimeoutException e) {
                 return false;

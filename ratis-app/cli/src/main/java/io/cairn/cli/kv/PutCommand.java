@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "put",
         description = {
-            "Puts the given key into the store.",
+            "Puts the given key into the store",
             "Reads the value from standard input when it is not given. Put -- before a value that begins with '-'."
         })
 public final class PutCommand extends ClientCommand implements TxnCommand.Operation {
@@ -67,7 +67,7 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
 
     @Override
     protected void check() {
-        refuseTable();
+        rejectTableFormat();
         checkArguments(hasInput(console()));
         options();
         if (args.size() == 1 && !ignoreValue) {

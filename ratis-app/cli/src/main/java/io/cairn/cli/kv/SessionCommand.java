@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** A command that holds a lock or leads an election until it is interrupted, and then releases it. */
 abstract class SessionCommand extends ClientCommand {
     /** A responsive cluster releases the lock sooner. Otherwise the lock expires with its lease. */
-    private static final Duration RELEASED_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(10);
 
     @Parameters(arity = "0..*", hidden = true)
     private List<String> args = new ArrayList<>();
@@ -62,7 +62,7 @@ abstract class SessionCommand extends ClientCommand {
 
     private static void await(CountDownLatch released) {
         try {
-            released.await(RELEASED_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            released.await(RELEASE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

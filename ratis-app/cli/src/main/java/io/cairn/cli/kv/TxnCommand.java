@@ -25,11 +25,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "txn",
         description = {
-            "Runs one transaction, read from standard input.",
+            "Runs one transaction, read from standard input",
             "The input has three sections, each ended by an empty line: conditions, success operations and failure"
                     + " operations, one per line:",
             "  mod(\"key\") > \"3\"    (also ver, create, val, lease; =, !=, <)",
-            "  put key value        (also get, del; their flags work)"
+            "  put key value       (also get, del; their flags work)"
         })
 public final class TxnCommand extends ClientCommand {
     @Option(
@@ -47,7 +47,7 @@ public final class TxnCommand extends ClientCommand {
         if (!args.isEmpty()) {
             throw badArguments("txn command does not accept argument");
         }
-        refuseTable();
+        rejectTableFormat();
         BufferedReader in = new BufferedReader(new InputStreamReader(console().in(), StandardCharsets.UTF_8));
         try {
             prompt("compares:");

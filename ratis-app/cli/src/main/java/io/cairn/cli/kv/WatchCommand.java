@@ -44,7 +44,7 @@ public final class WatchCommand extends ClientCommand {
 
     @Override
     protected void check() {
-        refuseTable();
+        rejectTableFormat();
         if (args.isEmpty() || args.size() > KEY_AND_END) {
             throw badArguments("bad number of arguments");
         }
@@ -82,19 +82,19 @@ public final class WatchCommand extends ClientCommand {
         }
 
         @Override
-        public void events(WatchEvents told) {
+        public void events(WatchEvents batch) {
             try {
-                show(told);
+                show(batch);
             } catch (CliException lost) {
                 ended.completeExceptionally(lost);
             }
         }
 
-        private void show(WatchEvents told) {
+        private void show(WatchEvents batch) {
             if (wantsJson()) {
-                print(KvJson.watch(told));
+                print(KvJson.watch(batch));
             } else {
-                for (WatchEvent event : told.events()) {
+                for (WatchEvent event : batch.events()) {
                     console().line(event.deleted() ? "DELETE" : "PUT");
                     event.previous().ifPresent(text()::keyValue);
                     text().keyValue(event.kv());

@@ -17,18 +17,18 @@ import picocli.CommandLine.Command;
 public final class AlarmCommand extends CommandGroup {
     /** Base of both subcommands, which differ only in their request. */
     abstract static class Alarms extends ClientCommand {
-        abstract AlarmList ask(CairnClient client);
+        abstract AlarmList request(CairnClient client);
 
         @Override
         protected final int run(CairnClient client) {
-            AlarmList answer = ask(client);
+            AlarmList response = request(client);
             if (wantsJson()) {
-                List<Json> alarms = answer.alarms().stream()
+                List<Json> alarms = response.alarms().stream()
                         .map(a -> new Json().putId("memberID", a.memberId()).put("alarm", a.type()))
                         .toList();
-                print(new Json().put("header", KvJson.header(answer.header())).putUnlessEmpty("alarms", alarms));
+                print(new Json().put("header", KvJson.header(response.header())).putUnlessEmpty("alarms", alarms));
             } else {
-                answer.alarms()
+                response.alarms()
                         .forEach(a -> console()
                                 .line("memberID:" + Long.toUnsignedString(a.memberId()) + " alarm:" + a.type() + " "));
             }
@@ -39,7 +39,7 @@ public final class AlarmCommand extends CommandGroup {
     @Command(name = "list", description = "Lists all alarms")
     static final class ListAlarms extends Alarms {
         @Override
-        AlarmList ask(CairnClient client) {
+        AlarmList request(CairnClient client) {
             return client.maintenance().alarms();
         }
     }
@@ -47,7 +47,7 @@ public final class AlarmCommand extends CommandGroup {
     @Command(name = "disarm", description = "Disarms all alarms")
     static final class Disarm extends Alarms {
         @Override
-        AlarmList ask(CairnClient client) {
+        AlarmList request(CairnClient client) {
             return client.maintenance().disarm();
         }
     }

@@ -18,24 +18,24 @@ public final class DefragCommand extends ClientCommand {
     private boolean cluster;
 
     /** Rewriting a large store takes longer than the default timeout of a request. */
-    private static final Duration WITHIN_AT_LEAST = Duration.ofMinutes(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofMinutes(1);
 
     @Override
     protected int run(CairnClient client) {
         Duration given = globals().commandTimeout();
-        Duration timeout = given.compareTo(WITHIN_AT_LEAST) < 0 ? WITHIN_AT_LEAST : given;
+        Duration timeout = given.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : given;
         int exitCode = ExitCode.OK;
         for (String endpoint : endpoints(client)) {
             long start = System.nanoTime();
-            Response<Header> answer = Peers.ask(
+            Response<Header> response = Peers.query(
                             List.of(endpoint), e -> client.maintenance().async().defragment(e, timeout))
                     .get(0);
             String took = ". took " + GoDuration.format(Duration.ofNanos(System.nanoTime() - start));
-            if (answer.isSuccess()) {
+            if (response.isSuccess()) {
                 console().line("Finished defragmenting etcd member[" + endpoint + "]" + took);
             } else {
                 console()
-                        .error("Failed to defragment etcd member[" + endpoint + "]" + took + ". (" + answer.error()
+                        .error("Failed to defragment etcd member[" + endpoint + "]" + took + ". (" + response.error()
                                 + ")");
                 exitCode = ExitCode.ERROR;
             }

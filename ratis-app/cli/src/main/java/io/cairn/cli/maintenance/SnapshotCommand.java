@@ -52,14 +52,14 @@ public final class SnapshotCommand extends CommandGroup {
         protected int run(CairnClient client) {
             int exitCode = ExitCode.OK;
             for (Peer peer : leaderLast(client, Peers.chosen(client, cluster))) {
-                Response<SnapshotTaken> answer = Peers.ask(
+                Response<SnapshotTaken> response = Peers.query(
                                 List.of(peer.endpoint()),
                                 endpoint -> client.snapshots().async().create(endpoint, timeout))
                         .get(0);
-                if (answer instanceof Response.Success<SnapshotTaken> given) {
+                if (response instanceof Response.Success<SnapshotTaken> given) {
                     add(peer, given.value());
                 } else {
-                    console().error("Error: " + peer.label() + ": " + answer.error());
+                    console().error("Error: " + peer.label() + ": " + response.error());
                     exitCode = ExitCode.ERROR;
                 }
             }

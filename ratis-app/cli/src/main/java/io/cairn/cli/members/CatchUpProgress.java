@@ -49,7 +49,7 @@ final class CatchUpProgress {
                 throw new CliException(
                         ExitCode.ERROR,
                         name + " did not catch up within " + GoDuration.format(timeout)
-                                + "; it continues in the background, and this command can be rerun");
+                                + "; it keeps catching up. To finish a member replace, rerun it");
             }
             poll(id, name);
             pause();

@@ -20,7 +20,7 @@ record ClusterHealth(List<MemberHealth> all) {
         all = List.copyOf(all);
     }
 
-    /** Asks the leader: only it knows which members respond. */
+    /** Queries the leader: only it knows which members respond. */
     static ClusterHealth of(CairnClient client) {
         Peer leader = Peers.leading(client);
         Replication replication = client.members().replication(leader.endpoint());

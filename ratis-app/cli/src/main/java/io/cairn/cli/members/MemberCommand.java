@@ -84,7 +84,7 @@ public final class MemberCommand extends CommandGroup {
         }
     }
 
-    /** Changes the membership or, with {@code --plan}, only says what the change would do. */
+    /** Changes the membership or, with {@code --plan}, only prints what the change would do. */
     abstract static class Change extends ClientCommand {
         @Option(
                 names = "--plan",
@@ -111,11 +111,11 @@ public final class MemberCommand extends CommandGroup {
             try {
                 change(client);
                 return ExitCode.OK;
-            } catch (CairnException refused) {
-                if (refused.kind() != Kind.FAILED_PRECONDITION) {
-                    throw refused;
+            } catch (CairnException rejected) {
+                if (rejected.kind() != Kind.FAILED_PRECONDITION) {
+                    throw rejected;
                 }
-                console().error("Error: " + CliException.describe(refused));
+                console().error("Error: " + CliException.describe(rejected));
                 explain(client);
                 return ExitCode.ERROR;
             }
@@ -276,7 +276,7 @@ public final class MemberCommand extends CommandGroup {
     @Command(
             name = "add",
             description = {
-                "Adds a member into the cluster.",
+                "Adds a member into the cluster",
                 "Start its peer afterwards. It catches up as a learner and is then promoted automatically, unless"
                         + " --learner is given."
             })
@@ -363,7 +363,7 @@ public final class MemberCommand extends CommandGroup {
     @Command(
             name = "replace",
             description = {
-                "Replaces a member, running or not, in one joint-consensus step.",
+                "Replaces a member, running or not, in one joint-consensus step",
                 "Waits until the new member's peer has started and caught up. Safe to interrupt and rerun."
             })
     static final class Replace extends Change {
@@ -415,7 +415,7 @@ public final class MemberCommand extends CommandGroup {
                     .noneMatch(m -> m.name().equals(onlyArg())
                             || Long.toHexString(m.id()).equals(onlyArg()));
             if (known.isPresent() && !known.get().learner()) {
-                refuseUnless(gone);
+                failUnless(gone);
                 print(list, newName() + " is a member and " + onlyArg() + " is not: nothing to do");
                 return;
             }
@@ -423,7 +423,7 @@ public final class MemberCommand extends CommandGroup {
             if (gone) {
                 throw new CliException(ExitCode.ERROR, "etcdserver: member not found");
             }
-            long by = known.map(Member::id).orElseGet(() -> announce(client));
+            long by = known.map(Member::id).orElseGet(() -> addLearner(client));
             new CatchUpProgress(client, console(), timeout).await(by, newName(), () -> swapped(client, leaving, by));
             MemberList now = client.members().list();
             if (wantsJson()) {
@@ -435,7 +435,7 @@ public final class MemberCommand extends CommandGroup {
             }
         }
 
-        private void refuseUnless(boolean done) {
+        private void failUnless(boolean done) {
             if (!done) {
                 throw new CliException(
                         ExitCode.ERROR, newName() + " at " + String.join(",", newUrls()) + " is already a voter");
@@ -449,7 +449,7 @@ public final class MemberCommand extends CommandGroup {
                     .findFirst();
         }
 
-        private long announce(CairnClient client) {
+        private long addLearner(CairnClient client) {
             MemberAdded added = client.members().add(newUrls(), true);
             long id = added.member().id();
             console().error("Member " + Long.toHexString(id) + " added as learner. Start its peer with");
@@ -460,7 +460,7 @@ public final class MemberCommand extends CommandGroup {
             return id;
         }
 
-        /** Tries to swap the two. The cluster refuses while the new member lacks too much of the log. */
+        /** Tries to swap the two. The cluster rejects this while the new member lacks too much of the log. */
         private static boolean swapped(CairnClient client, long leaving, long by) {
             try {
                 client.members().replace(leaving, by);

@@ -43,11 +43,11 @@ final class MembershipPlanner {
                 now,
                 List.of(now, then),
                 then,
-                refuseToAdd());
+                checkAdd());
     }
 
-    private String refuseToAdd() {
-        String unstarted = refuseUnstarted();
+    private String checkAdd() {
+        String unstarted = checkUnstarted();
         if (!unstarted.isEmpty()) {
             return unstarted;
         }
@@ -60,7 +60,7 @@ final class MembershipPlanner {
         return "";
     }
 
-    private String refuseUnstarted() {
+    private String checkUnstarted() {
         int started = health.started(0);
         Quorum then = new Quorum(health.futureVoters(0) + 1, started);
         boolean second = started == 1 && then.voters() == 2;
@@ -85,14 +85,14 @@ final class MembershipPlanner {
         }
         steps.add("one joint-consensus step from " + now.voters() + " voters to " + then.voters());
         steps.add(ends(leaving));
-        return new Plan(what, steps, now, List.of(now, then), then, refuseToRemove(leaving, then));
+        return new Plan(what, steps, now, List.of(now, then), then, checkRemove(leaving, then));
     }
 
     private static String ends(MemberHealth leaving) {
         return "the peer of " + leaving.label() + " exits with code 4 as soon as it learns of its removal";
     }
 
-    private String refuseToRemove(MemberHealth leaving, Quorum then) {
+    private String checkRemove(MemberHealth leaving, Quorum then) {
         Quorum started = new Quorum(health.futureVoters(leaving.id()), health.started(leaving.id()));
         if (then.voters() == 0) {
             return leaving.label() + " is the only voter";
@@ -112,7 +112,7 @@ final class MembershipPlanner {
         Quorum then = now.with(learner.responsive());
         String refusal = learner.voter()
                 ? learner.label() + " is already a voter"
-                : !learner.started() ? learner.label() + " has not joined yet" : refuseUnstarted();
+                : !learner.started() ? learner.label() + " has not joined yet" : checkUnstarted();
         return new Plan(
                 "promote " + learner.label(),
                 List.of("if it has caught up, it is promoted in one joint-consensus step; otherwise nothing changes"),
@@ -139,10 +139,10 @@ final class MembershipPlanner {
         steps.add(
                 "you restart it with its data directory and the new --listen-peer-urls; until then it counts as down");
         Quorum moving = member.voter() ? now.without(member.responsive()).with(false) : now;
-        return new Plan(what, steps, now, List.of(moving), now, refuseToMove(member, moving));
+        return new Plan(what, steps, now, List.of(moving), now, checkMove(member, moving));
     }
 
-    private String refuseToMove(MemberHealth member, Quorum moving) {
+    private String checkMove(MemberHealth member, Quorum moving) {
         return !member.voter() || now.voters() == 1 || moving.tolerates() >= 0
                 ? ""
                 : "writes would stop until the peer is started there: of " + moving.voters() + " voters only "
@@ -173,7 +173,7 @@ final class MembershipPlanner {
      * @param before the majority that counts now
      * @param during the majorities that count while the change is made
      * @param after the majority that counts afterwards
-     * @param refusal why the cluster would refuse the change; empty if it would not
+     * @param refusal why the cluster would reject the change; empty if it would not
      */
     record Plan(String what, List<String> steps, Quorum before, List<Quorum> during, Quorum after, String refusal) {
         Plan {

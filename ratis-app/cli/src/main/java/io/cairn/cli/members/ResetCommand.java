@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reset",
         description = {
-            "Moves a stopped peer's files aside, so that it resynchronizes at its next start.",
+            "Moves a stopped peer's files aside, so that it resynchronizes at its next start",
             "Deletes nothing, and fails unless the cluster at --endpoints has a quorum without that peer."
         })
 final class ResetCommand extends ClientCommand {

@@ -17,10 +17,10 @@ import io.cairn.client.KeyRange;
  */
 record BothClusters(CairnClient source, CairnClient target, Retry retry) {
     private static final GetOptions COUNT = GetOptions.DEFAULTS.countOnly();
-    private static final KeyRange HARDLY_ANY = KeyRange.key("\0");
+    private static final KeyRange PROBE_KEY = KeyRange.key("\0");
 
-    /** Says which of them refuses a call, which the errors of later calls do not. */
-    void requireTwoThatAnswer() throws InterruptedException {
+    /** Reports which cluster rejects a call, which the errors of later calls do not. */
+    void requireTwoReachableClusters() throws InterruptedException {
         long old = clusterId(source, "old", "--from, --from-user, --from-cacert, --from-cert and --from-key");
         if (old == clusterId(target, "new", "--endpoints, --user, --cacert, --cert and --key")) {
             throw new CliException(
@@ -30,7 +30,7 @@ record BothClusters(CairnClient source, CairnClient target, Retry retry) {
 
     private long clusterId(CairnClient cluster, String which, String flags) throws InterruptedException {
         try {
-            return retry.untilAnswered(() -> cluster.kv().range(HARDLY_ANY, COUNT))
+            return retry.untilResponse(() -> cluster.kv().range(PROBE_KEY, COUNT))
                     .header()
                     .clusterId();
         } catch (CairnException failure) {
@@ -54,7 +54,7 @@ record BothClusters(CairnClient source, CairnClient target, Retry retry) {
     /** Whether the target can be read at the revision before this one. */
     boolean targetHasHistory(long revision) throws InterruptedException {
         try {
-            retry.untilAnswered(() -> target.kv().range(HARDLY_ANY, COUNT.revision(revision - 1)));
+            retry.untilResponse(() -> target.kv().range(PROBE_KEY, COUNT.revision(revision - 1)));
             return true;
         } catch (CairnException failure) {
             if (failure.kind() != Kind.COMPACTED) {
@@ -65,11 +65,11 @@ record BothClusters(CairnClient source, CairnClient target, Retry retry) {
     }
 
     private long revision(CairnClient cluster) throws InterruptedException {
-        return retry.untilAnswered(() -> revisionNow(cluster));
+        return retry.untilResponse(() -> revisionNow(cluster));
     }
 
     /** Makes one attempt. */
     static long revisionNow(CairnClient cluster) {
-        return cluster.kv().range(HARDLY_ANY, COUNT).header().revision();
+        return cluster.kv().range(PROBE_KEY, COUNT).header().revision();
     }
 }

@@ -11,19 +11,19 @@ import java.util.List;
  */
 record Change(long revision, List<WatchEvent> events) {
     /** Splits a watch batch by revision. A batch never contains a partial revision. */
-    static List<Change> of(List<WatchEvent> told) {
+    static List<Change> of(List<WatchEvent> batch) {
         List<Change> changes = new ArrayList<>();
         int from = 0;
-        for (int i = 1; i <= told.size(); i++) {
-            if (i == told.size() || revision(told, i) != revision(told, from)) {
-                changes.add(new Change(revision(told, from), told.subList(from, i)));
+        for (int i = 1; i <= batch.size(); i++) {
+            if (i == batch.size() || revision(batch, i) != revision(batch, from)) {
+                changes.add(new Change(revision(batch, from), batch.subList(from, i)));
                 from = i;
             }
         }
         return changes;
     }
 
-    private static long revision(List<WatchEvent> told, int index) {
-        return told.get(index).kv().modRevision();
+    private static long revision(List<WatchEvent> batch, int index) {
+        return batch.get(index).kv().modRevision();
     }
 }

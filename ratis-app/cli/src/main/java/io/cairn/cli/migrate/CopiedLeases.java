@@ -81,7 +81,7 @@ final class CopiedLeases implements AutoCloseable {
 
     private void grant(long id) throws InterruptedException {
         long granted =
-                retry.untilAnswered(() -> source.leases().timeToLive(id, false)).grantedSeconds();
+                retry.untilResponse(() -> source.leases().timeToLive(id, false)).grantedSeconds();
         long ttl = granted > 0 ? granted : ENDED_TTL_SECONDS;
         retry.untilDone(Kind.FAILED_PRECONDITION, () -> target.leases().grant(ttl, id));
         renewSoon(id);
@@ -119,11 +119,11 @@ final class CopiedLeases implements AutoCloseable {
     }
 
     private List<Bytes> keys(long id) throws InterruptedException {
-        return retry.untilAnswered(() -> target.leases().timeToLive(id, true)).keys();
+        return retry.untilResponse(() -> target.leases().timeToLive(id, true)).keys();
     }
 
     private Set<Long> ids(CairnClient cluster) throws InterruptedException {
-        return new HashSet<>(retry.untilAnswered(() -> cluster.leases().list()).ids());
+        return new HashSet<>(retry.untilResponse(() -> cluster.leases().list()).ids());
     }
 
     @Override

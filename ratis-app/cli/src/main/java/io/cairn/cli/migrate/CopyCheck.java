@@ -37,7 +37,7 @@ final class CopyCheck {
     }
 
     /** Compares the first page and the key count: cheap, and enough to tell two clusters apart. */
-    Optional<Bytes> differenceAtFirstSight(long revision) throws InterruptedException {
+    Optional<Bytes> quickDifference(long revision) throws InterruptedException {
         GetResult wanted = page(clusters.source(), KeyRange.all(), revision);
         GetResult present = page(clusters.target(), KeyRange.all(), revision);
         if (!wanted.kvs().equals(present.kvs())) {
@@ -94,7 +94,7 @@ final class CopyCheck {
 
     private GetResult page(CairnClient cluster, KeyRange range, long revision) throws InterruptedException {
         GetOptions options = GetOptions.DEFAULTS.limit(PAGE).revision(revision);
-        return clusters.retry().untilAnswered(() -> cluster.kv().range(range, options));
+        return clusters.retry().untilResponse(() -> cluster.kv().range(range, options));
     }
 
     /** The lists must differ and be sorted by key. */

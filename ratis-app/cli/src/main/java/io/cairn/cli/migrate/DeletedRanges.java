@@ -80,7 +80,7 @@ final class DeletedRanges {
 
     private long count(KeyRange range) throws InterruptedException {
         return clusters.retry()
-                .untilAnswered(() -> clusters.target().kv().range(range, GetOptions.DEFAULTS.countOnly()))
+                .untilResponse(() -> clusters.target().kv().range(range, GetOptions.DEFAULTS.countOnly()))
                 .count();
     }
 }

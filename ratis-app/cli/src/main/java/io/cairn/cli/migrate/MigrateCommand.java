@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "migrate",
         description = {
-            "Replicates changes from an etcd or Cairn cluster to this one until cutover.",
+            "Replicates changes from an etcd or Cairn cluster to this one until cutover",
             "This cluster must have been restored from a snapshot of the old one with --bump-revision=0"
                     + " --no-mark-compacted. Exits once writes to the old cluster have stopped and both hold the"
                     + " same data; clients can then switch.",

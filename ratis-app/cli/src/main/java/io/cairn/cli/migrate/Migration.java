@@ -19,7 +19,7 @@ final class Migration {
     private static final Duration ALIGN_LEASES_INTERVAL = Duration.ofSeconds(10);
 
     /** Before 3.5, etcd does not report an auth revision. */
-    private static final long NOT_TOLD = 0;
+    private static final long NOT_REPORTED = 0;
 
     private final BothClusters clusters;
     private final Duration quiet;
@@ -28,7 +28,7 @@ final class Migration {
 
     /**
      * @param source the old cluster; it is only read
-     * @param target the new one, which nobody else may write to
+     * @param target the new one, which no other client may write to
      * @param quiet how long nothing must have been written to the old cluster before this ends
      * @param holdLeases how long leases live on in the new one before their holders have to renew them there
      */
@@ -71,11 +71,11 @@ final class Migration {
      * @throws CliException if the new cluster is not a copy of the old one, or has diverged
      */
     void run() throws InterruptedException {
-        clusters.requireTwoThatAnswer();
+        clusters.requireTwoReachableClusters();
         long first = clusters.targetRevision();
         try (CopiedLeases leases = new CopiedLeases(clusters)) {
             CopyCheck check = new CopyCheck(clusters);
-            requireEqual(first, check::differenceAtFirstSight, whyNoCopy(first) + Replay.START_OVER);
+            requireEqual(first, check::quickDifference, whyNotACopy(first) + Replay.START_OVER);
             Replay replay = new Replay(clusters, leases, first);
             try (SourceChanges changes = new SourceChanges(clusters, first + 1)) {
                 // Also replay writes made during the check.
@@ -85,7 +85,7 @@ final class Migration {
                     requireEqual(replay.revision(), check::difference, Replay.START_OVER);
                 } while (clusters.sourceRevision() != replay.revision());
             } catch (CairnException failure) {
-                throw failure.kind() == Kind.COMPACTED ? dropped(replay.revision()) : failure;
+                throw failure.kind() == Kind.COMPACTED ? historyCompacted(replay.revision()) : failure;
             }
             leases.resumeExpiry();
             listener.done(new Outcome(replay.revision(), replay.revision() - first, leases.size(), usersChanged()));
@@ -96,7 +96,7 @@ final class Migration {
     }
 
     /** An import without the flags for a migration leaves no history. */
-    private String whyNoCopy(long revision) throws InterruptedException {
+    private String whyNotACopy(long revision) throws InterruptedException {
         String name = "the new cluster (" + String.join(",", clusters.target().endpoints()) + ")";
         return clusters.targetHasHistory(revision)
                 ? "another client wrote to " + name + ", a lease expired there, or it is not a copy of the old one; "
@@ -147,27 +147,27 @@ final class Migration {
                                 + advice);
             }
         } catch (CairnException failure) {
-            throw failure.kind() == Kind.COMPACTED ? dropped(revision) : failure;
+            throw failure.kind() == Kind.COMPACTED ? historyCompacted(revision) : failure;
         }
     }
 
     private boolean usersChanged() throws InterruptedException {
         long old = usersRevision(clusters.source());
-        return old != NOT_TOLD && old != usersRevision(clusters.target());
+        return old != NOT_REPORTED && old != usersRevision(clusters.target());
     }
 
     private long usersRevision(CairnClient cluster) throws InterruptedException {
         try {
-            return clusters.retry().untilAnswered(() -> cluster.auth().status()).revision();
+            return clusters.retry().untilResponse(() -> cluster.auth().status()).revision();
         } catch (CairnException failure) {
             if (failure.kind() == Kind.UNIMPLEMENTED) {
-                return NOT_TOLD;
+                return NOT_REPORTED;
             }
             throw failure;
         }
     }
 
-    private static CliException dropped(long revision) {
+    private static CliException historyCompacted(long revision) {
         return new CliException(
                 ExitCode.ERROR,
                 "the old cluster has compacted the history after revision " + revision

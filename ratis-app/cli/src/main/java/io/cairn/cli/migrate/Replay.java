@@ -55,7 +55,7 @@ final class Replay {
     private long sentRevision;
     private @Nullable Change last;
 
-    private record Sent(Change change, Txn txn, CompletableFuture<TxnResult> answer) {}
+    private record Sent(Change change, Txn txn, CompletableFuture<TxnResult> response) {}
 
     /** @param revision of the new cluster */
     Replay(BothClusters clusters, CopiedLeases leases, long revision) {
@@ -74,7 +74,7 @@ final class Replay {
     /** Returns before the change is written; {@link #settle} waits for it. */
     void write(Change change) throws InterruptedException {
         if (change.revision() != sentRevision + 1) {
-            throw apart("the old cluster went from revision " + sentRevision + " to " + change.revision());
+            throw diverged("the old cluster went from revision " + sentRevision + " to " + change.revision());
         }
         if (change.events().size() > OPS_MAX) {
             settle();
@@ -102,19 +102,19 @@ final class Replay {
 
     private void settleFirst() throws InterruptedException {
         Sent first = inFlight.element();
-        TxnResult result = answer(first);
+        TxnResult result = response(first);
         if (result != null && result.succeeded()) {
             inFlight.remove();
             reached(first.change(), result.header().revision());
         } else {
-            sendAgain();
+            resend();
         }
     }
 
     /** Null if it has to be sent again. */
-    private static @Nullable TxnResult answer(Sent sent) throws InterruptedException {
+    private static @Nullable TxnResult response(Sent sent) throws InterruptedException {
         try {
-            return sent.answer().get();
+            return sent.response().get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof CairnException failure && !failure.isTransient() && !exceedsLimit(failure)) {
                 throw failure;
@@ -124,9 +124,9 @@ final class Replay {
     }
 
     /** After a failure, resends the in-flight transactions one at a time. */
-    private void sendAgain() throws InterruptedException {
+    private void resend() throws InterruptedException {
         for (Sent sent : inFlight) {
-            answer(sent);
+            response(sent);
         }
         while (!inFlight.isEmpty()) {
             Sent sent = inFlight.remove();
@@ -137,7 +137,7 @@ final class Replay {
     private void commit(Change change, Txn txn) throws InterruptedException {
         TxnResult result;
         try {
-            result = clusters.retry().untilAnswered(() -> target.kv().commit(txn));
+            result = clusters.retry().untilResponse(() -> target.kv().commit(txn));
         } catch (CairnException failure) {
             if (!exceedsLimit(failure)) {
                 throw failure;
@@ -159,13 +159,14 @@ final class Replay {
     }
 
     /**
-     * For a request that fitted the old cluster's limit, but leaves no room for conditions. Nothing else is in flight, so the
-     * revision tells whether an attempt was applied. Should a late one be applied as well, the next change notices.
+     * For a request that fitted the old cluster's limit, but leaves no room for conditions. Nothing else is in flight,
+     * so the revision tells whether an attempt was applied. Should a late one be applied as well, the next change
+     * notices.
      */
     private void writeWithoutConditions(Change change) throws InterruptedException {
         try {
             Runnable write = smallestRequest(change);
-            reached(change, clusters.retry().untilAnswered(() -> {
+            reached(change, clusters.retry().untilResponse(() -> {
                 if (BothClusters.revisionNow(target) == change.revision() - 1) {
                     write.run();
                 }
@@ -204,13 +205,13 @@ final class Replay {
 
     private void reached(Change change, long now) {
         if (now != change.revision()) {
-            throw apart("another client wrote to the new cluster, or a lease expired there: it is at revision " + now
+            throw diverged("another client wrote to the new cluster, or a lease expired there: it is at revision " + now
                     + " instead of " + change.revision());
         }
         revision = now;
     }
 
-    private static CliException apart(String why) {
+    private static CliException diverged(String why) {
         return new CliException(ExitCode.ERROR, why + "; " + START_OVER);
     }
 
@@ -271,13 +272,13 @@ final class Replay {
         List<Bytes> keys =
                 change.events().stream().map(event -> event.kv().key()).sorted().toList();
         long lease = clusters.retry()
-                .untilAnswered(() -> target.kv().get(keys.get(0)))
+                .untilResponse(() -> target.kv().get(keys.get(0)))
                 .map(KeyValue::lease)
                 .orElse(0L);
         if (lease == 0 || !change.events().stream().allMatch(WatchEvent::deleted)) {
             return Optional.empty();
         }
-        LeaseInfo info = clusters.retry().untilAnswered(() -> target.leases().timeToLive(lease, true));
+        LeaseInfo info = clusters.retry().untilResponse(() -> target.leases().timeToLive(lease, true));
         return info.keys().stream().sorted().toList().equals(keys) ? Optional.of(lease) : Optional.empty();
     }
 }

@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 /** Retries calls on transient failures and reports why. Not thread-safe. */
 final class Retry {
     /** Long enough to start the peers of the new cluster by hand, or to replace a machine. */
-    private static final Duration UNTIL = Duration.ofMinutes(10);
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final Consumer<String> waiting;
-    private String said = "";
+    private String lastReason = "";
 
     /** @param waiting receives the reason for a retry whenever it changes */
     Retry(Consumer<String> waiting) {
@@ -28,16 +28,16 @@ final class Retry {
      * @param call may be repeated, even if it succeeded and only the response was lost
      * @throws CairnException if the failure is permanent
      */
-    <T> T untilAnswered(Supplier<T> call) throws InterruptedException {
+    <T> T untilResponse(Supplier<T> call) throws InterruptedException {
         long start = System.nanoTime();
         while (true) {
             try {
                 return call.get();
             } catch (CairnException failure) {
-                if (!mayPass(failure) || System.nanoTime() - start > UNTIL.toNanos()) {
+                if (!isRetryable(failure) || System.nanoTime() - start > RETRY_TIMEOUT.toNanos()) {
                     throw failure;
                 }
-                say(String.valueOf(failure.getMessage()));
+                report(String.valueOf(failure.getMessage()));
             }
             TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
         }
@@ -49,7 +49,7 @@ final class Retry {
      * @param done the error kind that means an earlier attempt already succeeded
      */
     void untilDone(Kind done, Runnable call) throws InterruptedException {
-        untilAnswered(() -> {
+        untilResponse(() -> {
             try {
                 call.run();
             } catch (CairnException failure) {
@@ -62,13 +62,13 @@ final class Retry {
     }
 
     /** A member that is behind does not know the newest revisions yet. */
-    private static boolean mayPass(CairnException failure) {
+    private static boolean isRetryable(CairnException failure) {
         return failure.isTransient() || failure.kind() == Kind.FUTURE_REVISION;
     }
 
-    private void say(String why) {
-        if (!why.equals(said)) {
-            said = why;
+    private void report(String why) {
+        if (!why.equals(lastReason)) {
+            lastReason = why;
             waiting.accept(why);
         }
     }

@@ -26,15 +26,15 @@ final class SourceChanges implements AutoCloseable {
 
     private final BothClusters clusters;
     private long next;
-    private Ahead ahead;
+    private ReadAhead ahead;
     /** The revision at which the watch was last restarted after a gap or failure. */
-    private long mended;
+    private long restartedAt;
 
     /** @param from first revision */
     SourceChanges(BothClusters clusters, long from) {
         this.clusters = clusters;
         this.next = from;
-        this.ahead = new Ahead(from);
+        this.ahead = new ReadAhead(from);
     }
 
     /**
@@ -44,40 +44,40 @@ final class SourceChanges implements AutoCloseable {
      */
     Optional<Change> next(Duration timeout) throws InterruptedException {
         if (ahead.full && ahead.changes.isEmpty()) {
-            watchAgain();
+            restartWatch();
         }
         Change change = ahead.changes.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
         if (change == null) {
-            lookAfterWatch();
+            restartIfFailed();
             return Optional.empty();
         }
         // Some etcd releases occasionally skip an event when replaying history.
-        if (change.revision() != next && mended != next) {
-            mended = next;
-            watchAgain();
+        if (change.revision() != next && restartedAt != next) {
+            restartedAt = next;
+            restartWatch();
             return Optional.empty();
         }
         next = change.revision() + 1;
         return Optional.of(change);
     }
 
-    private void watchAgain() {
+    private void restartWatch() {
         ahead.close();
-        ahead = new Ahead(next);
+        ahead = new ReadAhead(next);
     }
 
     /** A watch ends if its token becomes invalid, as when the issuing member stops. Any other call logs in again. */
-    private void lookAfterWatch() throws InterruptedException {
+    private void restartIfFailed() throws InterruptedException {
         CairnException why = ahead.failure;
         if (why == null) {
             return;
         }
-        if (why.kind() == Kind.COMPACTED || mended == next) {
+        if (why.kind() == Kind.COMPACTED || restartedAt == next) {
             throw why;
         }
-        mended = next;
+        restartedAt = next;
         clusters.sourceRevision();
-        watchAgain();
+        restartWatch();
     }
 
     /** The newest revision reported by the old cluster. */
@@ -91,7 +91,7 @@ final class SourceChanges implements AutoCloseable {
     }
 
     /** One watch and its buffered changes. */
-    private final class Ahead implements WatchListener {
+    private final class ReadAhead implements WatchListener {
         private final BlockingQueue<Change> changes = new LinkedBlockingQueue<>();
         private long bytes;
         private volatile boolean full;
@@ -99,20 +99,20 @@ final class SourceChanges implements AutoCloseable {
         private volatile @Nullable CairnException failure;
         private volatile @Nullable Watch watch;
 
-        Ahead(long from) {
+        ReadAhead(long from) {
             watch = clusters.source().watches().start(KeyRange.all(), new WatchOptions(from, false), this);
         }
 
         /** Runs on a network thread, so it must not block on a full buffer. */
         @Override
-        public void events(WatchEvents told) {
-            known = told.header().revision();
+        public void events(WatchEvents batch) {
+            known = batch.header().revision();
             if (full) {
                 close();
                 return;
             }
-            List<Change> more = Change.of(told.events());
-            bytes += told.events().stream().mapToLong(Ahead::bytes).sum();
+            List<Change> more = Change.of(batch.events());
+            bytes += batch.events().stream().mapToLong(ReadAhead::bytes).sum();
             // Set first, so that a consumer that drains the queue knows no more changes will arrive.
             full = bytes >= AHEAD_BYTES_MAX;
             changes.addAll(more);

@@ -30,7 +30,7 @@ abstract class AuthSubcommand extends ClientCommand {
 
     @Override
     protected void check() {
-        refuseTable();
+        rejectTableFormat();
         if (args.size() < argsMin || args.size() > argsMax) {
             throw badArguments(whenWrong);
         }

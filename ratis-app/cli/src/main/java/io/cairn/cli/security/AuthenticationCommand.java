@@ -37,9 +37,9 @@ public final class AuthenticationCommand extends CommandGroup {
         private static Header enable(CairnClient client) {
             try {
                 return client.auth().enable();
-            } catch (CairnException refused) {
-                if (!String.valueOf(refused.getMessage()).contains(NO_ROOT_ROLE)) {
-                    throw refused;
+            } catch (CairnException missing) {
+                if (!String.valueOf(missing.getMessage()).contains(NO_ROOT_ROLE)) {
+                    throw missing;
                 }
                 client.auth().grantRole(ROOT, ROOT);
                 return client.auth().enable();

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param peers all members
  * @param statuses in the same order as {@code peers}
- * @param stores the etcd statuses of those that answered
- * @param clusters the endpoints that answered, by cluster id
+ * @param stores the etcd statuses of those that responded
+ * @param clusters the endpoints that responded, by cluster id
  */
 record ClusterDiagnosis(
         List<Peer> peers,
@@ -48,7 +48,7 @@ record ClusterDiagnosis(
         Connectivity connectivity,
         DataComparison data) {
     /** Warning threshold as a fraction of a limit: avoids false alarms but leaves time to react. */
-    private static final double ALMOST = 0.9;
+    private static final double WARN_FRACTION = 0.9;
 
     /** In committed entries. A peer this far behind rejects its own clients' writes. */
     private static final long LAG_MAX = 5000;
@@ -72,14 +72,15 @@ record ClusterDiagnosis(
         List<Peer> listed = Peers.all(client);
         List<String> endpoints = Stream.concat(listed.stream().map(Peer::endpoint), client.endpoints().stream())
                 .toList();
-        List<Response<PeerStatus>> answers =
-                Peers.ask(endpoints, client.status().async()::peer);
-        requireAccess(client, listed, answers.subList(0, listed.size()));
-        Map<Peer, PeerStatus> running = running(endpoints, answers);
-        List<Peer> asked = List.copyOf(running.keySet());
-        boolean led = running.values().stream().anyMatch(status -> status.leaderId() != 0);
-        Connectivity connectivity = Connectivity.of(client, asked);
-        Map<Peer, Response<PeerStatus>> members = silent(listed, answers, led ? Set.of() : connectivity.memberIds());
+        List<Response<PeerStatus>> responses =
+                Peers.query(endpoints, client.status().async()::peer);
+        requireAccess(client, listed, responses.subList(0, listed.size()));
+        Map<Peer, PeerStatus> running = running(endpoints, responses);
+        List<Peer> queried = List.copyOf(running.keySet());
+        boolean leaderKnown = running.values().stream().anyMatch(status -> status.leaderId() != 0);
+        Connectivity connectivity = Connectivity.of(client, queried);
+        Map<Peer, Response<PeerStatus>> members =
+                unreachable(listed, responses, leaderKnown ? Set.of() : connectivity.memberIds());
         running.forEach((peer, status) -> {
             members.keySet().removeIf(other -> other.id() == peer.id());
             members.put(peer, new Response.Success<>(status));
@@ -90,19 +91,19 @@ record ClusterDiagnosis(
         return new ClusterDiagnosis(
                 peers,
                 peers.stream().map(members::get).toList(),
-                stores(client, asked),
-                led ? alarms(client) : List.of(),
-                clusters(endpoints, answers),
+                stores(client, queried),
+                leaderKnown ? alarms(client) : List.of(),
+                clusters(endpoints, responses),
                 connectivity,
                 DataComparison.of(client, running));
     }
 
-    /** Each peer that answered, once, under the name and id that it gave. */
-    private static Map<Peer, PeerStatus> running(List<String> endpoints, List<Response<PeerStatus>> answers) {
+    /** Each peer that responded, once, under the name and id that it gave. */
+    private static Map<Peer, PeerStatus> running(List<String> endpoints, List<Response<PeerStatus>> responses) {
         Map<Peer, PeerStatus> running = new LinkedHashMap<>();
         Set<Long> seen = new HashSet<>();
         for (int i = 0; i < endpoints.size(); i++) {
-            if (answers.get(i) instanceof Response.Success<PeerStatus> given
+            if (responses.get(i) instanceof Response.Success<PeerStatus> given
                     && seen.add(given.value().id())) {
                 running.put(new Peer(given.value().name(), given.value().id(), endpoints.get(i)), given.value());
             }
@@ -115,32 +116,32 @@ record ClusterDiagnosis(
      *
      * @param configured the members according to the log, which then decide; empty to trust the list
      */
-    private static Map<Peer, Response<PeerStatus>> silent(
-            List<Peer> listed, List<Response<PeerStatus>> answers, Set<Long> configured) {
-        Map<Peer, Response<PeerStatus>> silent = new LinkedHashMap<>();
+    private static Map<Peer, Response<PeerStatus>> unreachable(
+            List<Peer> listed, List<Response<PeerStatus>> responses, Set<Long> configured) {
+        Map<Peer, Response<PeerStatus>> unreachable = new LinkedHashMap<>();
         for (int i = 0; i < listed.size(); i++) {
-            if (!answers.get(i).isSuccess()
+            if (!responses.get(i).isSuccess()
                     && (configured.isEmpty()
                             || configured.contains(listed.get(i).id()))) {
-                silent.put(listed.get(i), answers.get(i));
+                unreachable.put(listed.get(i), responses.get(i));
             }
         }
         for (long id : configured) {
-            if (silent.keySet().stream().noneMatch(peer -> peer.id() == id)) {
-                silent.put(new Peer("", id, ""), new Response.Failure<>("its client URL is not known"));
+            if (unreachable.keySet().stream().noneMatch(peer -> peer.id() == id)) {
+                unreachable.put(new Peer("", id, ""), new Response.Failure<>("its client URL is not known"));
             }
         }
-        return silent;
+        return unreachable;
     }
 
     private static void requireAccess(CairnClient client, List<Peer> peers, List<Response<PeerStatus>> statuses) {
         if (statuses.stream().anyMatch(Response::isSuccess)) {
             return;
         }
-        List<Response<EtcdStatus>> stores = Peers.ask(
+        List<Response<EtcdStatus>> stores = Peers.query(
                 peers.stream().map(Peer::endpoint).toList(), client.status().async()::etcd);
         for (int i = 0; i < peers.size(); i++) {
-            if (statuses.get(i).isRefusal() || stores.get(i).isSuccess()) {
+            if (statuses.get(i).isRejection() || stores.get(i).isSuccess()) {
                 String refusal = statuses.get(i).error();
                 throw new CliException(
                         ExitCode.ERROR,
@@ -150,17 +151,17 @@ record ClusterDiagnosis(
     }
 
     private static Map<Peer, Response<EtcdStatus>> stores(CairnClient client, List<Peer> running) {
-        List<Response<EtcdStatus>> answers = Peers.ask(
+        List<Response<EtcdStatus>> responses = Peers.query(
                 running.stream().map(Peer::endpoint).toList(), client.status().async()::etcd);
         return IntStream.range(0, running.size())
                 .boxed()
-                .collect(Collectors.toMap(running::get, answers::get, (first, same) -> first));
+                .collect(Collectors.toMap(running::get, responses::get, (first, same) -> first));
     }
 
-    private static Map<Long, Set<String>> clusters(List<String> endpoints, List<Response<PeerStatus>> answers) {
+    private static Map<Long, Set<String>> clusters(List<String> endpoints, List<Response<PeerStatus>> responses) {
         Map<Long, Set<String>> clusters = new LinkedHashMap<>();
         for (int i = 0; i < endpoints.size(); i++) {
-            if (answers.get(i) instanceof Response.Success<PeerStatus> given) {
+            if (responses.get(i) instanceof Response.Success<PeerStatus> given) {
                 clusters.computeIfAbsent(given.value().clusterId(), id -> new TreeSet<>())
                         .add(endpoints.get(i));
             }
@@ -168,7 +169,7 @@ record ClusterDiagnosis(
         return clusters;
     }
 
-    /** Empty if the leader cannot be asked, which is the bigger problem. */
+    /** Empty if the leader cannot be queried, which is the bigger problem. */
     private static List<Alarm> alarms(CairnClient client) {
         try {
             return client.maintenance().alarms().alarms();
@@ -186,13 +187,13 @@ record ClusterDiagnosis(
         leader(findings);
         for (int i = 0; i < peers.size(); i++) {
             if (statuses.get(i) instanceof Response.Success<PeerStatus> given) {
-                running(given.value(), isLed(), findings);
+                running(given.value(), hasLeader(), findings);
                 quota(peers.get(i), stores.get(peers.get(i)), findings);
             } else {
                 findings.add(missing(peers.get(i), statuses.get(i).error()));
             }
         }
-        findings.addAll(connectivity.findings(isLed()));
+        findings.addAll(connectivity.findings(hasLeader()));
         findings.addAll(data.findings(peers.size()));
         alarms.forEach(alarm -> findings.add(alarm(alarm)));
         backups(findings);
@@ -223,33 +224,33 @@ record ClusterDiagnosis(
                 + (data.equal().isEmpty() ? "" : "; equal data on " + String.join(", ", data.equal()));
     }
 
-    /** How many members may fail before writes stop, if the leader could be asked. */
+    /** How many members may fail before writes stop, if the leader could be queried. */
     private OptionalInt tolerated() {
         return leading().map(PeerStatus::toleratedFailures).orElse(OptionalInt.empty());
     }
 
-    private List<PeerStatus> answered() {
+    private List<PeerStatus> reportedStatuses() {
         return statuses.stream()
-                .flatMap(answer -> answer.either(Stream::of, error -> Stream.<PeerStatus>empty()))
+                .flatMap(response -> response.either(Stream::of, error -> Stream.<PeerStatus>empty()))
                 .toList();
     }
 
     /** Whether any member knows a leader, which may itself be unreachable from here. */
-    private boolean isLed() {
-        return answered().stream().anyMatch(status -> status.leaderId() != 0);
+    private boolean hasLeader() {
+        return reportedStatuses().stream().anyMatch(status -> status.leaderId() != 0);
     }
 
     private Optional<PeerStatus> leading() {
-        return answered().stream()
+        return reportedStatuses().stream()
                 .filter(status -> status.role() == PeerStatus.Role.LEADER)
                 .findFirst();
     }
 
     private void leader(List<Finding> findings) {
-        int answering = answered().size();
-        if (!isLed()) {
+        int responding = reportedStatuses().size();
+        if (!hasLeader()) {
             findings.add(
-                    answering == 0
+                    responding == 0
                             ? new Finding(
                                     "",
                                     "no member responds",
@@ -258,7 +259,7 @@ record ClusterDiagnosis(
                                             + " joined its cluster; until then its log says what it waits for")
                             : new Finding(
                                     "",
-                                    "there is no leader, so writes fail; " + answering + " of " + peers.size()
+                                    "there is no leader, so writes fail; " + responding + " of " + peers.size()
                                             + " members respond",
                                     withoutLeader()));
         } else if (peers.size() > 1 && tolerated().orElse(1) == 0) {
@@ -278,13 +279,13 @@ record ClusterDiagnosis(
                     + " DATA-DIR... --all"
                     + " NEW-ROOT --initial-cluster=NAME=PEER-URL,...`";
         }
-        return answered().size() == peers.size()
+        return reportedStatuses().size() == peers.size()
                 ? "all members are running: reconnect those listed below, or wait for the election"
                 : "restart the members listed below. If a majority is permanently lost: cairn recover inspect --help";
     }
 
     private Finding missing(Peer peer, String why) {
-        if (peer.endpoint().isEmpty() && isLed()) {
+        if (peer.endpoint().isEmpty() && hasLeader()) {
             return new Finding(
                     peer.label(),
                     "has never started in this cluster" + connectivity.failureToReach(peer),
@@ -299,7 +300,7 @@ record ClusterDiagnosis(
         return new Finding(
                 peer.label(),
                 "does not respond: " + why + connectivity.failureToReach(peer),
-                isLed()
+                hasLeader()
                         ? "start its peer; if its disk is lost, with an empty data directory and"
                                 + " --initial-cluster-state=existing. If it runs at a new address: cairn member update "
                                 + peer.label() + " --peer-urls=URL"
@@ -307,9 +308,9 @@ record ClusterDiagnosis(
                                 + " runs, read its log, and add its client URL to --endpoints if that has changed");
     }
 
-    /** @param led whether there is a leader; without one, no peer can be ready */
-    private static void running(PeerStatus status, boolean led, List<Finding> findings) {
-        if (!status.ready() && led) {
+    /** @param leaderKnown whether there is a leader; without one, no peer can be ready */
+    private static void running(PeerStatus status, boolean leaderKnown, List<Finding> findings) {
+        if (!status.ready() && leaderKnown) {
             findings.add(new Finding(
                     status.name(),
                     "is not ready: " + status.reason(),
@@ -328,7 +329,7 @@ record ClusterDiagnosis(
                             + status.disk().level() + ")",
                     "free disk space; the peer then recovers automatically"));
         }
-        if (status.log().bytes() > ALMOST * status.logMaxBytes() && status.logMaxBytes() > 0) {
+        if (status.log().bytes() > WARN_FRACTION * status.logMaxBytes() && status.logMaxBytes() > 0) {
             findings.add(new Finding(
                     status.name(),
                     "has a log of " + ByteSize.format(status.log().bytes()) + "; the limit is "
@@ -337,10 +338,10 @@ record ClusterDiagnosis(
         }
     }
 
-    private static void quota(Peer peer, @Nullable Response<EtcdStatus> answer, List<Finding> findings) {
-        if (answer instanceof Response.Success<EtcdStatus> given) {
+    private static void quota(Peer peer, @Nullable Response<EtcdStatus> response, List<Finding> findings) {
+        if (response instanceof Response.Success<EtcdStatus> given) {
             EtcdStatus store = given.value();
-            if (store.dbSizeQuota() > 0 && store.dbSizeInUse() > ALMOST * store.dbSizeQuota()) {
+            if (store.dbSizeQuota() > 0 && store.dbSizeInUse() > WARN_FRACTION * store.dbSizeQuota()) {
                 findings.add(new Finding(
                         peer.label(),
                         "has " + ByteSize.format(store.dbSizeInUse()) + " of data, its quota is "
@@ -367,7 +368,7 @@ record ClusterDiagnosis(
 
     /** Uses the lowest reported age, since lagging members may not know of the latest backup. */
     private void backups(List<Finding> findings) {
-        answered().stream()
+        reportedStatuses().stream()
                 .filter(status -> !status.backupInterval().isZero())
                 .min(Comparator.comparing(status -> status.backupAge().orElse(NEVER)))
                 .filter(status -> status.backupAge()
@@ -389,7 +390,7 @@ record ClusterDiagnosis(
     }
 
     private void versions(List<Finding> findings) {
-        TreeMap<String, List<String>> names = answered().stream()
+        TreeMap<String, List<String>> names = reportedStatuses().stream()
                 .collect(Collectors.groupingBy(
                         PeerStatus::cairnVersion,
                         TreeMap::new,

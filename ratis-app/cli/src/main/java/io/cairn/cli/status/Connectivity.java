@@ -19,15 +19,15 @@ import java.util.stream.Collectors;
 /**
  * Which members reach each other's peer ports.
  *
- * @param probes by the member that made them; lacks members that do not answer or are too old to probe
+ * @param probes by the member that made them; lacks members that do not respond or are too old to probe
  */
 record Connectivity(Map<Peer, Probes> probes) {
     static Connectivity of(CairnClient client, List<Peer> running) {
-        List<Response<Probes>> answers = Peers.ask(
+        List<Response<Probes>> responses = Peers.query(
                 running.stream().map(Peer::endpoint).toList(), client.status().async()::probePeers);
         Map<Peer, Probes> probes = new LinkedHashMap<>();
         for (int i = 0; i < running.size(); i++) {
-            if (answers.get(i) instanceof Response.Success<Probes> given) {
+            if (responses.get(i) instanceof Response.Success<Probes> given) {
                 probes.put(running.get(i), given.value());
             }
         }
@@ -62,13 +62,13 @@ record Connectivity(Map<Peer, Probes> probes) {
         return probes.keySet().stream().anyMatch(member -> formerAddress(member).isPresent());
     }
 
-    /** @param led whether there is a leader, without which members cannot be changed */
-    List<Finding> findings(boolean led) {
+    /** @param leaderKnown whether there is a leader, without which members cannot be changed */
+    List<Finding> findings(boolean leaderKnown) {
         List<Finding> findings = new ArrayList<>();
         for (Peer member : probes.keySet()) {
             formerAddress(member)
-                    .map(address -> moved(member, address, led))
-                    .or(() -> cutOff(member))
+                    .map(address -> moved(member, address, leaderKnown))
+                    .or(() -> unreachable(member))
                     .ifPresent(findings::add);
         }
         return findings;
@@ -84,7 +84,7 @@ record Connectivity(Map<Peer, Probes> probes) {
                 .findFirst();
     }
 
-    /** The address that the cluster knows, if the member has another one and nobody reaches it at the known one. */
+    /** The address that the cluster knows, if the member has another one and no member reaches it at the known one. */
     private Optional<String> formerAddress(Peer member) {
         return probe(member, member)
                 .filter(own -> !own.isSuccess() && !isReached(member))
@@ -92,12 +92,12 @@ record Connectivity(Map<Peer, Probes> probes) {
                 .filter(address -> !probesOf(member).advertisedUrl().endsWith("//" + address));
     }
 
-    private Finding moved(Peer member, String formerAddress, boolean led) {
+    private Finding moved(Peer member, String formerAddress, boolean leaderKnown) {
         String url = probesOf(member).advertisedUrl();
         return new Finding(
                 member.label(),
                 "runs at " + url + ", but the cluster calls it at " + formerAddress,
-                (led ? "run" : "once there is a leader, run") + " `cairn member update " + member.label()
+                (leaderKnown ? "run" : "once there is a leader, run") + " `cairn member update " + member.label()
                         + " --peer-urls="
                         + url
                         + "` against the leader; if several have moved, update the leader last. That transfers"
@@ -114,7 +114,7 @@ record Connectivity(Map<Peer, Probes> probes) {
                 .toList();
     }
 
-    private Optional<Finding> cutOff(Peer member) {
+    private Optional<Finding> unreachable(Peer member) {
         List<String> failures = failures(member);
         return failures.isEmpty()
                 ? Optional.empty()

@@ -46,8 +46,8 @@ record DataComparison(Collection<List<String>> groups, List<String> notCompared)
                 || members.values().stream().map(PeerStatus::applied).distinct().count() > 1) {
             return false;
         }
-        List<List<Long>> again = Peers.ask(endpoints(members), client.status().async()::peer).stream()
-                .map(answer -> answer.either(DataComparison::position, error -> List.<Long>of()))
+        List<List<Long>> again = Peers.query(endpoints(members), client.status().async()::peer).stream()
+                .map(response -> response.either(DataComparison::position, error -> List.<Long>of()))
                 .toList();
         return again.equals(
                 members.values().stream().map(DataComparison::position).toList());
@@ -64,7 +64,7 @@ record DataComparison(Collection<List<String>> groups, List<String> notCompared)
     private static DataComparison byHash(CairnClient client, Map<Peer, PeerStatus> members) {
         long revision = commonRevision(members.values());
         List<PeerStatus> statuses = List.copyOf(members.values());
-        List<Response<KvHash>> hashes = Peers.ask(
+        List<Response<KvHash>> hashes = Peers.query(
                 endpoints(members), endpoint -> client.status().async().hashKv(endpoint, revision));
         long compacted = hashes.stream()
                 .mapToLong(hash -> hash.either(KvHash::compactRevision, error -> Long.MIN_VALUE))

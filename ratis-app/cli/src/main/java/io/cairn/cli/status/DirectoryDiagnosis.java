@@ -13,11 +13,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * As {@link ClusterDiagnosis}, for the data directories of stopped peers. Those that are not given may be on other machines, so
- * they do not count as lost.
+ * As {@link ClusterDiagnosis}, for the data directories of stopped peers. Those that are not given may be on other
+ * machines, so they do not count as lost.
  *
- * @param directories what {@code recover inspect} says of each
- * @param cluster what it says of all
+ * @param directories the report of {@code recover inspect} for each
+ * @param cluster its summary
  */
 record DirectoryDiagnosis(List<Map<String, String>> directories, Map<String, String> cluster) {
     /** The default of --disk-refuse-bytes; a data directory does not record its peer's flags. */

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "doctor",
         description = {
-            "Diagnoses problems in the cluster and suggests remedies.",
+            "Diagnoses problems in the cluster and suggests remedies",
             "Queries each member directly, so it works without a quorum. Exits with 1 if it finds a problem.",
             "Also compares the members' data, which needs the root role and reads all of it within --command-timeout."
         })
@@ -28,13 +28,13 @@ public final class DoctorCommand extends CliCommand {
     @Override
     protected int run() {
         if (!directories.isEmpty()) {
-            DirectoryDiagnosis checkup = DirectoryDiagnosis.of(console(), directories);
-            return report(checkup.findings(File::getUsableSpace), checkup.summary());
+            DirectoryDiagnosis diagnosis = DirectoryDiagnosis.of(console(), directories);
+            return report(diagnosis.findings(File::getUsableSpace), diagnosis.summary());
         }
         try (CairnClient client = globals().connect()) {
-            ClusterDiagnosis checkup = ClusterDiagnosis.of(client);
-            checkup.data().notCompared().forEach(why -> console().error("could not compare the data of " + why));
-            return report(checkup.findings(), checkup.summary());
+            ClusterDiagnosis diagnosis = ClusterDiagnosis.of(client);
+            diagnosis.data().notCompared().forEach(why -> console().error("could not compare the data of " + why));
+            return report(diagnosis.findings(), diagnosis.summary());
         }
     }
 

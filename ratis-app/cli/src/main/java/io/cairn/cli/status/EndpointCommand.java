@@ -44,7 +44,7 @@ public final class EndpointCommand extends CommandGroup {
         return members.stream().flatMap(member -> member.clientUrls().stream()).toList();
     }
 
-    /** A command that asks each endpoint. */
+    /** A command that queries each endpoint. */
     abstract static class EachEndpoint extends ClientCommand {
         @ParentCommand
         @SuppressWarnings("NullAway.Init") // picocli sets it before it calls anything
@@ -80,14 +80,14 @@ public final class EndpointCommand extends CommandGroup {
         protected int run(CairnClient client) {
             int exitCode = ExitCode.OK;
             List<String> endpoints = endpoints(client);
-            List<Response<EtcdStatus>> answers =
-                    Peers.ask(endpoints, client.status().async()::etcd);
+            List<Response<EtcdStatus>> responses =
+                    Peers.query(endpoints, client.status().async()::etcd);
             for (int i = 0; i < endpoints.size(); i++) {
                 String endpoint = endpoints.get(i);
-                if (answers.get(i) instanceof Response.Success<EtcdStatus> given) {
+                if (responses.get(i) instanceof Response.Success<EtcdStatus> given) {
                     add(endpoint, given.value());
                 } else {
-                    String why = answers.get(i).error();
+                    String why = responses.get(i).error();
                     console().error("Failed to get the status of endpoint " + endpoint + " (" + why + ")");
                     exitCode = ExitCode.ERROR;
                 }
@@ -160,14 +160,14 @@ public final class EndpointCommand extends CommandGroup {
         protected int run(CairnClient client) {
             List<String> endpoints = endpoints(client);
             long start = System.nanoTime();
-            List<Response<Duration>> answers =
-                    Peers.ask(endpoints, client.status().async()::health);
+            List<Response<Duration>> responses =
+                    Peers.query(endpoints, client.status().async()::health);
             for (int i = 0; i < endpoints.size(); i++) {
                 String endpoint = endpoints.get(i);
-                if (answers.get(i) instanceof Response.Success<Duration> given) {
+                if (responses.get(i) instanceof Response.Success<Duration> given) {
                     add(endpoint, given.value(), "");
                 } else {
-                    String why = answers.get(i).error();
+                    String why = responses.get(i).error();
                     add(endpoint, Duration.ofNanos(System.nanoTime() - start), why);
                 }
             }
@@ -183,18 +183,18 @@ public final class EndpointCommand extends CommandGroup {
         }
 
         private void add(String endpoint, Duration took, String error) {
-            boolean well = error.isEmpty();
-            healthy &= well;
+            boolean ok = error.isEmpty();
+            healthy &= ok;
             String time = GoDuration.format(took);
             lines.add(
-                    well
+                    ok
                             ? () -> console()
                                     .line(endpoint + " is healthy: successfully committed proposal: took = " + time)
                             : () -> console().error(endpoint + " is unhealthy: failed to commit proposal: " + error));
-            table.row(endpoint, Boolean.toString(well), time, error);
+            table.row(endpoint, Boolean.toString(ok), time, error);
             list.add(new Json()
                     .put("endpoint", endpoint)
-                    .put("health", well)
+                    .put("health", ok)
                     .put("took", time)
                     .putUnlessEmpty("error", error));
         }
@@ -213,17 +213,17 @@ public final class EndpointCommand extends CommandGroup {
             Table table = new Table("endpoint", "hash", "hash revision");
             List<Json> list = new ArrayList<>();
             List<String> endpoints = endpoints(client);
-            List<Response<KvHash>> answers =
-                    Peers.ask(endpoints, endpoint -> client.status().async().hashKv(endpoint, revision));
+            List<Response<KvHash>> responses =
+                    Peers.query(endpoints, endpoint -> client.status().async().hashKv(endpoint, revision));
             String failed = "";
             for (int i = 0; i < endpoints.size(); i++) {
                 String endpoint = endpoints.get(i);
-                if (answers.get(i) instanceof Response.Success<KvHash> given) {
+                if (responses.get(i) instanceof Response.Success<KvHash> given) {
                     KvHash hash = given.value();
                     table.row(endpoint, Long.toString(hash.hash()), Long.toString(hash.hashRevision()));
                     list.add(new Json().put("Endpoint", endpoint).put("HashKV", json(hash)));
                 } else {
-                    failed = answers.get(i).error();
+                    failed = responses.get(i).error();
                     console().error("Failed to get the hash of endpoint " + endpoint + " (" + failed + ")");
                 }
             }

@@ -24,37 +24,37 @@ import picocli.CommandLine.Command;
 @Command(
         name = "status",
         description = {
-            "Shows every member: role, term, log, snapshot, lag.",
+            "Shows every member: role, term, log, snapshot, lag",
             "Exits with 1 when a member cannot be reached or is not ready."
         })
 public final class StatusCommand extends ClientCommand {
     @Override
     protected int run(CairnClient client) {
         List<Peer> peers = Peers.all(client);
-        List<Response<PeerStatus>> answers = Peers.ask(
+        List<Response<PeerStatus>> responses = Peers.query(
                 peers.stream().map(Peer::endpoint).toList(), client.status().async()::peer);
         Table table = new Table(HEADINGS);
         List<Json> list = new ArrayList<>();
-        boolean well = true;
+        boolean healthy = true;
         for (int i = 0; i < peers.size(); i++) {
             Peer peer = peers.get(i);
-            if (answers.get(i) instanceof Response.Success<PeerStatus> given) {
+            if (responses.get(i) instanceof Response.Success<PeerStatus> given) {
                 table.row(cells(peer, given.value()));
                 list.add(json(peer, given.value()));
-                well &= given.value().ready();
-                complainIfNotReady(given.value());
+                healthy &= given.value().ready();
+                warnIfNotReady(given.value());
             } else {
-                String why = answers.get(i).error();
-                String role = answers.get(i).isRefusal() ? UNKNOWN : UNREACHABLE;
+                String why = responses.get(i).error();
+                String role = responses.get(i).isRejection() ? UNKNOWN : UNREACHABLE;
                 table.row(unreachableCells(peer, role));
                 list.add(unreachableJson(peer, role, why));
                 console().error(peer.label() + ": " + why);
-                well = false;
+                healthy = false;
             }
         }
-        if (answers.stream().anyMatch(Response::isSuccess)
-                && answers.stream()
-                        .noneMatch(answer -> answer.either(status -> status.leaderId() != 0, error -> false))) {
+        if (responses.stream().anyMatch(Response::isSuccess)
+                && responses.stream()
+                        .noneMatch(response -> response.either(status -> status.leaderId() != 0, error -> false))) {
             console().error("there is no leader; run cairn doctor");
         }
         if (wantsJson()) {
@@ -62,10 +62,10 @@ public final class StatusCommand extends ClientCommand {
         } else {
             printColumns(table);
         }
-        return well ? ExitCode.OK : ExitCode.ERROR;
+        return healthy ? ExitCode.OK : ExitCode.ERROR;
     }
 
-    private void complainIfNotReady(PeerStatus status) {
+    private void warnIfNotReady(PeerStatus status) {
         if (!status.ready()) {
             console().error(status.name() + " is not ready: " + status.reason());
         }
@@ -73,7 +73,7 @@ public final class StatusCommand extends ClientCommand {
 
     private static final String UNREACHABLE = "unreachable";
 
-    /** The role of a peer that runs but refuses the call, for example without a login. */
+    /** The role of a peer that runs but rejects the call, for example without a login. */
     private static final String UNKNOWN = "unknown";
 
     private static final String[] HEADINGS = {

@@ -1,4 +1,4 @@
-/** Commands that tell how a cluster is doing and what is wrong with it. */
+/** Commands for cluster status and diagnosis. */
 @NullMarked
 package io.cairn.cli.status;
 

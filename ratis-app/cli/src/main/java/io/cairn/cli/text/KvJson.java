@@ -49,10 +49,10 @@ public final class KvJson {
                 .putUnlessEmpty("responses", responses);
     }
 
-    public static Json watch(WatchEvents told) {
+    public static Json watch(WatchEvents batch) {
         return new Json()
-                .put("Header", header(told.header()))
-                .put("Events", told.events().stream().map(KvJson::event).toList())
+                .put("Header", header(batch.header()))
+                .put("Events", batch.events().stream().map(KvJson::event).toList())
                 .put("CompactRevision", 0)
                 .put("Canceled", false)
                 .put("Created", false)

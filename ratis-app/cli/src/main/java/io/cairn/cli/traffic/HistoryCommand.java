@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Lists the uncompacted changes of a key, newest first.",
+            "Lists the uncompacted changes of a key, newest first",
             "Time, user and client are known only to the peer that received the write, until it restarts."
         })
 public final class HistoryCommand extends ClientCommand {
@@ -55,18 +55,18 @@ public final class HistoryCommand extends ClientCommand {
     }
 
     private List<Change> changes(CairnClient client) {
-        Response<List<Change>> answer = Response.of(client.traffic().history(Bytes.utf8(key), revision, limit));
-        if (answer instanceof Response.Success<List<Change>> given) {
+        Response<List<Change>> response = Response.of(client.traffic().history(Bytes.utf8(key), revision, limit));
+        if (response instanceof Response.Success<List<Change>> given) {
             return given.value();
         }
-        throw new CliException(ExitCode.ERROR, answer.error());
+        throw new CliException(ExitCode.ERROR, response.error());
     }
 
     private Map<Long, Author> authors(CairnClient client, List<Change> changes) {
         Set<Long> revisions = changes.stream().map(Change::revision).collect(Collectors.toSet());
         Map<Long, Author> authors = new HashMap<>();
         new PeerPoll(client, console())
-                .ask(endpoint -> client.traffic().authors(endpoint, revisions))
+                .query(endpoint -> client.traffic().authors(endpoint, revisions))
                 .values()
                 .forEach(authors::putAll);
         return authors;

@@ -33,24 +33,24 @@ final class PeerPoll {
      *
      * @throws CliException if all members fail
      */
-    <T> Map<Peer, T> ask(Function<String, CompletableFuture<T>> call) {
+    <T> Map<Peer, T> query(Function<String, CompletableFuture<T>> call) {
         List<Response<T>> responses =
-                Peers.ask(peers.stream().map(Peer::endpoint).toList(), call);
+                Peers.query(peers.stream().map(Peer::endpoint).toList(), call);
         if (responses.stream().noneMatch(Response::isSuccess)) {
             throw new CliException(ExitCode.ERROR, responses.get(0).error());
         }
-        Map<Peer, T> answers = new LinkedHashMap<>();
+        Map<Peer, T> byPeer = new LinkedHashMap<>();
         for (int i = 0; i < peers.size(); i++) {
             Peer peer = peers.get(i);
             if (responses.get(i) instanceof Response.Success<T> given) {
-                answers.put(peer, given.value());
+                byPeer.put(peer, given.value());
                 failing.remove(peer);
             } else if (failing.add(peer)) {
                 console.error("Warning: no data from " + peer.label() + ": "
                         + responses.get(i).error());
             }
         }
-        return answers;
+        return byPeer;
     }
 
     /** Flushes the output and waits for the next round. */

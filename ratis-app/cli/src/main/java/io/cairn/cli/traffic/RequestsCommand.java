@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "requests",
         description = {
-            "Prints the requests that all members serve from now on, without values.",
+            "Prints the requests that all members serve from now on, without values",
             "Peers keep this log only while the command runs."
         })
 public final class RequestsCommand extends ClientCommand {
@@ -54,7 +54,7 @@ public final class RequestsCommand extends ClientCommand {
 
     @Override
     protected void check() {
-        refuseTable();
+        rejectTableFormat();
         if (limit < 1 || duration.isNegative() || duration.isZero()) {
             throw badArguments("--limit and --duration must be positive");
         }
@@ -64,14 +64,14 @@ public final class RequestsCommand extends ClientCommand {
     protected int run(CairnClient client) {
         PeerPoll peers = new PeerPoll(client, console());
         Recording<RequestLog> recording = client.traffic().requests(Bytes.utf8(prefix), address, user);
-        peers.ask(endpoint -> recording.poll(endpoint, false));
+        peers.query(endpoint -> recording.poll(endpoint, false));
         long since = System.nanoTime();
         long left = limit;
         while (left > 0 && duration.compareTo(Duration.ofNanos(System.nanoTime() - since)) > 0) {
             peers.pause(POLL_INTERVAL);
-            left -= show(peers.ask(endpoint -> recording.poll(endpoint, false)), left);
+            left -= show(peers.query(endpoint -> recording.poll(endpoint, false)), left);
         }
-        show(peers.ask(endpoint -> recording.poll(endpoint, true)), left);
+        show(peers.query(endpoint -> recording.poll(endpoint, true)), left);
         return ExitCode.OK;
     }
 

@@ -97,10 +97,10 @@ public final class TopCommand extends ClientCommand {
     protected int run(CairnClient client) {
         PeerPoll peers = new PeerPoll(client, console());
         Recording<Load> recording = client.traffic().top(group(), depth);
-        peers.ask(endpoint -> recording.poll(endpoint, false));
+        peers.query(endpoint -> recording.poll(endpoint, false));
         do {
             peers.pause(interval);
-            show(peers.ask(endpoint -> recording.poll(endpoint, once)));
+            show(peers.query(endpoint -> recording.poll(endpoint, once)));
         } while (!once);
         return ExitCode.OK;
     }
@@ -157,7 +157,8 @@ public final class TopCommand extends ClientCommand {
     }
 
     /**
-     * A row of {@code cairn top}. Requests, errors and bytes are per second, because each peer measures a period of its own.
+     * A row of {@code cairn top}. Requests, errors and bytes are per second, because each peer measures a period of its
+     * own.
      *
      * @param timed requests in {@code total}
      */

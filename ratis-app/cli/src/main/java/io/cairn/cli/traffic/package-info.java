@@ -1,4 +1,4 @@
-/** Commands that tell who causes the load and who changed a key. */
+/** Commands for load statistics, request logs and key history. */
 @NullMarked
 package io.cairn.cli.traffic;
 

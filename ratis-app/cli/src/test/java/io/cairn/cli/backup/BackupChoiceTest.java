@@ -83,7 +83,7 @@ class BackupChoiceTest {
     }
 
     @Test
-    void shouldSayThatThereIsNone() {
+    void shouldFailWhenThereIsNoBackup() {
         assertEquals(List.of(), refusal("there is no backup in " + directory));
     }
 }

@@ -131,7 +131,7 @@ class BackupLoopTest {
         loop(new RetentionRule(2, 0, 0)).once();
     }
 
-    private List<String> said(String part) {
+    private List<String> output(String part) {
         return steps.stream().filter(step -> step.contains(part)).toList();
     }
 
@@ -143,7 +143,7 @@ class BackupLoopTest {
     }
 
     @Test
-    void shouldMakeOneWheneverItIsDueAndKeepTheRule() throws Exception {
+    void shouldBackUpWhenDueAndApplyRetention() throws Exception {
         run(Duration.ofDays(10));
         assertEquals(4 * 10 + 1, cluster.made.size());
         assertGaps(EVERY);
@@ -162,7 +162,7 @@ class BackupLoopTest {
     }
 
     @Test
-    void shouldMakeOneEachTimeThatCronComes() throws Exception {
+    void shouldBackUpOnEveryCronRun() throws Exception {
         for (int i = 0; i < 10; i++) {
             time.now = START.plus(EVERY.multipliedBy(i)).plusSeconds(i % 2 == 0 ? 30 : 0);
             loop(new RetentionRule(4, 0, 0)).once();
@@ -188,7 +188,7 @@ class BackupLoopTest {
     }
 
     @Test
-    void shouldTryAgainMoreAndMoreSeldomAndDeleteNothingMeanwhile() throws Exception {
+    void shouldBackOffExponentiallyAndDeleteNothingMeanwhile() throws Exception {
         run(Duration.ofDays(2));
         List<BackupName> before = good();
         cluster.fails = "No space left on device";
@@ -214,7 +214,7 @@ class BackupLoopTest {
         assertEquals(List.of(100L, 101L), revisions().subList(3, 5));
         assertEquals(3, good().size());
         assertEquals(2, Collections.frequency(cluster.notes, "- PT6H"), "each cluster is told to expect backups");
-        assertEquals(1, said("also holds backups of cluster ab").size(), steps.toString());
+        assertEquals(1, output("also holds backups of cluster ab").size(), steps.toString());
     }
 
     @Test
@@ -230,7 +230,7 @@ class BackupLoopTest {
                 List.of(100L, 102L), good().stream().map(BackupName::revision).toList());
         assertEquals(
                 1,
-                said("is corrupt and does not count as a backup (a.sst: has CRC32C")
+                output("is corrupt and does not count as a backup (a.sst: has CRC32C")
                         .size(),
                 steps.toString());
         for (int i = 0; i < 4; i++) {
@@ -251,7 +251,7 @@ class BackupLoopTest {
     }
 
     @Test
-    void shouldGoOnBesideABackupOfUnknownOriginAndKeepIt() throws Exception {
+    void shouldContinueBesideABackupOfUnknownOriginAndKeepIt() throws Exception {
         cron();
         Files.writeString(directory.resolve(good().get(0) + "/manifest"), "damaged");
         for (int i = 0; i < 9; i++) {

@@ -24,7 +24,7 @@ class BackupScheduleTest {
     }
 
     @Test
-    void shouldBeDueByWhatIsThere() {
+    void shouldDeriveTheDueTimeFromExistingBackups() {
         assertEquals(Duration.ZERO, untilNext(), "there is none");
         assertEquals(Duration.ofHours(2), untilNext(at(1, Duration.ofHours(9)), at(2, Duration.ofHours(4))));
         assertEquals(Duration.ZERO, untilNext(at(1, EVERY)));
@@ -33,7 +33,7 @@ class BackupScheduleTest {
     }
 
     @Test
-    void shouldTakeALittleOfTheFutureForNow() {
+    void shouldTolerateSmallClockSkew() {
         assertEquals(EVERY, untilNext(at(1, Duration.ofSeconds(-30))), "clocks of two machines differ");
     }
 
@@ -66,7 +66,7 @@ class BackupScheduleTest {
     }
 
     @Test
-    void shouldRefuseAnIntervalOfNothing() {
+    void shouldRejectAZeroInterval() {
         assertThrows(IllegalArgumentException.class, () -> new BackupSchedule(Duration.ZERO, schedule.keep()));
     }
 }

@@ -74,7 +74,7 @@ class BackupTargetTest {
     }
 
     @Test
-    void shouldNotDeleteAFileThatSomebodyPutIntoABackup() throws IOException {
+    void shouldNotDeleteAForeignFileInABackup() throws IOException {
         Path notes = Files.createFile(backup(FIRST, "a").resolve("files/notes.txt"));
         DirectoryBackups store = new DirectoryBackups(directory);
         assertEquals(
@@ -105,7 +105,7 @@ class BackupTargetTest {
     }
 
     @Test
-    void shouldNotTakeSomebodysDirectoryForStaging() throws IOException {
+    void shouldNotUseAForeignDirectoryForStaging() throws IOException {
         Path theirs = make("bucket", Duration.ZERO).resolve("files/content");
         try (StagingDirectory staging = StagingDirectory.toUpload(directory, S3Address.parse("s3://bucket"))) {
             Path notes = Files.createFile(staging.path().resolve("notes.txt"));

@@ -126,7 +126,7 @@ class BucketBackupsTest {
     }
 
     @Test
-    void shouldNotCountWhatIsNotCompleteAndGoOnWhereItStopped() throws IOException {
+    void shouldIgnoreAnIncompleteUploadAndResumeIt() throws IOException {
         for (String key : List.of(key(1, "intent"), key("a"), key("b"), key(1, "state"), key(1, "manifest"))) {
             failOn("put", key);
             assertThrows(IOException.class, () -> upload(1, "a", "b"));

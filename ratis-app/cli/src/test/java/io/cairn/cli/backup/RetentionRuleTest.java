@@ -85,7 +85,7 @@ class RetentionRuleTest {
     }
 
     @Test
-    void shouldAlwaysKeepTheNewestAndNeverMoreThanItSays() {
+    void shouldAlwaysKeepTheNewestAndNeverExceedTheCounts() {
         Random random = new Random(7);
         for (int round = 0; round < 300; round++) {
             RetentionRule rule = new RetentionRule(random.nextInt(4), random.nextInt(4), 1 + random.nextInt(3));
@@ -101,7 +101,7 @@ class RetentionRuleTest {
     }
 
     @Test
-    void shouldRefuseToKeepNothing() {
+    void shouldRejectARuleThatKeepsNothing() {
         assertThrows(IllegalArgumentException.class, () -> new RetentionRule(0, 0, 0));
         assertThrows(IllegalArgumentException.class, () -> new RetentionRule(3, -1, 0));
         assertEquals(Set.of(), new RetentionRule(1, 0, 0).kept(List.of()));

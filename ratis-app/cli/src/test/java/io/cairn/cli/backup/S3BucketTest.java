@@ -28,7 +28,7 @@ class S3BucketTest {
     private record Answer(int status, String body, int announcedLength) {}
 
     /** The last one repeats. */
-    private final Deque<Answer> answers = new ConcurrentLinkedDeque<>();
+    private final Deque<Answer> responses = new ConcurrentLinkedDeque<>();
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
@@ -50,9 +50,9 @@ class S3BucketTest {
 
     S3BucketTest() throws IOException {
         server.createContext("/", exchange -> {
-            Answer answer = answers.size() > 1 ? answers.remove() : answers.element();
-            exchange.sendResponseHeaders(answer.status(), answer.announcedLength());
-            exchange.getResponseBody().write(answer.body().getBytes(StandardCharsets.UTF_8));
+            Answer response = responses.size() > 1 ? responses.remove() : responses.element();
+            exchange.sendResponseHeaders(response.status(), response.announcedLength());
+            exchange.getResponseBody().write(response.body().getBytes(StandardCharsets.UTF_8));
             exchange.getResponseBody().flush();
             exchange.getResponseBody().close();
         });
@@ -71,8 +71,8 @@ class S3BucketTest {
 
     private void answerWithError(int status, String code) {
         String body = "<Error><Code>" + code + "</Code></Error>";
-        answers.clear();
-        answers.add(new Answer(status, body, body.length()));
+        responses.clear();
+        responses.add(new Answer(status, body, body.length()));
     }
 
     private void assertRefusal(int status, String code, boolean passing, String advice) {
@@ -83,7 +83,7 @@ class S3BucketTest {
     }
 
     @Test
-    void shouldNameTheCauseOfARefusal() throws IOException {
+    void shouldNameTheCauseOfARejection() throws IOException {
         assertRefusal(404, "NoSuchBucket", false, "there is no bucket bucket at http://127.0.0.1:");
         assertRefusal(403, "RequestTimeTooSkewed", false, "check the clocks");
         assertRefusal(403, "AccessDenied", false, "may read objects");
@@ -97,16 +97,16 @@ class S3BucketTest {
 
     @Test
     void shouldNotTakeABrokenDownloadForTheObject() throws IOException {
-        answers.add(new Answer(200, "ha", 5));
+        responses.add(new Answer(200, "ha", 5));
         assertThrows(TransientStoreException.class, this::read);
 
-        answers.add(new Answer(200, "whole", 5));
+        responses.add(new Answer(200, "whole", 5));
         assertEquals(Optional.of("whole"), read());
     }
 
     @Test
     void shouldNotBlameTheStoreForAFullDisk() {
-        answers.add(new Answer(200, "whole", 5));
+        responses.add(new Answer(200, "whole", 5));
         IOException full = new IOException("No space left on device");
         assertSame(
                 full,

@@ -47,7 +47,7 @@ class LeaseKeepAliveTest {
     }
 
     @Test
-    void shouldGoOnWhenTheClusterWasAwayForAMoment() throws Exception {
+    void shouldContinueAfterAShortOutage() throws Exception {
         CairnException down = down();
         long start = time.nanos();
         CairnException why = LeaseCommand.KeepAlive.keep(

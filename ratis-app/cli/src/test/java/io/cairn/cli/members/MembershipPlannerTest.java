@@ -47,7 +47,7 @@ class MembershipPlannerTest {
     }
 
     @Test
-    void shouldCountWhatMayFail() {
+    void shouldCountToleratedFailures() {
         tolerates(voters(3, 3).add("n4", "u", false), 1, 1, 1);
         tolerates(voters(4, 4).add("n5", "u", false), 1, 1, 2);
         tolerates(voters(3, 3).add("n4", "u", true), 1, 1, 1);
@@ -63,7 +63,7 @@ class MembershipPlannerTest {
     }
 
     @Test
-    void shouldRefuseToRemoveWhoIsNeeded() {
+    void shouldRejectARemovalThatLosesTheQuorum() {
         assertEquals(
                 "writes would stop: of the 2 voters left only 1 respond; restart, replace or remove n3 first",
                 voters(3, 2).remove(voter(2, true)).refusal());
@@ -72,7 +72,7 @@ class MembershipPlannerTest {
     }
 
     @Test
-    void shouldRefuseToMoveWhoIsNeeded() {
+    void shouldRejectAnUpdateThatLosesTheQuorum() {
         assertEquals(
                 "writes would stop until the peer is started there: of 3 voters only 1 would respond; restart or"
                         + " replace n3 first",
@@ -93,7 +93,7 @@ class MembershipPlannerTest {
     }
 
     @Test
-    void shouldRefuseAVoterMoreThanAnswersAllow() {
+    void shouldRejectANewVoterWhenTooFewRespond() {
         assertEquals(
                 "only 2 of 3 voters respond, and 3 of 4 would be needed; restart or replace n3 first",
                 voters(3, 2).add("n4", "u", false).refusal());
@@ -102,7 +102,7 @@ class MembershipPlannerTest {
     }
 
     @Test
-    void shouldRefuseMorePlacesThanPeersHaveStarted() {
+    void shouldRejectANewMemberWhenTooFewHaveStarted() {
         MembershipPlanner planner = of(voter(1, true), announced(2));
         assertEquals(
                 "of 2 members only 1 have started; start or remove the unstarted members first",
@@ -112,7 +112,7 @@ class MembershipPlannerTest {
     }
 
     @Test
-    void shouldRefuseToPromoteWhoVotesOrIsNotThere() {
+    void shouldRejectPromotingAVoterOrAnUnstartedMember() {
         assertEquals(
                 "n2 is already a voter", voters(3, 3).promote(voter(2, true)).refusal());
         MemberHealth absent = new MemberHealth(new Member(0xaa, "", List.of(), List.of(), true), false, false, false);
@@ -120,7 +120,7 @@ class MembershipPlannerTest {
     }
 
     @Test
-    void shouldSayThatLeadershipMovesFirst() {
+    void shouldPlanALeadershipTransferFirst() {
         Plan plan = voters(3, 3).remove(voter(1, true));
         assertEquals(
                 "it is the leader: leadership moves to another voter first",

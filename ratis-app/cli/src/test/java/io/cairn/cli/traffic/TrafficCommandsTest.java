@@ -36,7 +36,7 @@ class TrafficCommandsTest {
     }
 
     @Test
-    void shouldRefuseWrongFlagsBeforeItConnects() {
+    void shouldRejectWrongFlagsBeforeItConnects() {
         assertEquals(
                 ExitCode.BAD_FEATURE, CommandLineRun.of("top", "--by=colour").exitCode());
         assertEquals(

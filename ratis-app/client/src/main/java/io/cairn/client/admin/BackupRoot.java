@@ -64,11 +64,11 @@ record BackupRoot(Path path) {
      * before.
      */
     static final class Partial implements AutoCloseable {
-        private final Path folder;
-        private final Thread whenEnding = new Thread(this::abandon, "abandon-backup");
+        private final Path partialDir;
+        private final Thread shutdownHook = new Thread(this::abandon, "abandon-backup");
 
-        private Partial(Path folder) {
-            this.folder = folder;
+        private Partial(Path partialDir) {
+            this.partialDir = partialDir;
         }
 
         /** Creates it under a name that no other process uses. */
@@ -76,25 +76,25 @@ record BackupRoot(Path path) {
             String name = ".saving-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
             Partial partial = new Partial(createDirectory(root.resolve(name)));
             try {
-                Runtime.getRuntime().addShutdownHook(partial.whenEnding);
+                Runtime.getRuntime().addShutdownHook(partial.shutdownHook);
                 return partial;
-            } catch (IllegalStateException ending) {
-                Files.delete(partial.folder);
-                throw new IOException("the process is shutting down", ending);
+            } catch (IllegalStateException shuttingDown) {
+                Files.delete(partial.partialDir);
+                throw new IOException("the process is shutting down", shuttingDown);
             }
         }
 
-        Path folder() {
-            return folder;
+        Path partialDir() {
+            return partialDir;
         }
 
         /**
          * Renames it first, so that a thread that still writes cannot add files to a directory that is being deleted.
          */
         private void abandon() {
-            Path abandoned = folder.resolveSibling(folder.getFileName() + "-abandoned");
+            Path abandoned = partialDir.resolveSibling(partialDir.getFileName() + "-abandoned");
             try {
-                DurableFiles.rename(folder, abandoned);
+                DurableFiles.rename(partialDir, abandoned);
                 DurableFiles.delete(abandoned);
             } catch (IOException complete) {
                 // Either it was published, or deletion failed and cannot be reported during shutdown.
@@ -105,12 +105,12 @@ record BackupRoot(Path path) {
         @Override
         public void close() throws IOException {
             try {
-                Runtime.getRuntime().removeShutdownHook(whenEnding);
-            } catch (IllegalStateException ending) {
+                Runtime.getRuntime().removeShutdownHook(shutdownHook);
+            } catch (IllegalStateException shuttingDown) {
                 // The shutdown hook deletes it.
                 return;
             }
-            DurableFiles.delete(folder);
+            DurableFiles.delete(partialDir);
         }
     }
 }

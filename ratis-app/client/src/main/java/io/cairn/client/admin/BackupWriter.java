@@ -31,11 +31,11 @@ final class BackupWriter implements AutoCloseable {
     private final ReusableFiles earlier;
     private final Backups.Progress progress;
     private final BackupRoot.Partial partial;
-    private final Path folder;
+    private final Path partialDir;
     private final Deque<BackupFile> missing = new ArrayDeque<>();
     private final CRC32C sum = new CRC32C();
     private @Nullable BackupHead head;
-    private @Nullable ByteString proof;
+    private @Nullable ByteString stateFile;
     private @Nullable FileChannel open;
     private int missingFiles;
     private long missingBytes;
@@ -46,36 +46,36 @@ final class BackupWriter implements AutoCloseable {
         this.earlier = earlier;
         this.progress = progress;
         this.partial = root.begin();
-        this.folder = partial.folder();
-        BackupRoot.createDirectory(folder.resolve(FILES));
+        this.partialDir = partial.partialDir();
+        BackupRoot.createDirectory(partialDir.resolve(FILES));
     }
 
     /** The peer broke the protocol or sent damaged data. */
-    static final class Broken extends IOException {
+    static final class BrokenStreamException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        private Broken(String message) {
+        private BrokenStreamException(String message) {
             super(message);
         }
     }
 
-    void take(SaveBackupResponse part) throws IOException, ReusableFiles.Damaged {
+    void take(SaveBackupResponse part) throws IOException, ReusableFiles.DamagedFilesException {
         switch (part.getPartCase()) {
             case HEAD -> begin(part.getHead());
             case DATA -> write(part.getData());
-            case PROOF -> proof = part.getProof();
-            case PART_NOT_SET -> throw new Broken("the peer sent an unknown message type");
+            case PROOF -> stateFile = part.getProof();
+            case PART_NOT_SET -> throw new BrokenStreamException("the peer sent an unknown message type");
         }
     }
 
-    private void begin(BackupHead first) throws IOException, ReusableFiles.Damaged {
+    private void begin(BackupHead first) throws IOException, ReusableFiles.DamagedFilesException {
         if (head != null) {
-            throw new Broken("the peer sent a second header");
+            throw new BrokenStreamException("the peer sent a second header");
         }
         head = first;
         for (BackupFile file : first.getFilesList()) {
             if (!NAME.matcher(file.getName()).matches()) {
-                throw new Broken("the peer sent an invalid file name");
+                throw new BrokenStreamException("the peer sent an invalid file name");
             }
             if (earlier.has(file)) {
                 earlier.link(file, path(file));
@@ -90,7 +90,7 @@ final class BackupWriter implements AutoCloseable {
     }
 
     private Path path(BackupFile file) {
-        return folder.resolve(FILES).resolve(file.getName());
+        return partialDir.resolve(FILES).resolve(file.getName());
     }
 
     /** Opens the next file that will be sent. An empty one is complete at once. */
@@ -109,7 +109,7 @@ final class BackupWriter implements AutoCloseable {
         BackupFile file = missing.peek();
         FileChannel channel = open;
         if (file == null || channel == null || channel.position() + data.size() > file.getSize()) {
-            throw new Broken("the peer sent more data than it announced");
+            throw new BrokenStreamException("the peer sent more data than it announced");
         }
         sum.update(data.asReadOnlyByteBuffer());
         ByteBuffer bytes = data.asReadOnlyByteBuffer();
@@ -133,24 +133,24 @@ final class BackupWriter implements AutoCloseable {
         open = null;
         missing.remove();
         if ((int) sum.getValue() != file.getCrc32C()) {
-            throw new Broken(file.getName() + " was corrupted in transit (checksum mismatch)");
+            throw new BrokenStreamException(file.getName() + " was corrupted in transit (checksum mismatch)");
         }
     }
 
-    BackupSaved finish() throws IOException, ReusableFiles.Damaged {
+    BackupSaved finish() throws IOException, ReusableFiles.DamagedFilesException {
         BackupHead begun = head;
-        ByteString state = proof;
+        ByteString state = stateFile;
         if (begun == null || state == null || !missing.isEmpty()) {
-            throw new Broken("the peer closed the stream before the backup was complete");
+            throw new BrokenStreamException("the peer closed the stream before the backup was complete");
         }
         ReusableFiles.check(
-                folder.resolve(FILES),
+                partialDir.resolve(FILES),
                 begun.getFilesList().stream().filter(earlier::has).toList());
-        DurableFiles.sync(folder.resolve(FILES));
+        DurableFiles.sync(partialDir.resolve(FILES));
         write(STATE, state);
         write(MANIFEST, begun.getManifest());
-        DurableFiles.sync(folder);
-        Path directory = root.publish(folder, begun.getRevision());
+        DurableFiles.sync(partialDir);
+        Path directory = root.publish(partialDir, begun.getRevision());
         long bytes =
                 begun.getFilesList().stream().mapToLong(BackupFile::getSize).sum();
         return new BackupSaved(
@@ -164,7 +164,7 @@ final class BackupWriter implements AutoCloseable {
     }
 
     private void write(String name, ByteString content) throws IOException {
-        Path file = BackupRoot.createFile(folder.resolve(name));
+        Path file = BackupRoot.createFile(partialDir.resolve(name));
         Files.write(file, content.toByteArray());
         DurableFiles.sync(file);
     }

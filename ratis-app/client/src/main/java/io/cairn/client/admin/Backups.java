@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Backups of the cluster's state in local directories. A saved backup is complete, durable, and matches the checksums that the
- * peer sent. Whether it opens and holds the same data as the peer is checked by {@code cairn backup verify}.
+ * Backups of the cluster's state in local directories. A saved backup is complete, durable, and matches the checksums
+ * that the peer sent. Whether it opens and holds the same data as the peer is checked by {@code cairn backup verify}.
  */
 public final class Backups {
     private final Calls calls;
@@ -73,9 +73,9 @@ public final class Backups {
     }
 
     /**
-     * Saves the state of the peer at {@code endpoint} to a new directory in {@code root}, named after revision and time. Blocks
-     * until it is done. Files that an earlier backup in {@code root} already has are hard-linked instead of sent. A backup
-     * that fails or is interrupted by the end of the process is deleted.
+     * Saves the state of the peer at {@code endpoint} to a new directory in {@code root}, named after revision and
+     * time. Blocks until it is done. Files that an earlier backup in {@code root} already has are hard-linked instead
+     * of sent. A backup that fails or is interrupted by the end of the process is deleted.
      *
      * @param root created if missing; must be on a single file system
      * @throws IOException if the files cannot be written
@@ -88,7 +88,7 @@ public final class Backups {
         while (true) {
             try {
                 return save(Endpoint.parse(endpoint), backupRoot, earlier, deadline, progress);
-            } catch (ReusableFiles.Damaged damaged) {
+            } catch (ReusableFiles.DamagedFilesException damaged) {
                 // Each retry offers fewer files, so the loop terminates.
                 damaged.files().forEach(earlier::forget);
             }
@@ -121,7 +121,7 @@ public final class Backups {
 
     private BackupSaved save(
             Endpoint endpoint, BackupRoot root, ReusableFiles earlier, long deadline, Progress progress)
-            throws IOException, ReusableFiles.Damaged {
+            throws IOException, ReusableFiles.DamagedFilesException {
         SaveBackupRequest request =
                 SaveBackupRequest.newBuilder().addAllHave(earlier.files()).build();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -136,7 +136,7 @@ public final class Backups {
             return writer.finish();
         } catch (StatusRuntimeException e) {
             throw Errors.of(e.getStatus(), e.getStatus().getCode() != Status.Code.UNAVAILABLE, false, endpoint.text());
-        } catch (BackupWriter.Broken e) {
+        } catch (BackupWriter.BrokenStreamException e) {
             throw new CairnException(Kind.CORRUPT, Applied.NO, endpoint.text() + ": " + e.getMessage(), e);
         } finally {
             context.detach(before);

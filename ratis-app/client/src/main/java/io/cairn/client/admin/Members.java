@@ -85,7 +85,7 @@ public final class Members {
      * How far the members have replicated the leader's log.
      *
      * @param commit index of the last entry that the leader has committed
-     * @param members empty if the peer that was asked is not the leader
+     * @param members empty if the peer that was queried is not the leader
      */
     public record Replication(long commit, List<MemberProgress> members) {
         public Replication {
@@ -173,7 +173,7 @@ public final class Members {
     /**
      * Transfers leadership and waits until the new leader has taken over.
      *
-     * @param endpoint of the leader; any other peer refuses with FAILED_PRECONDITION
+     * @param endpoint of the leader; any other peer fails with FAILED_PRECONDITION
      * @param id the voter that becomes leader
      */
     public Header moveLeader(String endpoint, long id) {

@@ -37,11 +37,11 @@ final class ReusableFiles {
     private ReusableFiles() {}
 
     /** Files no longer match their manifests, or are gone. */
-    static final class Damaged extends Exception {
+    static final class DamagedFilesException extends Exception {
         private static final long serialVersionUID = 1L;
         private final transient List<BackupFile> files;
 
-        private Damaged(List<BackupFile> files) {
+        private DamagedFilesException(List<BackupFile> files) {
             super(files.get(0).getName());
             this.files = files;
         }
@@ -102,21 +102,21 @@ final class ReusableFiles {
     }
 
     /** Links a file without reading it: the peer drops a caller that pauses for long. {@link #check} must follow. */
-    void link(BackupFile file, Path target) throws IOException, Damaged {
+    void link(BackupFile file, Path target) throws IOException, DamagedFilesException {
         try {
             Files.createLink(target, Objects.requireNonNull(paths.get(file)));
         } catch (NoSuchFileException deletedMeanwhile) {
-            throw new Damaged(List.of(file));
+            throw new DamagedFilesException(List.of(file));
         }
     }
 
     /** Reads files that were linked into this directory, so that damage does not spread from backup to backup. */
-    static void check(Path directory, List<BackupFile> linked) throws Damaged {
+    static void check(Path directory, List<BackupFile> linked) throws DamagedFilesException {
         List<BackupFile> damaged = linked.stream()
                 .filter(file -> !isIntact(directory.resolve(file.getName()), file))
                 .toList();
         if (!damaged.isEmpty()) {
-            throw new Damaged(damaged);
+            throw new DamagedFilesException(damaged);
         }
     }
 

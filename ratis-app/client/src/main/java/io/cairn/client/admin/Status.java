@@ -38,7 +38,7 @@ public final class Status {
     }
 
     /**
-     * The status that a member reports in etcd's terms; a real etcd answers it too.
+     * The status that a member reports in etcd's terms; a real etcd reports it too.
      *
      * @param version of the API that it serves
      * @param dbSize bytes of its store on disk
@@ -49,7 +49,7 @@ public final class Status {
      * @param errors human-readable alarms and other problems
      * @param learner whether it has no vote
      * @param storageVersion version of its data format; empty if not reported
-     * @param dbSizeQuota size in bytes at which writes are refused; 0 if not reported
+     * @param dbSizeQuota size in bytes at which writes are rejected; 0 if not reported
      * @param downgrade the cluster's downgrade status
      */
     public record EtcdStatus(
@@ -98,8 +98,8 @@ public final class Status {
     public record Downgrade(boolean enabled, String target) {}
 
     /**
-     * A hash over all key-values and their revisions. Members with the same data have the same hash if both revisions are
-     * the same too.
+     * A hash over all key-values and their revisions. Members with the same data have the same hash if both revisions
+     * are the same too.
      *
      * @param hash unsigned 32 bits
      * @param compactRevision the last compaction, -1 for none
@@ -166,10 +166,10 @@ public final class Status {
      * One call to a member's peer port.
      *
      * @param address the {@code host:port} that the cluster knows for the member
-     * @param error empty if the member answered
+     * @param error empty if the member responded
      */
     public record Probe(long id, String address, String error) {
-        /** Whether the member answered. */
+        /** Whether the member responded. */
         public boolean isSuccess() {
             return error.isEmpty();
         }
@@ -244,7 +244,7 @@ public final class Status {
         public CompletableFuture<Duration> health(String endpoint) {
             long start = System.nanoTime();
             return calls.at(
-                    endpoint, KVGrpc.getRangeMethod(), HEALTH, answer -> Duration.ofNanos(System.nanoTime() - start));
+                    endpoint, KVGrpc.getRangeMethod(), HEALTH, response -> Duration.ofNanos(System.nanoTime() - start));
         }
 
         /** See {@link Status#hashKv(String, long)}. */

@@ -102,17 +102,17 @@ final class ContenderQueue {
         GetOptions previous =
                 GetOptions.DEFAULTS.descending(SortBy.CREATE_REVISION).limit(1).createdBetween(0, own.revision() - 1);
         // Check both atomically: having no predecessor means nothing if our own key is gone.
-        Txn poll = Txn.when(own.exists()).then(Op.get(all(), previous));
+        Txn check = Txn.when(own.exists()).then(Op.get(all(), previous));
         while (true) {
-            TxnResult seen = own.insist(() -> client.kv().async().commit(poll));
+            TxnResult seen = own.retry(() -> client.kv().async().commit(check));
             if (!seen.succeeded() || !own.isAlive()) {
-                throw lostItsPlace(own);
+                throw evicted(own);
             }
             Optional<KeyValue> before = ((GetResult) seen.results().get(0)).first();
             if (before.isEmpty()) {
                 return true;
             }
-            refuseToWaitForData(before.get());
+            requireContender(before.get());
             long left = left(began, timeout);
             if (left <= 0 || !awaitEnd(before.get().key(), seen.header().revision() + 1, own, left)) {
                 return false;
@@ -121,7 +121,7 @@ final class ContenderQueue {
     }
 
     /** A key without a lease never expires, so the caller would hang with no explanation. */
-    private void refuseToWaitForData(KeyValue before) {
+    private void requireContender(KeyValue before) {
         if (before.lease() == 0) {
             throw new CairnException(
                     Kind.FAILED_PRECONDITION,
@@ -136,7 +136,7 @@ final class ContenderQueue {
     private boolean awaitEnd(Bytes before, long fromRevision, LeasedKey own, long nanos) throws InterruptedException {
         KeyDeletion other = KeyDeletion.of(client, before, fromRevision);
         try {
-            CompletableFuture.anyOf(other.seen(), own.over()).get(nanos, TimeUnit.NANOSECONDS);
+            CompletableFuture.anyOf(other.seen(), own.ended()).get(nanos, TimeUnit.NANOSECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;
@@ -151,8 +151,8 @@ final class ContenderQueue {
         }
     }
 
-    private CairnException lostItsPlace(LeasedKey own) {
-        Throwable why = own.over().getNow(Optional.empty()).orElse(null);
+    private CairnException evicted(LeasedKey own) {
+        Throwable why = own.ended().getNow(Optional.empty()).orElse(null);
         String reason = why == null ? "its key " + own.key() + " is gone" : String.valueOf(why.getMessage());
         return new CairnException(
                 Kind.TIMEOUT, Applied.NO, "lost its place in the queue for " + name + ": " + reason, why);

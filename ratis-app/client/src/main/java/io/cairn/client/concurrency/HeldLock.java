@@ -52,8 +52,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /** Completes when the lock is lost or closed. Callbacks run on any thread and must not block. */
-    CompletableFuture<?> over() {
-        return own.over();
+    CompletableFuture<?> ended() {
+        return own.ended();
     }
 
     /**

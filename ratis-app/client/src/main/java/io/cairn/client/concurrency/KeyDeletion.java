@@ -27,8 +27,8 @@ record KeyDeletion(Watch watch, CompletableFuture<Boolean> seen) {
 
     private record Listener(CompletableFuture<Boolean> seen) implements WatchListener {
         @Override
-        public void events(WatchEvents told) {
-            if (told.events().stream().anyMatch(WatchEvent::deleted)) {
+        public void events(WatchEvents batch) {
+            if (batch.events().stream().anyMatch(WatchEvent::deleted)) {
                 seen.complete(true);
             }
         }

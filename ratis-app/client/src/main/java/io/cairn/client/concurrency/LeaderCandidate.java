@@ -40,7 +40,7 @@ public final class LeaderCandidate implements AutoCloseable {
                 listener.elected(elected);
                 // The listener may have swallowed the interrupt.
                 if (!thread.isClosed()) {
-                    elected.lock().over().get();
+                    elected.lock().ended().get();
                 }
             } catch (ExecutionException e) {
                 throw new IllegalStateException(e.getCause());

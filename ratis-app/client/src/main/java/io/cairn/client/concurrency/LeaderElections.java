@@ -14,7 +14,7 @@ import java.time.Duration;
  * LeaderCandidate candidate = LeaderElections.of(client).run("scheduler", "host-1", new ElectionListener() {
  *     public void elected(Leadership leadership) { scheduler.start(); }
  *     public void deposed(Leadership leadership) { scheduler.stop(); }
- *     public void ended(CairnException why) { log.error("no candidate any more", why); }
+ *     public void ended(CairnException why) { log.error("left the election", why); }
  * });
  * }</pre>
  *

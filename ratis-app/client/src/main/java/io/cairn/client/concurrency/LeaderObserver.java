@@ -17,13 +17,13 @@ public final class LeaderObserver implements AutoCloseable {
     private final ListenerThread<GetResult> thread;
 
     /** Confined to the observer's thread. */
-    private Optional<GetResult> told = Optional.empty();
+    private Optional<GetResult> lastReported = Optional.empty();
 
     LeaderObserver(CairnClient client, String name, ContenderQueue queue, LeaderListener listener) {
         this.client = client;
         this.queue = queue;
         this.listener = listener;
-        this.thread = new ListenerThread<>("cairn-observer-" + name, this::next, this::tell, listener::ended);
+        this.thread = new ListenerThread<>("cairn-observer-" + name, this::next, this::report, listener::ended);
     }
 
     LeaderObserver start() {
@@ -31,20 +31,20 @@ public final class LeaderObserver implements AutoCloseable {
         return this;
     }
 
-    private void tell(GetResult leader) {
+    private void report(GetResult leader) {
         if (thread.isClosed()) {
             return;
         }
-        told = Optional.of(leader);
+        lastReported = Optional.of(leader);
         listener.changed(leader);
     }
 
     /** Reads the leader after every change under the name: it is the oldest contender left. */
     private GetResult next() throws InterruptedException {
-        if (told.isEmpty()) {
+        if (lastReported.isEmpty()) {
             return Calls.get(queue.holder());
         }
-        GetResult last = told.get();
+        GetResult last = lastReported.get();
         GetResult now = last;
         while (now.kvs().equals(last.kvs())) {
             awaitChange(now.header().revision() + 1);

@@ -37,7 +37,7 @@ final class LeasedKey implements AutoCloseable {
     private final CairnClient client;
     private final LeaseKeeper keeper;
     private final Bytes key;
-    private final CompletableFuture<Optional<CairnException>> over = new CompletableFuture<>();
+    private final CompletableFuture<Optional<CairnException>> ended = new CompletableFuture<>();
     private final CompletableFuture<CairnException> lost = new CompletableFuture<>();
     private volatile long revision;
     private volatile @Nullable Watch watch;
@@ -50,9 +50,9 @@ final class LeasedKey implements AutoCloseable {
 
     /** Creates a key named {@code prefix} plus its lease id in hexadecimal. */
     static LeasedKey create(CairnClient client, String prefix, Bytes value, Duration ttl) throws InterruptedException {
-        long asked = System.nanoTime();
+        long requestedAt = System.nanoTime();
         Lease lease = grant(client, ttl);
-        LeasedKey created = new LeasedKey(client, prefix, client.leases().keepAlive(lease, asked));
+        LeasedKey created = new LeasedKey(client, prefix, client.leases().keepAlive(lease, requestedAt));
         created.keeper.lost().thenAccept(created::lose);
         boolean written = false;
         try {
@@ -86,7 +86,7 @@ final class LeasedKey implements AutoCloseable {
                 .then(Op.put(key, value, PutOptions.DEFAULTS.lease(keeper.id())))
                 .otherwise(Op.get(KeyRange.key(key), GetOptions.DEFAULTS));
         try {
-            TxnResult written = insist(() -> client.kv().async().commit(txn));
+            TxnResult written = retry(() -> client.kv().async().commit(txn));
             return written.succeeded()
                     ? written.header().revision()
                     : ((GetResult) written.results().get(0))
@@ -117,7 +117,7 @@ final class LeasedKey implements AutoCloseable {
 
     /** Also checks the clock: right after a process pause, no other thread has noticed the expiry yet. */
     boolean isAlive() {
-        return keeper.isAlive() && !over.isDone();
+        return keeper.isAlive() && !ended.isDone();
     }
 
     /** Callbacks may block. Never completes after {@link #close()}. */
@@ -126,12 +126,12 @@ final class LeasedKey implements AutoCloseable {
     }
 
     /** Completes with the reason on loss, or empty on close. Callbacks run on any thread and must not block. */
-    CompletableFuture<Optional<CairnException>> over() {
-        return over;
+    CompletableFuture<Optional<CairnException>> ended() {
+        return ended;
     }
 
     /** Retries an idempotent call on transient failures for as long as the key is alive. */
-    <T> T insist(Supplier<CompletableFuture<T>> call) throws InterruptedException {
+    <T> T retry(Supplier<CompletableFuture<T>> call) throws InterruptedException {
         while (true) {
             try {
                 return Calls.get(call.get());
@@ -156,7 +156,7 @@ final class LeasedKey implements AutoCloseable {
                 lose(deleted());
             }
         });
-        if (over.isDone()) {
+        if (ended.isDone()) {
             deletion.watch().close();
         }
     }
@@ -192,7 +192,7 @@ final class LeasedKey implements AutoCloseable {
     }
 
     private void lose(CairnException why) {
-        if (over.complete(Optional.of(why))) {
+        if (ended.complete(Optional.of(why))) {
             end();
             lost.completeAsync(() -> why);
         }
@@ -214,7 +214,7 @@ final class LeasedKey implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (over.complete(Optional.empty())) {
+        if (ended.complete(Optional.empty())) {
             end().handle((revoked, failure) -> revoked).join();
         }
     }

@@ -17,7 +17,7 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
     private final ClientCall<Q, A> call;
     private final BiConsumer<Attempt<Q, A>, Status> whenDone;
     private volatile boolean sent;
-    private @Nullable A answer;
+    private @Nullable A response;
 
     /** @param whenDone called once: on a network thread or, if the call fails at once, on the caller's */
     Attempt(
@@ -35,7 +35,7 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
     /** Sends the request. The headers must not be used again. */
     void send(Q request, Metadata headers) {
         call.start(this, headers);
-        // Asks for two messages, so that gRPC notices a broken server that sends more than one.
+        // Requests two messages, so that gRPC notices a broken server that sends more than one.
         call.request(2);
         call.sendMessage(request);
         call.halfClose();
@@ -51,13 +51,13 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
     }
 
     @Nullable
-    A answer() {
-        return answer;
+    A response() {
+        return response;
     }
 
     @Override
     public void onMessage(A message) {
-        answer = message;
+        response = message;
     }
 
     @Override

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Back-pressure: a bounded number of calls is in flight, a bounded number waits in order, and the rest is refused. Needs no timer,
- * since all calls have the same timeout: those ahead of a call end before its deadline. Thread-safe.
+ * Back-pressure: a bounded number of calls is in flight, a bounded number waits in order, and the rest is rejected.
+ * Needs no timer, since all calls have the same timeout: those ahead of a call end before its deadline. Thread-safe.
  */
 public final class CallQueue {
     /** Enough to fill log entries. A client at this limit uses 1/64 of the cluster's sessions. */
@@ -23,7 +23,7 @@ public final class CallQueue {
     static final int WAITING_MAX = 65_536;
 
     /** A call with under 1/LAST_PART of its timeout left is not sent: "not applied" is more useful than "unknown". */
-    private static final int LAST_PART = 10;
+    private static final int MIN_TIME_LEFT_DIVISOR = 10;
 
     private final Duration timeout;
     private final boolean writes;
@@ -42,7 +42,7 @@ public final class CallQueue {
         Deadline deadline = Deadline.after(timeout);
         // May be started by another call's completion, and must not inherit its deadline or cancellation.
         Runnable start = Context.current().wrap(() -> start(call, deadline, result));
-        if (enterAtOnce()) {
+        if (tryEnter()) {
             start.run();
         } else if (enqueue(start)) {
             drain();
@@ -52,12 +52,12 @@ public final class CallQueue {
         return result;
     }
 
-    private synchronized boolean enterAtOnce() {
-        boolean room = inFlight < IN_FLIGHT_MAX && waiting.isEmpty();
-        if (room) {
+    private synchronized boolean tryEnter() {
+        boolean admitted = inFlight < IN_FLIGHT_MAX && waiting.isEmpty();
+        if (admitted) {
             inFlight++;
         }
-        return room;
+        return admitted;
     }
 
     private synchronized boolean enqueue(Runnable start) {
@@ -65,12 +65,12 @@ public final class CallQueue {
     }
 
     private <A> void start(Function<Deadline, CompletableFuture<A>> call, Deadline deadline, PendingCall<A> result) {
-        boolean late = deadline.left().toNanos() < timeout.toNanos() / LAST_PART;
+        boolean late = deadline.left().toNanos() < timeout.toNanos() / MIN_TIME_LEFT_DIVISOR;
         CompletableFuture<A> started =
                 late || result.isDone() ? CompletableFuture.failedFuture(overloaded()) : send(call, deadline);
-        result.after(started, (answer, failure) -> {
+        result.after(started, (response, failure) -> {
             leave();
-            result.end(answer, failure);
+            result.end(response, failure);
         });
     }
 

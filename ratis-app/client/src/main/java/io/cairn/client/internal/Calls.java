@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests, either to any endpoint that works or to a given one. Maps the response itself, so that callers get the
- * very future whose cancellation cancels the call.
+ * Sends requests, either to any endpoint that works or to a given one. Maps the response itself, so that callers get
+ * the very future whose cancellation cancels the call.
  */
 public final class Calls {
     private final Connections connections;
@@ -91,15 +91,15 @@ public final class Calls {
         Endpoint target = Endpoint.parse(endpoint);
         CompletableFuture<A> result = new PendingCall<>(changes);
         BiConsumer<Attempt<Q, A>, Status> end = (done, status) -> {
-            A answer = done.answer();
-            if (status.isOk() && answer != null) {
-                result.complete(answer);
+            A response = done.response();
+            if (status.isOk() && response != null) {
+                result.complete(response);
             } else {
                 result.completeExceptionally(Errors.of(lost(status), done.sent(), changes, target.text()));
             }
         };
         BiConsumer<Attempt<Q, A>, Status> first = (done, status) -> {
-            if (connections.mayLogInAnew(status)) {
+            if (connections.mayReauthenticate(status)) {
                 send(new Attempt<>(connections.to(target), method, timeout.toNanos(), end), request, result);
             } else {
                 end.accept(done, status);
@@ -111,7 +111,7 @@ public final class Calls {
 
     private static <Q, A> void send(Attempt<Q, A> attempt, Q request, CompletableFuture<A> result) {
         attempt.send(request, new Metadata());
-        result.whenComplete((answer, failure) -> {
+        result.whenComplete((response, failure) -> {
             if (result.isCancelled()) {
                 attempt.cancel();
             }
@@ -150,7 +150,7 @@ public final class Calls {
     /** Maps a call's response. Cancelling the result cancels the call. */
     public static <A, R> CompletableFuture<R> mapped(CompletableFuture<A> call, Function<A, R> map) {
         CompletableFuture<R> mapped = call.thenApply(map);
-        mapped.whenComplete((answer, failure) -> {
+        mapped.whenComplete((response, failure) -> {
             if (mapped.isCancelled()) {
                 call.cancel(true);
             }

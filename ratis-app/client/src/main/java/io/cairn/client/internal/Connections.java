@@ -30,7 +30,7 @@ public final class Connections implements AutoCloseable {
     private static final int KEEPALIVE_SECONDS = 30;
 
     /** gRPC alone would wait up to two minutes before it reconnects to an endpoint that was down for long. */
-    private static final Duration CONNECT_AGAIN_AFTER = Duration.ofMillis(500);
+    private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(500);
 
     private final List<Endpoint> endpoints;
     private final Duration connectTimeout;
@@ -75,12 +75,12 @@ public final class Connections implements AutoCloseable {
     }
 
     /** Whether a call that failed with this status may succeed on a retry, which logs in again. */
-    public boolean mayLogInAnew(Status status) {
+    public boolean mayReauthenticate(Status status) {
         return login != null && Login.isLoggedOut(status);
     }
 
     /** Whether a watch rejected for this reason may succeed after a new login. If so, discards the token. */
-    public boolean mayLogInAnew(String reason) {
+    public boolean mayReauthenticate(String reason) {
         if (login == null || !Login.isLoggedOut(reason)) {
             return false;
         }
@@ -93,7 +93,7 @@ public final class Connections implements AutoCloseable {
         current.compareAndSet(position, (position + 1) % endpoints.size());
         long tried = triedNanos.get();
         long now = System.nanoTime();
-        if (now - tried >= CONNECT_AGAIN_AFTER.toNanos() && triedNanos.compareAndSet(tried, now)) {
+        if (now - tried >= RECONNECT_INTERVAL.toNanos() && triedNanos.compareAndSet(tried, now)) {
             channels.values().forEach(ManagedChannel::resetConnectBackoff);
         }
     }
@@ -118,7 +118,7 @@ public final class Connections implements AutoCloseable {
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(false)
-                // Reads have no size limit of their own, and the server sends no more than was asked for.
+                // Reads have no size limit of their own, and the server sends no more than was requested.
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .directExecutor()
                 .intercept(interceptors)

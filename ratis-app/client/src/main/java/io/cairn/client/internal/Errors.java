@@ -69,7 +69,7 @@ public final class Errors {
             return new CairnException(Kind.RESPONSE_LOST, Applied.YES, text, null);
         }
         Kind kind = kind(status, text);
-        Applied applied = !write || !sent || refused(text, kind) ? Applied.NO : Applied.UNKNOWN;
+        Applied applied = !write || !sent || isDefiniteRejection(text, kind) ? Applied.NO : Applied.UNKNOWN;
         return new CairnException(kind, applied, message(status, text, sent, endpoint), status.getCause());
     }
 
@@ -89,7 +89,7 @@ public final class Errors {
             case NOT_FOUND -> Kind.NOT_FOUND;
             case FAILED_PRECONDITION, OUT_OF_RANGE, ALREADY_EXISTS, ABORTED -> Kind.FAILED_PRECONDITION;
             case PERMISSION_DENIED, UNAUTHENTICATED -> Kind.PERMISSION_DENIED;
-            case RESOURCE_EXHAUSTED -> refusedUnread(text) ? Kind.TOO_LARGE : Kind.OVERLOADED;
+            case RESOURCE_EXHAUSTED -> exceedsMessageLimit(text) ? Kind.TOO_LARGE : Kind.OVERLOADED;
             case UNAVAILABLE -> Kind.UNAVAILABLE;
             case DEADLINE_EXCEEDED -> Kind.TIMEOUT;
             case UNIMPLEMENTED -> Kind.UNIMPLEMENTED;
@@ -100,7 +100,7 @@ public final class Errors {
     }
 
     /** Whether the error proves that the write was not applied and never will be. */
-    private static boolean refused(String text, Kind kind) {
+    private static boolean isDefiniteRejection(String text, Kind kind) {
         return switch (kind) {
             case COMPACTED,
                     FUTURE_REVISION,
@@ -119,7 +119,7 @@ public final class Errors {
     }
 
     /** Go and Java servers word this differently. A limit of 2147483647 is the client's own. */
-    private static boolean refusedUnread(String text) {
+    private static boolean exceedsMessageLimit(String text) {
         return text.contains("larger than max") || text.matches(".*exceeds maximum size (?!2147483647\\b).*");
     }
 

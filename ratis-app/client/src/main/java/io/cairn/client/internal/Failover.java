@@ -26,7 +26,7 @@ public final class Failover<Q, A> {
     private static final Duration LAST_ATTEMPT = Duration.ofMillis(500);
 
     /** Limits {@link #LAST_ATTEMPT} to this fraction of a short request timeout. */
-    private static final int LAST_ATTEMPT_PART = 4;
+    private static final int LAST_ATTEMPT_DIVISOR = 4;
 
     /** Runs tasks on the timer thread, as in {@code Watch}. */
     private static final Executor AFTER_PAUSE =
@@ -54,7 +54,7 @@ public final class Failover<Q, A> {
 
     private volatile @Nullable Attempt<Q, A> running;
     private volatile boolean reachedOne;
-    private volatile boolean loggedInAnew;
+    private volatile boolean reauthenticated;
     private final AtomicInteger attempts = new AtomicInteger();
 
     /** Whether an attempt may have been, or may yet be, applied. A later rejection does not rule that out. */
@@ -77,13 +77,13 @@ public final class Failover<Q, A> {
         long now = System.nanoTime();
         this.deadlineNanos = now + requestTimeout.toNanos();
         this.lastAttemptNanos =
-                deadlineNanos - Math.min(LAST_ATTEMPT.toNanos(), requestTimeout.toNanos() / LAST_ATTEMPT_PART);
+                deadlineNanos - Math.min(LAST_ATTEMPT.toNanos(), requestTimeout.toNanos() / LAST_ATTEMPT_DIVISOR);
         this.reachableByNanos = now + Math.min(connectTimeout.toNanos(), requestTimeout.toNanos());
     }
 
     CompletableFuture<A> start() {
         attempt();
-        result.whenComplete((answer, failure) -> {
+        result.whenComplete((response, failure) -> {
             Attempt<Q, A> last = running;
             if (result.isCancelled() && last != null) {
                 last.cancel();
@@ -126,13 +126,13 @@ public final class Failover<Q, A> {
     }
 
     private void done(Attempt<Q, A> attempt, Status status, int position) {
-        A answer = attempt.answer();
-        if (status.isOk() && answer != null) {
-            result.complete(answer);
+        A response = attempt.response();
+        if (status.isOk() && response != null) {
+            result.complete(response);
             return;
         }
-        if (!loggedInAnew && connections.mayLogInAnew(status)) {
-            loggedInAnew = true;
+        if (!reauthenticated && connections.mayReauthenticate(status)) {
+            reauthenticated = true;
             attempt();
             return;
         }
@@ -144,7 +144,7 @@ public final class Failover<Q, A> {
         if (failure.isTransient()) {
             connections.failOver(position);
         }
-        if (!mayTryAgain(failure)) {
+        if (!mayRetry(failure)) {
             result.completeExceptionally(
                     inDoubt && failure.applied() == Applied.NO ? Errors.with(failure, Applied.UNKNOWN) : failure);
         } else if (attempts.get() % connections.endpoints().size() == 0) {
@@ -154,7 +154,7 @@ public final class Failover<Q, A> {
         }
     }
 
-    private boolean mayTryAgain(CairnException failure) {
+    private boolean mayRetry(CairnException failure) {
         boolean safe = effect != Effect.EACH_TIME || !inDoubt;
         return safe && failure.isTransient() && !outOfTime();
     }
@@ -163,7 +163,7 @@ public final class Failover<Q, A> {
     private boolean outOfTime() {
         long now = System.nanoTime();
         boolean roundDone = attempts.get() % connections.endpoints().size() == 0;
-        boolean nobody = !reachedOne && roundDone && now - reachableByNanos >= 0;
-        return nobody || now + PAUSE.toNanos() - lastAttemptNanos >= 0;
+        boolean unreachable = !reachedOne && roundDone && now - reachableByNanos >= 0;
+        return unreachable || now + PAUSE.toNanos() - lastAttemptNanos >= 0;
     }
 }

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Attaches the user's token to each call. Logs in if there is no token; concurrent calls to the same peer share that
- * login, and calls to other peers do not depend on it. Discards a token that a server rejects, so that the next call logs in again.
+ * login, and calls to other peers do not depend on it. Discards a token that a server rejects, so that the next call
+ * logs in again.
  */
 public final class Login implements ClientInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -68,8 +69,9 @@ public final class Login implements ClientInterceptor {
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-        CompletableFuture<String> shown = token(next);
-        return new SimpleForwardingClientCall<>(next.newCall(method, options.withCallCredentials(new Shown(shown)))) {
+        CompletableFuture<String> pendingToken = token(next);
+        return new SimpleForwardingClientCall<>(
+                next.newCall(method, options.withCallCredentials(new TokenCredentials(pendingToken)))) {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
                 super.start(
@@ -77,7 +79,7 @@ public final class Login implements ClientInterceptor {
                             @Override
                             public void onClose(Status status, Metadata trailers) {
                                 if (isLoggedOut(status)) {
-                                    shown.thenAccept(rejected -> token.compareAndSet(rejected, null));
+                                    pendingToken.thenAccept(rejected -> token.compareAndSet(rejected, null));
                                 }
                                 super.onClose(status, trailers);
                             }
@@ -97,7 +99,7 @@ public final class Login implements ClientInterceptor {
         if (first != null) {
             return first;
         }
-        // Another login may have ended since the first look.
+        // Another login may have ended since the first check.
         known = token.get();
         if (known == null) {
             logIn(channel, mine);
@@ -110,9 +112,9 @@ public final class Login implements ClientInterceptor {
     private void logIn(Channel channel, CompletableFuture<String> result) {
         new Attempt<AuthenticateRequest, AuthenticateResponse>(
                         channel, AuthGrpc.getAuthenticateMethod(), timeout.toNanos(), (done, status) -> {
-                            AuthenticateResponse answer = done.answer();
-                            if (status.isOk() && answer != null) {
-                                succeed(channel, result, answer.getToken());
+                            AuthenticateResponse response = done.response();
+                            if (status.isOk() && response != null) {
+                                succeed(channel, result, response.getToken());
                             } else if (NOT_ENABLED.equals(status.getDescription())) {
                                 succeed(channel, result, "");
                             } else {
@@ -130,10 +132,10 @@ public final class Login implements ClientInterceptor {
     }
 
     /** Supplies the token once it is available. An empty token means that authentication is disabled. */
-    private static final class Shown extends CallCredentials {
+    private static final class TokenCredentials extends CallCredentials {
         private final CompletableFuture<String> token;
 
-        private Shown(CompletableFuture<String> token) {
+        private TokenCredentials(CompletableFuture<String> token) {
             this.token = token;
         }
 
@@ -143,8 +145,8 @@ public final class Login implements ClientInterceptor {
                 if (failure != null) {
                     Status status = Status.fromThrowable(failure);
                     // gRPC would treat this code as a bug in the call credentials.
-                    boolean refused = status.getCode() == Status.Code.INVALID_ARGUMENT;
-                    to.fail(refused ? Status.UNAUTHENTICATED.withDescription(status.getDescription()) : status);
+                    boolean badCredentials = status.getCode() == Status.Code.INVALID_ARGUMENT;
+                    to.fail(badCredentials ? Status.UNAUTHENTICATED.withDescription(status.getDescription()) : status);
                     return;
                 }
                 Metadata headers = new Metadata();

@@ -20,12 +20,12 @@ public final class PendingCall<T> extends CompletableFuture<T> {
 
     /** Chains a step that is cancelled with this call. {@code then} gets its response or unwrapped failure. */
     public <S> void after(CompletableFuture<S> step, BiConsumer<S, @Nullable Throwable> then) {
-        whenComplete((answer, failure) -> {
+        whenComplete((response, failure) -> {
             if (isCancelled()) {
                 step.cancel(true);
             }
         });
-        step.whenComplete((answer, failure) -> then.accept(answer, Calls.cause(failure)));
+        step.whenComplete((response, failure) -> then.accept(response, Calls.cause(failure)));
     }
 
     /** Completes with the outcome of this final step. */
@@ -33,9 +33,9 @@ public final class PendingCall<T> extends CompletableFuture<T> {
         after(step, this::end);
     }
 
-    public void end(T answer, @Nullable Throwable failure) {
+    public void end(T response, @Nullable Throwable failure) {
         if (failure == null) {
-            complete(answer);
+            complete(response);
         } else {
             completeExceptionally(failure);
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The sessions of a client that have no write in flight. {@link CallQueue} bounds their number. Thread-safe. */
 public final class SessionPool {
     /** A cluster without sessions may be in a rolling upgrade. etcd never supports them, but the probe is cheap. */
-    private static final Duration ASK_AGAIN_AFTER = Duration.ofSeconds(10);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 
     private static final Metadata.Key<String> REQUEST_ID =
             Metadata.Key.of("cairn-request-id", Metadata.ASCII_STRING_MARSHALLER);
@@ -22,7 +22,7 @@ public final class SessionPool {
     private final Deque<Session> idle = new ConcurrentLinkedDeque<>();
 
     /** When to probe again; null while the cluster is assumed to support sessions. */
-    private final AtomicReference<@Nullable Deadline> askAgain = new AtomicReference<>();
+    private final AtomicReference<@Nullable Deadline> nextProbe = new AtomicReference<>();
 
     /** @param sequence sequence number of the session's next write */
     public record Session(String id, long sequence) {
@@ -39,15 +39,15 @@ public final class SessionPool {
 
     /** False once the cluster has rejected sessions. Probes again periodically without delaying any write. */
     public boolean isSupported() {
-        Deadline due = askAgain.get();
-        if (due != null && due.left().isZero() && askAgain.compareAndSet(due, Deadline.after(ASK_AGAIN_AFTER))) {
-            open(Deadline.after(calls.requestTimeout())).thenRun(() -> askAgain.set(null));
+        Deadline due = nextProbe.get();
+        if (due != null && due.left().isZero() && nextProbe.compareAndSet(due, Deadline.after(PROBE_INTERVAL))) {
+            open(Deadline.after(calls.requestTimeout())).thenRun(() -> nextProbe.set(null));
         }
         return due == null;
     }
 
-    public void refused() {
-        askAgain.set(Deadline.after(ASK_AGAIN_AFTER));
+    public void markUnsupported() {
+        nextProbe.set(Deadline.after(PROBE_INTERVAL));
     }
 
     /** Borrows a session for one write. */

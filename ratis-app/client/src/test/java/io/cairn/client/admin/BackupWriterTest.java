@@ -66,7 +66,7 @@ class BackupWriterTest {
                 .build();
     }
 
-    private BackupSaved save(SaveBackupResponse... parts) throws IOException, ReusableFiles.Damaged {
+    private BackupSaved save(SaveBackupResponse... parts) throws IOException, ReusableFiles.DamagedFilesException {
         BackupRoot root = BackupRoot.open(folder);
         try (BackupWriter writer = new BackupWriter(root, ReusableFiles.in(root.path()), (done, all) -> {})) {
             for (SaveBackupResponse part : parts) {
@@ -110,7 +110,8 @@ class BackupWriterTest {
         BackupFile table = file("000007.sst", "good");
         BackupSaved first = save(head(5, table), data("good"), proof());
         Files.write(first.directory().resolve("files/000007.sst"), bytes("goot"));
-        ReusableFiles.Damaged damaged = assertThrows(ReusableFiles.Damaged.class, () -> save(head(6, table), proof()));
+        ReusableFiles.DamagedFilesException damaged =
+                assertThrows(ReusableFiles.DamagedFilesException.class, () -> save(head(6, table), proof()));
         assertEquals(List.of(table), damaged.files());
         assertEquals(1, names().size(), "nothing half-made is left");
     }
@@ -124,18 +125,18 @@ class BackupWriterTest {
                 new BackupWriter(BackupRoot.open(folder), ReusableFiles.in(folder), (done, all) -> {})) {
             writer.take(head(6, table));
             writer.take(proof());
-            assertThrows(ReusableFiles.Damaged.class, writer::finish);
+            assertThrows(ReusableFiles.DamagedFilesException.class, writer::finish);
         }
     }
 
     @Test
-    void shouldAskAgainForAFileWhoseBackupIsDeletedMeanwhile() throws Exception {
+    void shouldRequestAFileAgainWhoseBackupIsDeletedMeanwhile() throws Exception {
         BackupFile table = file("000007.sst", "good");
         BackupSaved first = save(head(5, table), data("good"), proof());
         try (BackupWriter writer =
                 new BackupWriter(BackupRoot.open(folder), ReusableFiles.in(folder), (done, all) -> {})) {
             Backups.delete(first.directory());
-            assertThrows(ReusableFiles.Damaged.class, () -> writer.take(head(6, table)));
+            assertThrows(ReusableFiles.DamagedFilesException.class, () -> writer.take(head(6, table)));
         }
     }
 
@@ -143,7 +144,7 @@ class BackupWriterTest {
     static final class Interrupted {
         private Interrupted() {}
 
-        public static void main(String[] args) throws IOException, ReusableFiles.Damaged {
+        public static void main(String[] args) throws IOException, ReusableFiles.DamagedFilesException {
             BackupRoot root = BackupRoot.open(Path.of(args[0]));
             BackupWriter writer = new BackupWriter(root, ReusableFiles.in(root.path()), (done, all) -> {});
             writer.take(head(5, file("000007.sst", "good"), file("000008.sst", "more")));
@@ -177,12 +178,14 @@ class BackupWriterTest {
     @Test
     void shouldKeepNothingOfWhatIsNotComplete() throws Exception {
         BackupFile table = file("000007.sst", "good");
-        assertThrows(BackupWriter.Broken.class, () -> save(head(5, table), data("go"), proof()));
-        assertThrows(BackupWriter.Broken.class, () -> save(head(5, table), data("goot"), proof()));
-        assertThrows(BackupWriter.Broken.class, () -> save(head(5, table), data("goods"), proof()));
-        assertThrows(BackupWriter.Broken.class, () -> save(head(5, table), data("good")));
-        assertThrows(BackupWriter.Broken.class, () -> save(proof()));
-        assertThrows(BackupWriter.Broken.class, () -> save(head(5, file("../x", "good")), data("good"), proof()));
+        assertThrows(BackupWriter.BrokenStreamException.class, () -> save(head(5, table), data("go"), proof()));
+        assertThrows(BackupWriter.BrokenStreamException.class, () -> save(head(5, table), data("goot"), proof()));
+        assertThrows(BackupWriter.BrokenStreamException.class, () -> save(head(5, table), data("goods"), proof()));
+        assertThrows(BackupWriter.BrokenStreamException.class, () -> save(head(5, table), data("good")));
+        assertThrows(BackupWriter.BrokenStreamException.class, () -> save(proof()));
+        assertThrows(
+                BackupWriter.BrokenStreamException.class,
+                () -> save(head(5, file("../x", "good")), data("good"), proof()));
         assertEquals(List.of(), names());
     }
 

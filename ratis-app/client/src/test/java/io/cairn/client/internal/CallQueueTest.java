@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 
 class CallQueueTest {
     private final CallQueue queue = new CallQueue(Duration.ofHours(1), true);
-    private final CompletableFuture<Integer> answer = new CompletableFuture<>();
+    private final CompletableFuture<Integer> response = new CompletableFuture<>();
     private final List<Integer> sent = new ArrayList<>();
 
     private CompletableFuture<Integer> submit(int number) {
         return queue.submit(deadline -> {
             sent.add(number);
-            return answer.copy();
+            return response.copy();
         });
     }
 
@@ -41,7 +41,7 @@ class CallQueueTest {
         CairnException refused = assertThrows(CairnException.class, () -> Calls.await(tooMany));
         assertEquals(Kind.OVERLOADED, refused.kind());
         assertEquals(Applied.NO, refused.applied());
-        answer.complete(1);
+        response.complete(1);
         assertEquals(numbers, sent);
         assertTrue(calls.stream().allMatch(call -> call.getNow(0) == 1));
     }
@@ -50,23 +50,23 @@ class CallQueueTest {
     void shouldNotSendWhatWasCancelledWhileItWaited() {
         IntStream.range(0, CallQueue.IN_FLIGHT_MAX).forEach(this::submit);
         submit(-1).cancel(true);
-        answer.complete(1);
+        response.complete(1);
         assertFalse(sent.contains(-1));
     }
 
     @Test
-    void shouldNotInheritTheCancellationOfTheCallThatMadeRoom() {
+    void shouldNotInheritTheCancellationOfTheCallThatFreedItsSlot() {
         IntStream.range(0, CallQueue.IN_FLIGHT_MAX).forEach(this::submit);
         CompletableFuture<Boolean> cancelled = queue.submit(
                 deadline -> CompletableFuture.completedFuture(Context.current().isCancelled()));
         Context.CancellableContext other = Context.ROOT.withCancellation();
         other.cancel(null);
-        other.run(() -> answer.complete(1));
+        other.run(() -> response.complete(1));
         assertFalse(cancelled.getNow(true));
     }
 
     @Test
-    void shouldFreeThePlaceOfACallThatThrows() {
+    void shouldFreeTheSlotOfACallThatThrows() {
         for (int i = 0; i < CallQueue.IN_FLIGHT_MAX; i++) {
             CompletableFuture<?> call = queue.submit(deadline -> {
                 throw new IllegalArgumentException("invalid host");

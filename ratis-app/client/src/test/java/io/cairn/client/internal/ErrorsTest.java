@@ -40,7 +40,7 @@ class ErrorsTest {
                 "DATA_LOSS | etcdserver: corrupt cluster | CORRUPT | UNKNOWN",
                 "PERMISSION_DENIED | etcdserver: permission denied | PERMISSION_DENIED | NO",
             })
-    void shouldSayWhatAFailedWriteMeans(Code code, String text, Kind kind, Applied applied) {
+    void shouldClassifyFailedWrites(Code code, String text, Kind kind, Applied applied) {
         Status status = code.toStatus().withDescription(text);
 
         CairnException write = Errors.of(status, true, true, "n1:2379");
@@ -54,7 +54,7 @@ class ErrorsTest {
     }
 
     @Test
-    void shouldTellLogsThatAWriteMayHaveBeenApplied() {
+    void shouldMentionAnUnknownOutcomeInToString() {
         Status lost = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
         String unknown = "etcdserver: request timed out (it is unknown whether the write was applied)";
         assertTrue(Errors.of(lost, true, true, "n1:2379").toString().endsWith(unknown));
@@ -63,13 +63,13 @@ class ErrorsTest {
 
     @ParameterizedTest
     @CsvSource({"etcdserver: no leader", "etcdserver: mvcc: database space exceeded"})
-    void shouldKeepTheServersSentence(String text) {
+    void shouldKeepTheServersMessage(String text) {
         Status status = Status.UNAVAILABLE.withDescription(text);
         assertEquals(text, Errors.of(status, true, true, "n1:2379").getMessage());
     }
 
     @Test
-    void shouldSayThatAPortHasNoTls() {
+    void shouldReportThatAPortHasNoTls() {
         Status plain = Status.UNAVAILABLE.withCause(new NotSslRecordException("4854"));
         assertEquals(
                 "cannot reach a:1: it does not use TLS; connect with http://",

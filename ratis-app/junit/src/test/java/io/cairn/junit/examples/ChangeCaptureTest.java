@@ -6,6 +6,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.Op;
 import io.cairn.client.Txn;
 import io.cairn.junit.CairnTest;
+import io.cairn.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,9 +32,9 @@ class ChangeCaptureTest {
                 return null;
             });
             client.kv().put("c", "3");
-            while (!capture.isDone() && !Files.readString(file).endsWith("c=3\n")) {
-                Thread.sleep(10);
-            }
+            Await.until(
+                    "the last change is captured",
+                    () -> capture.isDone() || Files.readString(file).endsWith("c=3\n"));
             assertEquals(List.of("2 put a=1", "3 delete a put b=2", "4 put c=3"), Files.readAllLines(file));
         } finally {
             thread.shutdownNow();
