@@ -246,7 +246,7 @@ public final class CairnPeer implements AutoCloseable {
                     .map(setting -> "--" + setting.getKey() + "=" + setting.getValue())
                     .toArray(String[]::new);
             try {
-                PeerConfig config = PeerConfigReader.read(flags, Map.of(), LOG::warn, DataDirectory::earlierStart);
+                PeerConfig config = PeerConfigReader.read(flags, Map.of(), LOG::warn, DataDirectory::persistedSettings);
                 return start(config);
             } catch (ConfigException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);

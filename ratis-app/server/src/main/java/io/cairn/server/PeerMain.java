@@ -50,7 +50,7 @@ public final class PeerMain {
             return;
         }
         try {
-            run(PeerConfigReader.read(args, System.getenv(), LOG::warn, DataDirectory::earlierStart));
+            run(PeerConfigReader.read(args, System.getenv(), LOG::warn, DataDirectory::persistedSettings));
         } catch (ConfigException | StartRefusedException e) {
             exit(e.getMessage(), EXIT_REFUSED);
         }

@@ -1,12 +1,13 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.LogOptions;
 import io.cairn.log.StartRefusedException;
-import io.cairn.log.bootstrap.Introductions.Round;
+import io.cairn.log.bootstrap.MemberDiscovery.Round;
+import io.cairn.log.peer.HelloClient;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.proto.HelloResponse;
 import io.cairn.log.proto.InitialMember;
-import io.cairn.log.proto.PeerMember;
 import io.cairn.log.ratis.RatisServer;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,10 +32,10 @@ public final class Bootstrap {
     private final LogOptions options;
     private final DataDirectory directory;
     private final RatisServer server;
-    private final PeerCalls calls;
-    private final Joining joining;
+    private final MemberDiscovery discovery;
+    private final Joiner joiner;
     private final RestoredFounding restored;
-    private final InitialMember me;
+    private final InitialMember self;
     private volatile List<InitialMember> adopted = List.of();
     private volatile String waitingFor = "";
 
@@ -42,23 +44,22 @@ public final class Bootstrap {
             DataDirectory directory,
             RatisServer server,
             PeerCalls calls,
-            Joining joining,
-            RestoredFounding restored) {
+            Joiner joiner,
+            RestoredFounding restored,
+            Clock clock) {
         this.options = options;
         this.directory = directory;
         this.server = server;
-        this.calls = calls;
-        this.joining = joining;
+        this.joiner = joiner;
         this.restored = restored;
-        this.me = InitialMember.newBuilder()
-                .setName(options.name())
-                .setId(directory.identity().id())
-                .setPeerUrl(options.address().advertised().hostPort())
-                .build();
+        HelloClient hello =
+                directory.identity().helloClient(calls, options.address().advertised());
+        this.discovery = new MemberDiscovery(hello, clock);
+        this.self = hello.self();
     }
 
     public HelloService hello(Store store) {
-        return new HelloService(directory, me, () -> adopted, restored, server.log(), store);
+        return new HelloService(directory, self, () -> adopted, restored, server.log(), store);
     }
 
     /** A human-readable description of what bootstrap is waiting for; empty once it is done. Thread-safe. */
@@ -70,17 +71,17 @@ public final class Bootstrap {
     public void run() throws IOException, StartRefusedException, InterruptedException {
         Identity identity = directory.identity();
         switch (identity.phase()) {
-            case NEW -> introduce();
+            case NEW -> discover();
             case SEEDED -> {
-                restored.run(me, introductions(), obstacle -> waitingFor = obstacle);
+                restored.run(self, discovery, reason -> waitingFor = reason);
                 begin();
             }
             case ADOPTED, RESTORED -> begin();
             case JOINING, LISTED -> {
                 waitingFor = identity.claim() == 0
-                        ? "this peer to catch up in place of its lost self"
-                        : "this peer to catch up before it takes part";
-                joining.complete(me);
+                        ? "this peer to catch up as a replacement member"
+                        : "this peer to catch up as a new member";
+                joiner.complete(self);
             }
             case STARTED -> server.acceptRaftCalls();
             case REMOVED -> throw new StartRefusedException("this peer was removed from its cluster");
@@ -88,74 +89,65 @@ public final class Bootstrap {
         waitingFor = "";
     }
 
-    private Introductions introductions() {
-        return new Introductions(calls, me, directory.identity().token());
-    }
-
-    private void introduce() throws IOException, StartRefusedException, InterruptedException {
-        Introductions introductions = introductions();
+    private void discover() throws IOException, StartRefusedException, InterruptedException {
         Map<String, String> members = new LinkedHashMap<>();
         options.cluster().members().forEach((name, address) -> members.put(name, address.hostPort()));
         while (true) {
-            Round round = introductions.ask(members);
-            HelloResponse cluster = withCluster(round.answers());
-            if (cluster != null) {
-                comeBack(cluster);
+            Round round = discovery.query(members);
+            Optional<HelloResponse> cluster = round.responses().values().stream()
+                    .filter(HelloResponse::getStarted)
+                    .findFirst();
+            if (cluster.isPresent()) {
+                rejoin(cluster.get());
                 return;
             }
-            List<InitialMember> list = options.cluster().joining() ? List.of() : list(round.answers());
-            if (!list.isEmpty()) {
-                adopt(list);
+            List<InitialMember> founders = options.cluster().joining() ? List.of() : founders(round);
+            if (!founders.isEmpty()) {
+                adopt(founders);
                 begin();
                 return;
             }
-            waitingFor = obstacle(round);
-            introductions.pause(waitingFor);
+            waitingFor = reason(round);
+            discovery.pause(waitingFor);
         }
     }
 
-    private String obstacle(Round round) {
+    private String reason(Round round) {
         if (!round.silent().isEmpty()) {
             return round.waitingForSilent();
         }
-        return round.answers().values().stream().anyMatch(Bootstrap::isRestored)
+        return round.responses().values().stream().anyMatch(Bootstrap::isRestored)
                 ? "the restored members to found the cluster; this directory is empty, and they must be a majority"
-                : decider() + " to fix the list of founders";
+                : coordinator() + " to finalize the list of initial members";
     }
 
-    static boolean isRestored(HelloResponse answer) {
-        return !answer.getRestoredData().isEmpty();
+    static boolean isRestored(HelloResponse response) {
+        return !response.getRestoredData().isEmpty();
     }
 
-    private String decider() {
+    private String coordinator() {
         return options.cluster().members().keySet().iterator().next();
     }
 
-    private static HelloResponse withCluster(Map<String, HelloResponse> answers) {
-        return answers.values().stream()
-                .filter(HelloResponse::getStarted)
-                .findFirst()
-                .orElse(null);
-    }
-
     /** The founder list; empty until it is finalized. */
-    private List<InitialMember> list(Map<String, HelloResponse> answers) {
-        for (HelloResponse answer : answers.values()) {
-            if (Founding.includes(answer.getFoundersList(), me)) {
-                return answer.getFoundersList();
+    private List<InitialMember> founders(Round round) {
+        Map<String, HelloResponse> responses = round.responses();
+        for (HelloResponse response : responses.values()) {
+            if (Founding.includes(response.getFoundersList(), self)) {
+                return response.getFoundersList();
             }
         }
         // A peer that has a cluster but is still catching up is not a founder; it will report that cluster later.
         boolean allNew =
-                answers.values().stream().allMatch(answer -> answer.getClusterId() == 0 && !isRestored(answer));
-        if (!decider().equals(options.name())
-                || answers.size() < options.cluster().members().size() - 1
+                responses.values().stream().allMatch(response -> response.getClusterId() == 0 && !isRestored(response));
+        if (!coordinator().equals(options.name())
+                || responses.size() < options.cluster().members().size() - 1
                 || !allNew) {
             return List.of();
         }
         List<InitialMember> all = new ArrayList<>();
         for (String name : options.cluster().members().keySet()) {
-            all.add(name.equals(options.name()) ? me : answers.get(name).getMe());
+            all.add(name.equals(options.name()) ? self : round.from(name).getMe());
         }
         return all;
     }
@@ -182,44 +174,32 @@ public final class Bootstrap {
         server.acceptRaftCalls();
     }
 
-    private void comeBack(HelloResponse cluster) throws IOException, StartRefusedException, InterruptedException {
-        if (Founding.includes(cluster.getFoundersList(), me)) {
+    private void rejoin(HelloResponse cluster) throws IOException, StartRefusedException, InterruptedException {
+        if (Founding.includes(cluster.getFoundersList(), self)) {
             adopt(cluster.getFoundersList());
             begin();
             return;
         }
-        if (cluster.getMembersList().stream().anyMatch(m -> m.getId() == me.getId())) {
+        if (cluster.getMembersList().stream().anyMatch(m -> m.getId() == self.getId())) {
             // This directory is a founder, but the responder has restarted since and no longer reports the list.
-            directory.adopt(cluster.getClusterId(), participants(cluster));
+            directory.adopt(cluster.getClusterId(), HelloService.participants(cluster));
             begin();
             return;
         }
-        boolean known = cluster.getMembersList().stream()
-                .anyMatch(
-                        m -> m.getName().equals(me.getName()) || m.getAddress().equals(me.getPeerUrl()));
-        if (!known) {
-            throw new StartRefusedException("there is a cluster already, and it has no member named '" + me.getName()
-                    + "'; correct --name, or run `cairn member add " + me.getName() + " --peer-urls="
+        if (!HelloService.listsPredecessor(cluster, self)) {
+            throw new StartRefusedException("there is a cluster already, and it has no member named '" + self.getName()
+                    + "'; correct --name, or run `cairn member add " + self.getName() + " --peer-urls="
                     + options.address().advertised().url()
                     + "` and start this peer with --initial-cluster-state=existing");
         }
         LOG.warn(
-                "this peer's directory is new, but cluster {} knows {}: joining in place of the lost one",
+                "this peer's directory is new, but cluster {} knows {}: joining as its replacement",
                 Long.toHexString(cluster.getClusterId()),
-                me.getName());
-        waitingFor = "this peer to catch up in place of its lost self";
-        List<Participant> members = participants(cluster);
-        members.add(new Participant(me.getId(), me.getPeerUrl(), false));
+                self.getName());
+        waitingFor = "this peer to catch up as a replacement member";
+        List<Participant> members = HelloService.participantsWith(cluster, self.getId(), self);
         directory.join(cluster.getClusterId(), members);
         server.createLog(cluster.getClusterId(), new Configuration(members, List.of()));
-        joining.complete(me);
-    }
-
-    private static List<Participant> participants(HelloResponse cluster) {
-        List<Participant> members = new ArrayList<>();
-        for (PeerMember m : cluster.getMembersList()) {
-            members.add(new Participant(m.getId(), m.getAddress(), m.getVoter()));
-        }
-        return members;
+        joiner.complete(self);
     }
 }

@@ -37,12 +37,9 @@ final class CheckedLog {
         }
         if (!damage.torn() || damage.index() <= committed) {
             throw new StartRefusedException("the log is damaged where it may have been acknowledged: " + damage
-                    + ". Nothing was" + " changed, and without it this peer must not vote. " + directory.remedy());
+                    + ". Nothing was changed, and without it this peer must not vote. " + directory.remedy());
         }
-        LOG.warn(
-                "the last write before a power loss or a kill got to the disk in part; nobody was told that it was"
-                        + " done: cutting off the rest of {}",
-                damage);
+        LOG.warn("truncating a torn, unacknowledged write left by a power loss or a kill: {}", damage);
         files.cut(damage);
         return end;
     }

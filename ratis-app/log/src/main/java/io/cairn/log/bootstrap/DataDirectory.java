@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final Set<String> IGNORED_WHEN_NEW = Set.of(LOCK, "identity.tmp", "lost+found");
 
     /** What k3s, RKE2 and Bitnami's image write into the data directory before they start the server. */
-    private static final Set<String> OF_INSTALLERS = Set.of("config", "name", "member_id", "new_member_envs");
+    private static final Set<String> INSTALLER_FILES = Set.of("config", "name", "member_id", "new_member_envs");
 
     /** Marker file: the store may be corrupt. */
     private static final String SUSPECT = "store-suspect";
@@ -37,11 +38,11 @@ public final class DataDirectory implements AutoCloseable {
     /** Marker file: this peer applied an entry differently from the others. Names the entry. */
     private static final String DIVERGED = "diverged";
 
-    private static final String RAFT = "raft";
-    private static final String STORE = "store";
+    static final String RAFT = "raft";
+    static final String STORE = "store";
     private static final String DAMAGED_STORE = "store.damaged";
-    private static final String SNAPSHOTS = "checkpoints";
-    private static final String INCOMING = "incoming";
+    static final String SNAPSHOTS = "checkpoints";
+    static final String INCOMING = "incoming";
     private static final String FOUNDING = "founding";
 
     private static final Set<String> STATE = Set.of(
@@ -72,7 +73,7 @@ public final class DataDirectory implements AutoCloseable {
     public static DataDirectory open(Path path, String name, String token) throws StartRefusedException {
         try {
             Files.createDirectories(path);
-            refuseOtherFiles(path);
+            requireNoForeignFiles(path);
             FileChannel lockFile = lock(path);
             try {
                 IdentityFile file = new IdentityFile(path);
@@ -92,7 +93,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Changes nothing. Empty also if the identity is unreadable, which {@link #open} explains. */
-    public static Optional<EarlierStart> earlierStart(Path path) {
+    public static Optional<PersistedSettings> persistedSettings(Path path) {
         try {
             Identity identity = new IdentityFile(path).read();
             String address = identity.founders().stream()
@@ -100,7 +101,7 @@ public final class DataDirectory implements AutoCloseable {
                     .map(Participant::address)
                     .findFirst()
                     .orElse(null);
-            return Optional.of(new EarlierStart(identity.name(), identity.token(), address));
+            return Optional.of(new PersistedSettings(identity.name(), identity.token(), address));
         } catch (IOException | StartRefusedException none) {
             return Optional.empty();
         }
@@ -133,7 +134,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             return file.read();
         } catch (StartRefusedException e) {
-            throw new StartRefusedException(e.getMessage() + ". " + Remedy.reset(path), e);
+            throw new StartRefusedException(e.getMessage() + ". " + RecoveryAdvice.reset(path), e);
         }
     }
 
@@ -142,7 +143,8 @@ public final class DataDirectory implements AutoCloseable {
         Identity identity = read(file, path);
         if (identity.phase() == Phase.NEW
                 && !(identity.name().equals(name) && identity.token().equals(token))) {
-            // It has promised nothing, and a mistyped name or token may be why its first start was refused.
+            // It has not voted or acknowledged anything, and a mistyped name or token may be why its first start was
+            // refused.
             return fresh(name, token);
         }
         if (!identity.name().equals(name)) {
@@ -157,16 +159,16 @@ public final class DataDirectory implements AutoCloseable {
             throw new StartRefusedException(Files.readString(path.resolve(DIVERGED)));
         }
         if (identity.phase() == Phase.REMOVED) {
-            throw new StartRefusedException(
-                    "the data directory " + path + " belongs to a peer that was removed from its cluster;"
-                            + " to add it again, run `" + Remedy.resetCommand(path) + "` and `cairn member add " + name
-                            + " --peer-urls=URL`, then start it with --initial-cluster-state=existing");
+            throw new StartRefusedException("the data directory " + path
+                    + " belongs to a peer that was removed from its cluster;"
+                    + " to add it again, run `" + RecoveryAdvice.resetCommand(path) + "` and `cairn member add " + name
+                    + " --peer-urls=URL`, then start it with --initial-cluster-state=existing");
         }
         return identity;
     }
 
     /** Runs before anything is created in the directory, which may be another program's. */
-    private static void refuseOtherFiles(Path path) throws IOException, StartRefusedException {
+    private static void requireNoForeignFiles(Path path) throws IOException, StartRefusedException {
         List<String> others = contents(path);
         if (others.equals(List.of(RestoredStore.DIRECTORY))) {
             throw new StartRefusedException(
@@ -175,7 +177,7 @@ public final class DataDirectory implements AutoCloseable {
         if (!others.isEmpty() && !new IdentityFile(path).exists() && !DirectoryReset.isComplete(path)) {
             throw new StartRefusedException("the data directory " + path + " has no identity but holds " + others.get(0)
                     + (DirectoryReset.isOfPeer(path)
-                            ? ": this peer must not vote with these files. " + Remedy.reset(path)
+                            ? ": this peer must not vote with these files. " + RecoveryAdvice.reset(path)
                             : ", which may be another program's; nothing was changed. Choose another --data-dir"));
         }
     }
@@ -187,13 +189,13 @@ public final class DataDirectory implements AutoCloseable {
                 .toList();
     }
 
-    /** Whether this entry of a data directory is part of what its peer knows. */
+    /** Whether this entry of a data directory is part of its peer's state. */
     static boolean isState(String name) {
         return STATE.contains(name);
     }
 
     private static boolean isIgnoredWhenNew(String name) {
-        return IGNORED_WHEN_NEW.contains(name) || OF_INSTALLERS.contains(name) || DirectoryReset.isSetAside(name);
+        return IGNORED_WHEN_NEW.contains(name) || INSTALLER_FILES.contains(name) || DirectoryReset.isSetAside(name);
     }
 
     private static Identity fresh(String name, String token) {
@@ -215,8 +217,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Accepts an invitation: this directory takes the reserved id, unless another directory already has. */
-    void invited(long clusterId, List<Participant> members, long place) throws IOException {
-        save(identity.invited(clusterId, members, place));
+    void invited(long clusterId, List<Participant> members, long invitedId) throws IOException {
+        save(identity.invited(clusterId, members, invitedId));
     }
 
     /** Records that no other directory can use this id any more. */
@@ -241,31 +243,27 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Recovery instructions for when this directory is unusable. */
     String remedy() {
-        return Remedy.reset(path);
+        return RecoveryAdvice.reset(path);
     }
 
-    /** The refusal for an I/O error while the directory was opened. */
+    /** The exception for an I/O error while the directory was opened. */
     StartRefusedException unreadable(Exception cause) {
         return cause instanceof AccessDeniedException denied
                 ? unusable(path, denied)
                 : new StartRefusedException(
-                        "cannot open the data directory: " + cause.getMessage() + ". " + Remedy.replaceDisk(path),
+                        "cannot open the data directory: " + cause.getMessage() + ". "
+                                + RecoveryAdvice.replaceDisk(path),
                         cause);
     }
 
     /** Makes the next start verify the whole store before using it. */
-    public void suspect(String why) throws IOException {
-        Files.writeString(path.resolve(SUSPECT), why);
+    public void markSuspect(String reason) throws IOException {
+        Files.writeString(path.resolve(SUSPECT), reason);
     }
 
     /** Makes every later start fail with this message. */
-    public void diverged(String why) throws IOException {
-        Files.writeString(
-                path.resolve(DIVERGED),
-                why,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.SYNC);
+    public void diverged(String reason) throws IOException {
+        DurableFiles.write(path.resolve(DIVERGED), reason.getBytes(StandardCharsets.UTF_8));
     }
 
     boolean isSuspect() {
@@ -273,7 +271,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Clears the suspect marker after the store was verified or rebuilt. */
-    void trust() throws IOException {
+    void clearSuspect() throws IOException {
         Files.deleteIfExists(path.resolve(SUSPECT));
     }
 

@@ -29,7 +29,7 @@ public final class DirectoryReset {
             throw new StartRefusedException(directory + " holds no data of a peer; nothing was changed");
         }
         // A lock file that root created here would keep the peer's own user out.
-        FileChannel lock = Files.exists(directory.resolve("lock")) ? DataDirectory.lock(directory) : null;
+        FileChannel lock = Files.exists(directory.resolve(DataDirectory.LOCK)) ? DataDirectory.lock(directory) : null;
         try (lock) {
             requireCluster(directory, clusterId);
             return setAside(directory);
@@ -39,8 +39,10 @@ public final class DirectoryReset {
     /** Whether a peer has used the directory, even if its identity is lost. */
     static boolean isOfPeer(Path directory) {
         return new IdentityFile(directory).exists()
-                || Files.exists(directory.resolve("lock"))
-                        && Stream.of("raft", "store").map(directory::resolve).anyMatch(Files::isDirectory);
+                || Files.exists(directory.resolve(DataDirectory.LOCK))
+                        && Stream.of(DataDirectory.RAFT, DataDirectory.STORE)
+                                .map(directory::resolve)
+                                .anyMatch(Files::isDirectory);
     }
 
     /** Whether a reset has left no state, so that any other files in the directory were there beside a peer's. */
@@ -56,9 +58,9 @@ public final class DirectoryReset {
     }
 
     private static void requireCluster(Path directory, long clusterId) throws IOException, StartRefusedException {
-        long own = clusterOf(new IdentityFile(directory));
-        if (own != 0 && own != clusterId) {
-            throw new StartRefusedException(directory + " belongs to cluster " + Long.toHexString(own)
+        long local = clusterOf(new IdentityFile(directory));
+        if (local != 0 && local != clusterId) {
+            throw new StartRefusedException(directory + " belongs to cluster " + Long.toHexString(local)
                     + ", but --endpoints reach cluster " + Long.toHexString(clusterId)
                     + "; nothing was changed. Correct --endpoints, or give the peer another, empty directory");
         }

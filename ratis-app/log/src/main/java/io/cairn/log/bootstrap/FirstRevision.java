@@ -3,7 +3,7 @@ package io.cairn.log.bootstrap;
 import java.time.Instant;
 
 /**
- * The revision at which a restored cluster begins. It must be above all that earlier clusters gave out, including those
+ * The revision at which a restored cluster begins. It must be above all that earlier clusters issued, including those
  * that left no backup, such as an earlier restore of the same one. Only the clock knows about them: a cluster that began
  * at the clock's revision never catches up with it.
  */

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Refuses directories without an identity in which this peer's settings would do harm. Changes nothing in them. */
+/** Rejects directories without an identity in which this peer's settings would do harm. Changes nothing in them. */
 public final class FirstStart {
     private FirstStart() {}
 
@@ -49,8 +49,9 @@ public final class FirstStart {
         String members = options.cluster().members().entrySet().stream()
                 .map(member -> member.getKey() + "=" + member.getValue().url())
                 .collect(Collectors.joining(","));
-        return "cairn import etcd " + Remedy.quoted(source) + " --data-dir=NEW-DIR --name="
-                + Remedy.quoted(options.name()) + " --initial-cluster=" + Remedy.quoted(members)
-                + " --initial-cluster-token=" + Remedy.quoted(options.cluster().token());
+        return "cairn import etcd " + RecoveryAdvice.quoted(source) + " --data-dir=NEW-DIR --name="
+                + RecoveryAdvice.quoted(options.name()) + " --initial-cluster=" + RecoveryAdvice.quoted(members)
+                + " --initial-cluster-token="
+                + RecoveryAdvice.quoted(options.cluster().token());
     }
 }

@@ -3,6 +3,7 @@ package io.cairn.log.bootstrap;
 import io.cairn.log.proto.InitialMember;
 import io.cairn.log.proto.RestoredCluster;
 import io.cairn.statemachine.Configuration.Participant;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -42,7 +43,7 @@ final class Founding {
         try {
             byte[] hash =
                     MessageDigest.getInstance("SHA-256").digest(text.toString().getBytes(StandardCharsets.UTF_8));
-            long id = java.nio.ByteBuffer.wrap(hash).getLong();
+            long id = ByteBuffer.wrap(hash).getLong();
             return id == 0 ? 1 : id;
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);

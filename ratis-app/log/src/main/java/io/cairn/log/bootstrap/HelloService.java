@@ -18,11 +18,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reports this peer's identity and whether it has a cluster. Reports only durable state. */
 public final class HelloService implements PeerService.Call {
     private final DataDirectory directory;
-    private final InitialMember me;
+    private final InitialMember self;
     private final Supplier<List<InitialMember>> founders;
     private final RestoredFounding restored;
     private final LogState log;
@@ -31,13 +32,13 @@ public final class HelloService implements PeerService.Call {
     /** @param founders the list this peer has adopted; empty before */
     HelloService(
             DataDirectory directory,
-            InitialMember me,
+            InitialMember self,
             Supplier<List<InitialMember>> founders,
             RestoredFounding restored,
             LogState log,
             Store store) {
         this.directory = directory;
-        this.me = me;
+        this.self = self;
         this.founders = founders;
         this.restored = restored;
         this.log = log;
@@ -50,14 +51,14 @@ public final class HelloService implements PeerService.Call {
         if (!request.getHello().getToken().equals(identity.token())) {
             throw new PeerRefusal(
                     Refusal.Reason.INVALID,
-                    me.getName() + " has the cluster token '" + identity.token()
+                    self.getName() + " has the cluster token '" + identity.token()
                             + "', the caller another one; correct --initial-cluster-token or --initial-cluster");
         }
         // The member list is empty while the log is opening; callers must not mistake that for the real list.
         boolean started = identity.phase() == Identity.Phase.STARTED
                 && !log.configuration().current().isEmpty();
         HelloResponse.Builder hello = HelloResponse.newBuilder()
-                .setMe(me)
+                .setMe(self)
                 .setClusterId(identity.clusterId())
                 .addAllFounders(founders.get())
                 .setStarted(started);
@@ -87,6 +88,27 @@ public final class HelloService implements PeerService.Call {
         return log.configuration().current().stream()
                 .map(p -> member(p, names.getOrDefault(p.id(), "")))
                 .toList();
+    }
+
+    /** The members that a response lists. */
+    static List<Participant> participants(HelloResponse response) {
+        return response.getMembersList().stream()
+                .map(m -> new Participant(m.getId(), m.getAddress(), m.getVoter()))
+                .toList();
+    }
+
+    /** Those members, and the joiner as a non-voter. */
+    static List<Participant> participantsWith(HelloResponse response, long id, InitialMember joiner) {
+        return Stream.concat(
+                        participants(response).stream(), Stream.of(new Participant(id, joiner.getPeerUrl(), false)))
+                .toList();
+    }
+
+    /** Whether a response lists a member with this peer's name or address, which it would replace. */
+    static boolean listsPredecessor(HelloResponse response, InitialMember peer) {
+        return response.getMembersList().stream()
+                .anyMatch(m ->
+                        m.getName().equals(peer.getName()) || m.getAddress().equals(peer.getPeerUrl()));
     }
 
     private static PeerMember member(Participant p, String name) {

@@ -1,5 +1,9 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.HostPort;
+import io.cairn.log.peer.HelloClient;
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.proto.InitialMember;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import java.util.List;
@@ -58,6 +62,16 @@ public record Identity(
         return known ? applied : new Configuration(founders, List.of());
     }
 
+    /** Introduces this directory to other peers, as the peer at the advertised address. */
+    public HelloClient helloClient(PeerCalls calls, HostPort advertised) {
+        InitialMember self = InitialMember.newBuilder()
+                .setName(name)
+                .setId(id)
+                .setPeerUrl(advertised.hostPort())
+                .build();
+        return new HelloClient(calls, self, token);
+    }
+
     Identity adopted(long cluster, List<Participant> list) {
         return new Identity(
                 id,
@@ -84,8 +98,8 @@ public record Identity(
     }
 
     /** Takes the invitation's id; the directory's original id becomes the claim that proves ownership. */
-    Identity invited(long cluster, List<Participant> members, long place) {
-        return new Identity(place, name, token, Phase.JOINING, cluster, members, incarnation, id);
+    Identity invited(long cluster, List<Participant> members, long invitedId) {
+        return new Identity(invitedId, name, token, Phase.JOINING, cluster, members, incarnation, id);
     }
 
     Identity removed() {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.zip.CRC32C;
 
-/** Keeps an {@link Identity} on disk: properties with a checksum, replaced whole, durable when a method returns. */
+/** Keeps an {@link Identity} on disk: properties with a checksum, replaced atomically, durable when a method returns. */
 final class IdentityFile {
     static final String NAME = "identity";
 
@@ -39,7 +39,7 @@ final class IdentityFile {
         try (Reader reader = Files.newBufferedReader(file)) {
             p.load(reader);
         } catch (CharacterCodingException e) {
-            throw new StartRefusedException(file + " is damaged: it is no text", e);
+            throw new StartRefusedException(file + " is damaged: it is not valid UTF-8", e);
         } catch (IllegalArgumentException e) {
             throw new StartRefusedException(file + " is damaged: " + e.getMessage(), e);
         }
@@ -106,7 +106,7 @@ final class IdentityFile {
         return Long.toHexString(crc.getValue());
     }
 
-    /** Do not change this format: files from builds without claims must stay readable. */
+    /** Existing files depend on this text, including the {@code toString} of {@link Participant}. */
     private static String text(Identity i) {
         String text = "Identity[id=" + i.id() + ", name=" + i.name() + ", token=" + i.token() + ", phase=" + i.phase()
                 + ", clusterId=" + i.clusterId() + ", founders=" + i.founders() + ", incarnation=" + i.incarnation();
@@ -117,7 +117,7 @@ final class IdentityFile {
         Properties p = encode(identity);
         p.setProperty("checksum", checksum(identity));
         StringWriter text = new StringWriter();
-        p.store(text, "Who this data directory is. Never edit or copy it.");
+        p.store(text, "Identity of this data directory. Never edit or copy it.");
         Path next = file.resolveSibling("identity.tmp");
         DurableFiles.write(next, text.toString().getBytes(StandardCharsets.UTF_8));
         CrashPoint.IDENTITY_WRITTEN.reached();

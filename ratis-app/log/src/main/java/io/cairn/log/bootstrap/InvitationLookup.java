@@ -1,22 +1,15 @@
 package io.cairn.log.bootstrap;
 
 import io.cairn.common.HostPort;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.LogOptions;
 import io.cairn.log.StartRefusedException;
+import io.cairn.log.peer.HelloClient;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.proto.HelloRequest;
 import io.cairn.log.proto.HelloResponse;
-import io.cairn.log.proto.InitialMember;
 import io.cairn.log.proto.PeerMember;
-import io.cairn.log.proto.PeerRequest;
-import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,25 +20,26 @@ import org.slf4j.LoggerFactory;
  */
 public final class InvitationLookup {
     private static final Logger LOG = LoggerFactory.getLogger(InvitationLookup.class);
-    private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration ASK_INTERVAL = Duration.ofMillis(200);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** Members that just started may not have applied the invitation yet. */
-    private static final Duration INVITED_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration INVITATION_TIMEOUT = Duration.ofSeconds(10);
 
     /** The cluster may be started by the same script at the same moment. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
     private final LogOptions options;
     private final DataDirectory directory;
-    private final PeerCalls calls;
+    private final HelloClient hello;
+    private final Clock clock;
 
     /** @param calls uses the directory's original id */
-    public InvitationLookup(LogOptions options, DataDirectory directory, PeerCalls calls) {
+    public InvitationLookup(LogOptions options, DataDirectory directory, PeerCalls calls, Clock clock) {
         this.options = options;
         this.directory = directory;
-        this.calls = calls;
+        this.hello = directory.identity().helloClient(calls, options.address().advertised());
+        this.clock = clock;
     }
 
     /**
@@ -57,92 +51,76 @@ public final class InvitationLookup {
         if (!options.cluster().joining() || directory.identity().phase() != Identity.Phase.NEW) {
             return;
         }
-        long start = System.nanoTime();
-        long nextSay = start + LOG_INTERVAL.toNanos();
-        long firstAnswer = 0;
+        try {
+            awaitInvitation();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+
+    private void awaitInvitation() throws StartRefusedException, IOException, InterruptedException {
+        long start = clock.nanoTime();
+        long nextLog = start + LOG_INTERVAL.toNanos();
+        long firstResponse = 0;
         while (true) {
-            HelloResponse answer = askAll();
-            if (answer != null && (!answer.getStarted() || follow(answer) || isLost(answer))) {
+            HelloResponse response = queryAll();
+            if (response != null
+                    && (!response.getStarted()
+                            || acceptInvitation(response)
+                            || HelloService.listsPredecessor(response, hello.self()))) {
                 return;
             }
-            long now = System.nanoTime();
-            firstAnswer = answer != null && firstAnswer == 0 ? now : firstAnswer;
-            if (firstAnswer != 0 && now - firstAnswer > INVITED_TIMEOUT.toNanos()) {
-                throw new StartRefusedException("the cluster has no place for a peer at "
+            long now = clock.nanoTime();
+            firstResponse = response != null && firstResponse == 0 ? now : firstResponse;
+            if (firstResponse != 0 && now - firstResponse > INVITATION_TIMEOUT.toNanos()) {
+                throw new StartRefusedException("the cluster has no invitation for a peer at "
                         + options.address().advertised().url() + " and no member named '" + options.name()
-                        + "'; make one first: `cairn member add " + options.name() + " --peer-urls="
+                        + "'; add it first: `cairn member add " + options.name() + " --peer-urls="
                         + options.address().advertised().url() + "`");
             }
-            if (now - start > REQUEST_TIMEOUT.toNanos() && firstAnswer == 0) {
+            if (now - start > REQUEST_TIMEOUT.toNanos() && firstResponse == 0) {
                 throw new StartRefusedException(
-                        "no peer of the existing cluster answered within " + REQUEST_TIMEOUT.toSeconds()
+                        "no peer of the existing cluster responded within " + REQUEST_TIMEOUT.toSeconds()
                                 + " s; start one, or correct --initial-cluster, --initial-cluster-token or the peer's TLS settings. Tried: "
                                 + options.cluster().members().values().stream()
                                         .map(HostPort::url)
                                         .toList());
             }
-            if (now - nextSay > 0) {
+            if (now - nextLog > 0) {
                 LOG.info(
                         "waiting for an invitation by {}",
                         options.cluster().members().keySet());
-                nextSay += LOG_INTERVAL.toNanos();
+                nextLog += LOG_INTERVAL.toNanos();
             }
-            pause();
-        }
-    }
-
-    private static void pause() throws IOException {
-        try {
-            TimeUnit.NANOSECONDS.sleep(ASK_INTERVAL.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+            clock.sleep(RETRY_INTERVAL);
         }
     }
 
     /** A response with this peer's invitation, or else that of any member or restored peer; null if there is none. */
-    private @Nullable HelloResponse askAll() throws IOException {
+    private @Nullable HelloResponse queryAll() throws IOException {
         HelloResponse some = null;
         for (HostPort other : options.cluster().members().values()) {
-            HelloResponse answer = other.equals(options.address().advertised()) ? null : ask(other.hostPort());
-            if (answer != null && answer.getStarted()) {
-                if (place(answer) != 0) {
-                    return answer;
+            HelloResponse response =
+                    other.equals(options.address().advertised()) ? null : hello.tryCall(other.hostPort());
+            if (response != null && response.getStarted()) {
+                if (invitedId(response) != 0) {
+                    return response;
                 }
-                some = answer;
-            } else if (some == null && answer != null && answer.getClusterId() == 0 && Bootstrap.isRestored(answer)) {
-                // It cannot found its cluster before this peer has opened its port and answered.
-                some = answer;
+                some = response;
+            } else if (some == null
+                    && response != null
+                    && response.getClusterId() == 0
+                    && Bootstrap.isRestored(response)) {
+                // It cannot found its cluster before this peer has opened its port and responded.
+                some = response;
             }
         }
         return some;
     }
 
-    private @Nullable HelloResponse ask(String address) throws IOException {
-        InitialMember me = InitialMember.newBuilder()
-                .setName(options.name())
-                .setId(directory.identity().id())
-                .setPeerUrl(options.address().advertised().hostPort())
-                .build();
-        HelloRequest hello = HelloRequest.newBuilder()
-                .setMe(me)
-                .setToken(directory.identity().token())
-                .build();
-        try {
-            return calls.introduce(address, PeerRequest.newBuilder().setHello(hello), HELLO_TIMEOUT)
-                    .get(2 * HELLO_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .getHello();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("no answer from {}", address, e);
-            return null;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
-    }
-
-    private long place(HelloResponse answer) {
-        return answer.getInvitedList().stream()
+    private long invitedId(HelloResponse response) {
+        return response.getInvitedList().stream()
                 .filter(i ->
                         i.getAddress().equals(options.address().advertised().hostPort()))
                 .mapToLong(PeerMember::getId)
@@ -150,24 +128,14 @@ public final class InvitationLookup {
                 .orElse(0);
     }
 
-    private boolean isLost(HelloResponse answer) {
-        return answer.getMembersList().stream()
-                .anyMatch(m -> m.getName().equals(options.name())
-                        || m.getAddress().equals(options.address().advertised().hostPort()));
-    }
-
-    private boolean follow(HelloResponse answer) throws IOException {
-        long place = place(answer);
-        if (place == 0) {
+    private boolean acceptInvitation(HelloResponse response) throws IOException {
+        long invitedId = invitedId(response);
+        if (invitedId == 0) {
             return false;
         }
-        List<Participant> members = new ArrayList<>();
-        for (PeerMember m : answer.getMembersList()) {
-            members.add(new Participant(m.getId(), m.getAddress(), m.getVoter()));
-        }
-        members.add(new Participant(place, options.address().advertised().hostPort(), false));
-        directory.invited(answer.getClusterId(), members, place);
-        LOG.info("invited to cluster {} as {}", Long.toHexString(answer.getClusterId()), Long.toHexString(place));
+        directory.invited(
+                response.getClusterId(), HelloService.participantsWith(response, invitedId, hello.self()), invitedId);
+        LOG.info("invited to cluster {} as {}", Long.toHexString(response.getClusterId()), Long.toHexString(invitedId));
         return true;
     }
 }

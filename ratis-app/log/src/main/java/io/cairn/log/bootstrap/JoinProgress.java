@@ -1,9 +1,9 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.raft.AppliedIndex;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -16,60 +16,50 @@ public final class JoinProgress {
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** Well above the combined time of a slow disk, an election and a restarted transfer. */
-    private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(5);
+    static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(5);
 
     private final AppliedIndex applied;
     private final LongSupplier bytesFetched;
     private final BooleanSupplier waitsForSpace;
-    private final Duration progressWithin;
-    private final Duration sayEvery;
+    private final Clock clock;
 
     /**
      * @param bytesFetched total snapshot bytes fetched by this process
      * @param waitsForSpace whether catch-up is waiting for disk space, which a restart would not fix
      */
-    public JoinProgress(AppliedIndex applied, LongSupplier bytesFetched, BooleanSupplier waitsForSpace) {
-        this(applied, bytesFetched, waitsForSpace, PROGRESS_TIMEOUT, LOG_INTERVAL);
-    }
-
-    JoinProgress(
-            AppliedIndex applied,
-            LongSupplier bytesFetched,
-            BooleanSupplier waitsForSpace,
-            Duration progressWithin,
-            Duration sayEvery) {
+    public JoinProgress(AppliedIndex applied, LongSupplier bytesFetched, BooleanSupplier waitsForSpace, Clock clock) {
         this.waitsForSpace = waitsForSpace;
         this.applied = applied;
         this.bytesFetched = bytesFetched;
-        this.progressWithin = progressWithin;
-        this.sayEvery = sayEvery;
+        this.clock = clock;
     }
 
     /** @throws IOException if catch-up stalls for so long that only a restart can help; a restart resumes it */
     void await(long index) throws IOException, InterruptedException {
         long progress = -1;
-        long moved = System.nanoTime();
-        long nextSay = moved + sayEvery.toNanos();
+        long lastProgress = clock.nanoTime();
+        long nextLog = lastProgress + LOG_INTERVAL.toNanos();
         while (applied.get() < index) {
-            long now = System.nanoTime();
+            long now = clock.nanoTime();
             long total = applied.get() + bytesFetched.getAsLong();
             if (total != progress || waitsForSpace.getAsBoolean()) {
                 progress = total;
-                moved = now;
+                lastProgress = now;
             }
-            if (now - moved > progressWithin.toNanos()) {
-                throw new IOException("catching up made no progress for " + progressWithin.toSeconds() + " s: applied "
-                        + applied.get() + " of " + index + ", fetched " + bytesFetched.getAsLong() + " bytes");
+            if (now - lastProgress > PROGRESS_TIMEOUT.toNanos()) {
+                throw new IOException(
+                        "catching up made no progress for " + PROGRESS_TIMEOUT.toSeconds() + " s: applied "
+                                + applied.get() + " of " + index + ", fetched " + bytesFetched.getAsLong() + " bytes");
             }
-            if (now - nextSay >= 0) {
+            if (now - nextLog >= 0) {
                 LOG.info(
                         "catching up: applied {} of {}, fetched {} bytes of snapshots",
                         applied.get(),
                         index,
                         bytesFetched.getAsLong());
-                nextSay = now + sayEvery.toNanos();
+                nextLog = now + LOG_INTERVAL.toNanos();
             }
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
+            clock.sleep(POLL_INTERVAL);
         }
     }
 }

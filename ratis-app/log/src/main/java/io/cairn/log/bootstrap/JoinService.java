@@ -56,7 +56,7 @@ public final class JoinService implements PeerService.Call {
     public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
         JoinRequest join = request.getJoin();
         if (!log.leadsReady()) {
-            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "does not lead");
+            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "not the leader");
         }
         if (request.getSender() != join.getMe().getId()) {
             throw new PeerRefusal(Refusal.Reason.INVALID, "a peer can only join for itself");
@@ -69,7 +69,7 @@ public final class JoinService implements PeerService.Call {
         }
         Configuration now = log.configuration();
         if (!now.isStable()) {
-            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "another change of the configuration is under way");
+            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
         }
         if (join.getClaim() != 0 && now.includes(join.getMe().getId()) && !isInvited(join)) {
             return change.reconfigure(now, without(now, join.getMe().getId())).thenApply(done -> {
@@ -77,7 +77,7 @@ public final class JoinService implements PeerService.Call {
             });
         }
         boolean vote = join.getStep() == JoinRequest.Step.VOTE && !staysLearner(now, join);
-        List<Participant> next = join.getClaim() == 0 ? next(now, join.getMe(), vote) : place(now, join, vote);
+        List<Participant> next = join.getClaim() == 0 ? next(now, join.getMe(), vote) : withInvited(now, join, vote);
         boolean learner = join.getStep() == JoinRequest.Step.VOTE && !vote;
         if (Set.copyOf(next).equals(Set.copyOf(now.current()))) {
             return CompletableFuture.completedFuture(accepted(learner));
@@ -110,13 +110,13 @@ public final class JoinService implements PeerService.Call {
     }
 
     private static PeerRefusal uninvited() {
-        return new PeerRefusal(Refusal.Reason.NOT_FOUND, "the invitation was taken back: the member was removed");
+        return new PeerRefusal(Refusal.Reason.NOT_FOUND, "the invitation was withdrawn: the member was removed");
     }
 
     private static PeerRefusal taken() {
         return new PeerRefusal(
                 Refusal.Reason.TAKEN,
-                "another data directory has this member's place: start the peer with that one; if it is lost,"
+                "another data directory has already joined as this member: start the peer with that one; if it is lost,"
                         + " remove the member, add it again, and start the peer on an empty directory");
     }
 
@@ -156,7 +156,7 @@ public final class JoinService implements PeerService.Call {
         return !votes && now.current().stream().noneMatch(p -> p.voter() && old.contains(p.id()));
     }
 
-    private List<Participant> place(Configuration now, JoinRequest join, boolean vote) {
+    private List<Participant> withInvited(Configuration now, JoinRequest join, boolean vote) {
         invitation(join);
         InitialMember me = join.getMe();
         List<Participant> next = new ArrayList<>(now.current());
@@ -180,7 +180,7 @@ public final class JoinService implements PeerService.Call {
         if (vote && !present) {
             throw new PeerRefusal(Refusal.Reason.NOT_READY, "not a listener yet");
         }
-        refuseLiving(now, old);
+        requireDead(now, old);
         List<Participant> next = new ArrayList<>();
         for (Participant p : now.current()) {
             boolean replaced = old.contains(p.id()) && (vote || !p.voter());
@@ -209,7 +209,7 @@ public final class JoinService implements PeerService.Call {
                 .collect(Collectors.toSet());
     }
 
-    private void refuseLiving(Configuration now, Set<Long> old) {
+    private void requireDead(Configuration now, Set<Long> old) {
         long silentMillis = SILENT_ELECTION_TIMEOUTS * electionTimeout.toMillis();
         for (Participant p : now.current()) {
             // The leader gets no responses from itself, but is obviously alive.
@@ -217,7 +217,7 @@ public final class JoinService implements PeerService.Call {
             if (p.voter() && old.contains(p.id()) && silent < silentMillis) {
                 throw new PeerRefusal(
                         Refusal.Reason.STILL_ALIVE,
-                        "the member of that name, " + Long.toHexString(p.id()) + ", answered " + silent + " ms ago");
+                        "the member of that name, " + Long.toHexString(p.id()) + ", responded " + silent + " ms ago");
             }
         }
     }
@@ -229,10 +229,10 @@ public final class JoinService implements PeerService.Call {
     static final class OngoingChange {
         private static final Logger LOG = LoggerFactory.getLogger(OngoingChange.class);
 
-        private record Asked(long term, Set<Participant> to, CompletableFuture<?> done) {}
+        private record Requested(long term, Set<Participant> to, CompletableFuture<?> done) {}
 
         private final MemberChanges log;
-        private @Nullable Asked last;
+        private @Nullable Requested last;
 
         OngoingChange(MemberChanges log) {
             this.log = log;
@@ -243,7 +243,7 @@ public final class JoinService implements PeerService.Call {
          * retried until they succeed. Never blocks.
          */
         synchronized CompletableFuture<?> reconfigure(Configuration from, List<Participant> to) {
-            Asked before = last;
+            Requested before = last;
             long term = log.term();
             if (before != null
                     && before.term() == term
@@ -252,15 +252,17 @@ public final class JoinService implements PeerService.Call {
                 return before.done();
             }
             LOG.info("changing the configuration from {} to {}", from.current(), to);
-            CompletableFuture<?> done = log.reconfigure(from, to).exceptionally(OngoingChange::refused);
-            last = new Asked(term, Set.copyOf(to), done);
+            CompletableFuture<?> done = log.reconfigure(from, to).exceptionally(failure -> {
+                throw retryable(failure);
+            });
+            last = new Requested(term, Set.copyOf(to), done);
             return done;
         }
 
-        private static <T> T refused(Throwable failure) {
+        private static PeerRefusal retryable(Throwable failure) {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, String.valueOf(cause));
+            return new PeerRefusal(Refusal.Reason.TOO_BUSY, String.valueOf(cause));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.cairn.log.bootstrap;
 
 import io.cairn.log.StartRefusedException;
-import io.cairn.log.bootstrap.StoreRepair.Supply;
+import io.cairn.log.bootstrap.StoreRepair.RemoteSnapshots;
 import io.cairn.log.ratis.RatisLog;
 import io.cairn.log.ratis.storage.LogFiles;
 import io.cairn.statemachine.Configuration;
@@ -29,7 +29,8 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
     private static final Logger LOG = LoggerFactory.getLogger(OpenedState.class);
 
     /** @throws StartRefusedException if the disk has lost state that other peers may rely on */
-    public static OpenedState open(DataDirectory directory, StoreOptions options, int keepSnapshots, Supply others)
+    public static OpenedState open(
+            DataDirectory directory, StoreOptions options, int keepSnapshots, RemoteSnapshots others)
             throws StartRefusedException {
         try {
             directory.discardInterruptedFounding();
@@ -37,13 +38,15 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
             Snapshot received = snapshots.adoptIfFinished(directory.incoming());
             if (received != null) {
                 // The log may have been purged up to it already; the store was not opened from it yet.
-                LOG.warn("a snapshot was received but not opened before the last end: {}", received.lastIncluded());
+                LOG.warn(
+                        "a snapshot was received but not installed before the last shutdown: {}",
+                        received.lastIncluded());
             }
             snapshots.problems().forEach(p -> LOG.error("a snapshot was set aside: {}", p.getMessage()));
             StoreRepair repair = new StoreRepair(directory, snapshots, others, options);
             Store store = repair.open();
             try {
-                return fit(directory, store, snapshots, repair);
+                return reconcile(directory, store, snapshots, repair);
             } catch (IOException | StartRefusedException | RuntimeException | Error e) {
                 store.close();
                 throw e;
@@ -53,7 +56,8 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
         }
     }
 
-    private static OpenedState fit(DataDirectory directory, Store store, SnapshotStore snapshots, StoreRepair repair)
+    private static OpenedState reconcile(
+            DataDirectory directory, Store store, SnapshotStore snapshots, StoreRepair repair)
             throws IOException, StartRefusedException {
         Identity identity = directory.identity();
         if (identity.phase() == Identity.Phase.NEW || identity.phase() == Identity.Phase.SEEDED) {
@@ -62,12 +66,12 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
         LogFiles files = RatisLog.files(directory.raft(), identity.clusterId());
         mendPromise(directory, store, files);
         Snapshot newest = snapshots.newest();
-        refuseForgotten(directory, store, files, newest);
-        long claimed = newest == null ? 0 : newest.lastIncluded().index();
+        requireLogIntact(directory, store, files, newest);
+        long snapshotIndex = newest == null ? 0 : newest.lastIncluded().index();
         long logEnd =
-                CheckedLog.check(directory, files, Math.max(store.position().index(), claimed));
-        if (Files.exists(directory.damagedStore()) || store.position().index() < claimed) {
-            repair.bring(store, files);
+                CheckedLog.check(directory, files, Math.max(store.position().index(), snapshotIndex));
+        if (Files.exists(directory.damagedStore()) || store.position().index() < snapshotIndex) {
+            repair.catchUp(store, files);
             newest = snapshots.newest();
         }
         Position from = newest == null ? Position.START : newest.lastIncluded();
@@ -101,7 +105,7 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
             files.mendPromise(store.position().term());
         } catch (IOException e) {
             throw new StartRefusedException(
-                    e.getMessage() + ": what this peer promised is not known. " + directory.remedy(), e);
+                    e.getMessage() + ": this peer's term and vote are unknown. " + directory.remedy(), e);
         }
     }
 
@@ -114,7 +118,8 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
         }
     }
 
-    private static void refuseForgotten(DataDirectory directory, Store store, LogFiles files, @Nullable Snapshot newest)
+    private static void requireLogIntact(
+            DataDirectory directory, Store store, LogFiles files, @Nullable Snapshot newest)
             throws IOException, StartRefusedException {
         Identity identity = directory.identity();
         // A restored store is ahead of its log, which no other peer relies on yet.
@@ -122,12 +127,12 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
             return;
         }
         // A peer that applied entries had a log, even if it crashed before recording that it had started.
-        boolean tookPart = identity.phase() == Identity.Phase.STARTED
+        boolean hasJoined = identity.phase() == Identity.Phase.STARTED
                 || identity.phase() == Identity.Phase.LISTED
                 || store.position().index() > 0;
-        if (tookPart && !files.exists()) {
+        if (hasJoined && !files.exists()) {
             throw new StartRefusedException(
-                    "the log of this peer is gone but its identity is not: it has forgotten what it" + " promised. "
+                    "the log of this peer is missing but its identity is not: it has lost its votes and acknowledged entries. "
                             + directory.remedy());
         }
         if (files.exists() && files.term() < store.position().term()) {
@@ -142,7 +147,7 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
         Position lastIncluded = store.position();
         if (lastIncluded.index() < logStart - 1) {
             throw new StartRefusedException(
-                    "the log begins at " + logStart + " but neither a snapshot nor the store, which is" + " at "
+                    "the log begins at " + logStart + " but neither a snapshot nor the store, which is at "
                             + lastIncluded.index() + ", reaches it. " + directory.remedy());
         }
         long revision;
@@ -150,7 +155,7 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
             revision = view.revision();
         }
         LOG.warn(
-                "no snapshot reaches the log, which begins at {}: making one of the live store at {}",
+                "no snapshot reaches the log, which begins at {}: taking one of the live store at {}",
                 logStart,
                 lastIncluded);
         snapshots.create(

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -66,7 +67,7 @@ public final class RestoreTarget implements AutoCloseable {
         }
         FileChannel lock = DataDirectory.lock(path);
         try {
-            // A peer may have come and gone since the first look.
+            // A peer may have come and gone since the first check.
             requireEmpty(path);
             RestoreTarget target = new RestoreTarget(path, existed, lock);
             target.restored.delete();
@@ -88,14 +89,15 @@ public final class RestoreTarget implements AutoCloseable {
         restored.describe(data);
         DurableFiles.sync(path);
         long id = Founding.randomId();
-        Participant own = new Participant(id, data.options().members().get(name), true);
-        new IdentityFile(path).write(new Identity(id, name, token, Phase.SEEDED, 0, List.of(own), 0, 0));
+        Participant local = new Participant(
+                id, Objects.requireNonNull(data.options().members().get(name), name), true);
+        new IdentityFile(path).write(new Identity(id, name, token, Phase.SEEDED, 0, List.of(local), 0, 0));
         OwnerOnly.restrict(path);
-        passToOwner();
+        changeOwner();
     }
 
     /** Root restores into the directory of a service account, which could not read root's files. */
-    private void passToOwner() throws IOException {
+    private void changeOwner() throws IOException {
         PosixFileAttributes owner = Files.readAttributes(path, PosixFileAttributes.class);
         if (!Files.getAttribute(restored.path(), "unix:uid").equals(0)
                 || Files.getAttribute(path, "unix:uid").equals(0)) {

@@ -47,7 +47,7 @@ public record RestoredData(Contents contents, Options options, long highestRevis
     }
 
     /**
-     * What the operator asked for.
+     * The options of the restore.
      *
      * @param members the host:port of each founder's peer port, by name
      * @param bumpRevision added to the revision; empty to leave that to {@link FirstRevision}

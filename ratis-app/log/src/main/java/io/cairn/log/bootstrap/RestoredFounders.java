@@ -24,20 +24,20 @@ final class RestoredFounders {
         }
     }
 
-    private final RestoredData own;
+    private final RestoredData local;
     private final List<Candidate> all;
-    private final List<Candidate> alike;
+    private final List<Candidate> matching;
 
     /** @param all every member that the data names, by name, this one included */
-    RestoredFounders(RestoredData own, List<Candidate> all) {
-        this.own = own;
+    RestoredFounders(RestoredData local, List<Candidate> all) {
+        this.local = local;
         this.all = all;
-        this.alike = all.stream().filter(candidate -> candidate.has(own)).toList();
+        this.matching = all.stream().filter(candidate -> candidate.has(local)).toList();
     }
 
     /** The member that proposes the cluster; empty if no majority has this member's data. */
-    Optional<String> decider() {
-        return alike.size() > all.size() / 2 ? Optional.of(alike.get(0).name()) : Optional.empty();
+    Optional<String> coordinator() {
+        return matching.size() > all.size() / 2 ? Optional.of(matching.get(0).name()) : Optional.empty();
     }
 
     /**
@@ -47,14 +47,14 @@ final class RestoredFounders {
     RestoredCluster propose(LongSupplier unusedIds) {
         long millis = medianClock();
         RestoredCluster.Builder cluster = RestoredCluster.newBuilder()
-                .setData(ByteString.copyFrom(own.encode()))
+                .setData(ByteString.copyFrom(local.encode()))
                 .setBeganMillis(millis)
                 .setFirstRevision(firstRevision(millis));
-        Map<String, String> addresses = own.options().members();
+        Map<String, String> addresses = local.options().members();
         for (Candidate candidate : all) {
             cluster.addFounders(InitialMember.newBuilder()
                     .setName(candidate.name())
-                    .setId(candidate.has(own) ? candidate.id() : unusedIds.getAsLong())
+                    .setId(candidate.has(local) ? candidate.id() : unusedIds.getAsLong())
                     .setPeerUrl(addresses.get(candidate.name())));
         }
         return cluster.build();
@@ -62,12 +62,12 @@ final class RestoredFounders {
 
     /** Whether the first revision should come from the clock but cannot. */
     boolean clockIsBehind() {
-        return own.options().bumpRevision().isEmpty() && !FirstRevision.isAhead(medianClock(), highestRevision());
+        return local.options().bumpRevision().isEmpty() && !FirstRevision.isAhead(medianClock(), highestRevision());
     }
 
     private long firstRevision(long millis) {
-        return own.options().bumpRevision().stream()
-                .map(bump -> Math.addExact(own.contents().revision(), bump))
+        return local.options().bumpRevision().stream()
+                .map(bump -> Math.addExact(local.contents().revision(), bump))
                 .findFirst()
                 .orElseGet(() -> FirstRevision.at(millis, highestRevision()));
     }
@@ -81,14 +81,14 @@ final class RestoredFounders {
         return all.stream()
                 .mapToLong(candidate ->
                         candidate.data() == null ? 0 : candidate.data().highestRevision())
-                .reduce(own.contents().revision(), Math::max);
+                .reduce(local.contents().revision(), Math::max);
     }
 
     /** What each member has, for an operator. */
     String differences() {
         RestoredData other = all.stream()
                 .map(Candidate::data)
-                .filter(data -> data != null && !data.matches(own))
+                .filter(data -> data != null && !data.matches(local))
                 .findFirst()
                 .orElse(null);
         return all.stream()
@@ -100,6 +100,6 @@ final class RestoredFounders {
         if (data == null) {
             return "an empty data directory";
         }
-        return other == null ? data.contents().toString() : data.contrast(data.matches(own) ? other : own);
+        return other == null ? data.contents().toString() : data.contrast(data.matches(local) ? other : local);
     }
 }

@@ -2,9 +2,11 @@ package io.cairn.log.bootstrap;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.cairn.common.DurableFiles;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.Identity.Phase;
-import io.cairn.log.bootstrap.Introductions.Round;
+import io.cairn.log.bootstrap.MemberDiscovery.Round;
 import io.cairn.log.bootstrap.RestoredFounders.Candidate;
 import io.cairn.log.proto.HelloResponse;
 import io.cairn.log.proto.InitialMember;
@@ -15,12 +17,15 @@ import io.cairn.statemachine.snapshot.SnapshotStore;
 import io.cairn.statemachine.store.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,10 +38,15 @@ import org.slf4j.LoggerFactory;
 public final class RestoredFounding implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestoredFounding.class);
 
+    /** A founding links files and flushes a few rows; only a stalled disk takes longer. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
     private final DataDirectory directory;
     private final SnapshotStore snapshots;
     private final StoreOptions options;
     private final Start start;
+    private final Clock clock;
+    private final Lock founding = new ReentrantLock();
 
     /** Null unless the directory was waiting for its cluster when this peer started. */
     private final @Nullable RestoredData data;
@@ -44,7 +54,7 @@ public final class RestoredFounding implements AutoCloseable {
     /** Null unless this directory has founded a cluster from restored data. */
     private volatile @Nullable RestoredCluster adopted;
 
-    private boolean closed;
+    private volatile boolean closed;
 
     /** Makes a snapshot the state of this peer, before its log exists. */
     @FunctionalInterface
@@ -52,12 +62,14 @@ public final class RestoredFounding implements AutoCloseable {
         void from(Snapshot snapshot) throws IOException;
     }
 
-    public RestoredFounding(DataDirectory directory, SnapshotStore snapshots, StoreOptions options, Start start)
+    public RestoredFounding(
+            DataDirectory directory, SnapshotStore snapshots, StoreOptions options, Start start, Clock clock)
             throws IOException {
         this.directory = directory;
         this.snapshots = snapshots;
         this.options = options;
         this.start = start;
+        this.clock = clock;
         boolean seeded = directory.identity().phase() == Phase.SEEDED;
         this.data = seeded ? description() : null;
         this.adopted = seeded ? null : readAdopted();
@@ -89,7 +101,7 @@ public final class RestoredFounding implements AutoCloseable {
 
     /** Adds what other founders need to know. Thread-safe. */
     void describe(HelloResponse.Builder hello) {
-        hello.setClockMillis(System.currentTimeMillis());
+        hello.setClockMillis(clock.currentTimeMillis());
         RestoredCluster cluster = adopted;
         if (cluster != null) {
             hello.setRestoredCluster(cluster);
@@ -104,40 +116,40 @@ public final class RestoredFounding implements AutoCloseable {
      *
      * @throws StartRefusedException if the other members have a cluster without this directory
      */
-    void run(InitialMember me, Introductions introductions, Consumer<String> waitingFor)
+    void run(InitialMember self, MemberDiscovery discovery, Consumer<String> waitingFor)
             throws IOException, StartRefusedException, InterruptedException {
-        RestoredData own = Objects.requireNonNull(data, "only a restored directory founds this way");
+        RestoredData local = Objects.requireNonNull(data, "only a restored directory founds this way");
         while (true) {
-            Round round = introductions.ask(own.options().members());
-            Optional<RestoredCluster> proposed = proposalWith(me, round);
+            Round round = discovery.query(local.options().members());
+            Optional<RestoredCluster> proposed = proposalWith(self, round);
             if (proposed.isPresent()) {
                 adopt(proposed.get());
                 return;
             }
-            refuseRunningCluster(me, own, round);
-            String obstacle = absence(round).orElse(null);
-            if (obstacle == null) {
-                RestoredFounders founders = new RestoredFounders(own, candidates(me, own, round));
-                if (founders.decider().equals(Optional.of(me.getName()))) {
+            requireNoRunningCluster(self, local, round);
+            String reason = absence(round).orElse(null);
+            if (reason == null) {
+                RestoredFounders founders = new RestoredFounders(local, candidates(self, local, round));
+                if (founders.coordinator().equals(Optional.of(self.getName()))) {
                     adopt(propose(founders));
                     return;
                 }
-                obstacle = founders.decider()
-                        .map(decider -> decider + " to found the cluster")
+                reason = founders.coordinator()
+                        .map(coordinator -> coordinator + " to found the cluster")
                         .orElse(
                                 "a majority with this peer's data: " + founders.differences()
                                         + ". Stop all members, then restore one backup, by its name and with the same flags, on each");
             }
-            waitingFor.accept(obstacle);
-            introductions.pause(obstacle);
+            waitingFor.accept(reason);
+            discovery.pause(reason);
         }
     }
 
-    private Optional<RestoredCluster> proposalWith(InitialMember me, Round round) {
-        return round.answers().values().stream()
-                .filter(answer -> answer.getClusterId() == clusterId(answer.getRestoredCluster()))
+    private Optional<RestoredCluster> proposalWith(InitialMember self, Round round) {
+        return round.responses().values().stream()
+                .filter(response -> response.getClusterId() == clusterId(response.getRestoredCluster()))
                 .map(HelloResponse::getRestoredCluster)
-                .filter(cluster -> Founding.includes(cluster.getFoundersList(), me))
+                .filter(cluster -> Founding.includes(cluster.getFoundersList(), self))
                 .findFirst();
     }
 
@@ -150,61 +162,61 @@ public final class RestoredFounding implements AutoCloseable {
         if (!round.silent().isEmpty()) {
             return Optional.of(round.waitingForSilent() + ". To do without a member, repeat the restore without it");
         }
-        return round.answers().values().stream()
-                .filter(answer -> answer.getClusterId() != 0)
+        return round.responses().values().stream()
+                .filter(response -> response.getClusterId() != 0)
                 .findFirst()
-                .map(answer -> answer.getMe().getName() + ", which belongs to cluster "
-                        + Long.toHexString(answer.getClusterId()));
+                .map(response -> response.getMe().getName() + ", which belongs to cluster "
+                        + Long.toHexString(response.getClusterId()));
     }
 
-    /** Joining instead would undo a restore without a word, if its members were replaced one at a time. */
-    private void refuseRunningCluster(InitialMember me, RestoredData own, Round round)
+    /** Joining instead would undo a restore silently, if its members were replaced one at a time. */
+    private void requireNoRunningCluster(InitialMember self, RestoredData local, Round round)
             throws IOException, StartRefusedException {
         // Only a founder can say which data its cluster began with.
-        Optional<HelloResponse> running = round.answers().values().stream()
+        Optional<HelloResponse> running = round.responses().values().stream()
                 .filter(HelloResponse::getStarted)
-                .filter(answer -> answer.getMembersList().stream().noneMatch(m -> m.getId() == me.getId()))
+                .filter(response -> response.getMembersList().stream().noneMatch(m -> m.getId() == self.getId()))
                 .max(Comparator.comparing(HelloResponse::hasRestoredCluster));
         if (running.isPresent()) {
-            HelloResponse answer = running.get();
+            HelloResponse response = running.get();
             throw new StartRefusedException("this directory was restored and can only found a new cluster, but "
-                    + answer.getMe().getName() + " already runs cluster " + Long.toHexString(answer.getClusterId())
-                    + difference(own, answer)
-                    + ". To join that cluster, run `" + Remedy.resetCommand(directory.path())
+                    + response.getMe().getName() + " already runs cluster " + Long.toHexString(response.getClusterId())
+                    + difference(local, response)
+                    + ". To join that cluster, run `" + RecoveryAdvice.resetCommand(directory.path())
                     + "` with its --endpoints, and start this peer with its --initial-cluster and token. To replace it, stop all its members, then"
                     + " start each on a directory that was restored like this one and has not run yet");
         }
     }
 
-    private String difference(RestoredData own, HelloResponse answer) throws IOException {
-        if (answer.getClusterId() != clusterId(answer.getRestoredCluster())) {
+    private String difference(RestoredData local, HelloResponse response) throws IOException {
+        if (response.getClusterId() != clusterId(response.getRestoredCluster())) {
             return "";
         }
         RestoredData theirs =
-                RestoredData.decode(answer.getRestoredCluster().getData().toByteArray());
-        return theirs.matches(own)
+                RestoredData.decode(response.getRestoredCluster().getData().toByteArray());
+        return theirs.matches(local)
                 ? ", from an earlier restore of the same data"
-                : ", which began with " + theirs.contrast(own) + "; this directory has " + own.contrast(theirs);
+                : ", which began with " + theirs.contrast(local) + "; this directory has " + local.contrast(theirs);
     }
 
-    private static List<Candidate> candidates(InitialMember me, RestoredData own, Round round) throws IOException {
+    private List<Candidate> candidates(InitialMember self, RestoredData local, Round round) throws IOException {
         List<Candidate> all = new ArrayList<>();
-        for (String name : own.options().members().keySet()) {
+        for (String name : local.options().members().keySet()) {
             all.add(
-                    name.equals(me.getName())
-                            ? new Candidate(name, me.getId(), own, System.currentTimeMillis())
-                            : candidate(round.answers().get(name)));
+                    name.equals(self.getName())
+                            ? new Candidate(name, self.getId(), local, clock.currentTimeMillis())
+                            : candidate(round.from(name)));
         }
         return all;
     }
 
-    private static Candidate candidate(HelloResponse answer) throws IOException {
-        ByteString data = answer.getRestoredData();
+    private static Candidate candidate(HelloResponse response) throws IOException {
+        ByteString data = response.getRestoredData();
         return new Candidate(
-                answer.getMe().getName(),
-                answer.getMe().getId(),
+                response.getMe().getName(),
+                response.getMe().getId(),
                 data.isEmpty() ? null : RestoredData.decode(data.toByteArray()),
-                answer.getClockMillis());
+                response.getClockMillis());
     }
 
     private static RestoredCluster propose(RestoredFounders founders) {
@@ -216,18 +228,32 @@ public final class RestoredFounding implements AutoCloseable {
         return founders.propose(Founding::randomId);
     }
 
-    /** The identity is the commit point; what precedes it is discarded at the next start. */
-    private synchronized void adopt(RestoredCluster cluster) throws IOException, InterruptedException {
+    private void adopt(RestoredCluster cluster) throws IOException, InterruptedException {
+        founding.lock();
+        try {
+            found(cluster);
+        } finally {
+            founding.unlock();
+        }
+    }
+
+    private void requireOpen() throws InterruptedException {
         if (closed) {
             throw new InterruptedException();
         }
+    }
+
+    /** The identity is the commit point; what precedes it is discarded at the next start. */
+    private void found(RestoredCluster cluster) throws IOException, InterruptedException {
+        requireOpen();
         long clusterId = clusterId(cluster);
         Snapshot snapshot = directory.restored().snapshot(cluster, clusterId, snapshots, options);
-        Files.write(
-                directory.founding(), cluster.toByteArray(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+        requireOpen();
+        DurableFiles.writeNew(directory.founding(), cluster.toByteArray());
         directory.adopt(clusterId, Founding.participants(cluster.getFoundersList()));
         CrashPoint.FOUNDERS_ADOPTED.reached();
         adopted = cluster;
+        requireOpen();
         start.from(snapshot);
         directory.restored().delete();
         LOG.info(
@@ -237,9 +263,25 @@ public final class RestoredFounding implements AutoCloseable {
                 RestoredData.decode(cluster.getData().toByteArray()).contents());
     }
 
-    /** Waits for a founding in progress, which uses the store and the directory. Interrupt its thread first. */
+    /**
+     * Waits, with a timeout, for a founding in progress, which uses the store and the directory. Interrupt its thread
+     * first. An abandoned founding stops before its next step, and the next start repeats or completes it.
+     */
     @Override
-    public synchronized void close() {
+    public void close() {
+        close(CLOSE_TIMEOUT);
+    }
+
+    void close(Duration timeout) {
         closed = true;
+        try {
+            if (founding.tryLock() || founding.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                founding.unlock();
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        LOG.warn("closing while the restored cluster is still being created");
     }
 }

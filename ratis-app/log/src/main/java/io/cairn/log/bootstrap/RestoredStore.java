@@ -16,9 +16,7 @@ import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.StoredState;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 
@@ -27,7 +25,7 @@ import java.util.Objects;
  * is interrupted begins again.
  */
 final class RestoredStore {
-    /** A name that nobody else uses, since a restore replaces what an interrupted one left under it. */
+    /** A name that no other program uses, since a restore replaces what an interrupted one left under it. */
     static final String DIRECTORY = "cairn-restore";
 
     private final Path path;
@@ -45,8 +43,7 @@ final class RestoredStore {
     }
 
     void describe(RestoredData data) throws IOException {
-        Files.write(
-                path.resolve(RestoredData.FILE), data.encode(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+        DurableFiles.writeNew(path.resolve(RestoredData.FILE), data.encode());
         DurableFiles.sync(store());
         DurableFiles.sync(path);
     }
@@ -61,7 +58,7 @@ final class RestoredStore {
         Path copy = path.resolve("copy");
         DurableFiles.delete(copy);
         Seed.link(Inspection.live(store()), copy);
-        StoredState state = Seed.initialize(copy, beginning(cluster));
+        StoredState state = Seed.initialize(copy, newCluster(cluster));
         try (Store store = Store.open(copy, options)) {
             SnapshotInfo info =
                     new SnapshotInfo(state.position(), state.revision(), System.currentTimeMillis(), clusterId);
@@ -69,7 +66,7 @@ final class RestoredStore {
         }
     }
 
-    private Seed.NewCluster beginning(RestoredCluster cluster) throws IOException {
+    private Seed.NewCluster newCluster(RestoredCluster cluster) throws IOException {
         RestoredData data = description();
         List<InitialMember> founders = cluster.getFoundersList();
         return new Seed.NewCluster(

@@ -1,5 +1,6 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.concurrent.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,7 +21,7 @@ public final class StartBarrier {
     private static final Logger LOG = LoggerFactory.getLogger(StartBarrier.class);
 
     /** As long as an etcd member waits for its cluster; enough for an election and another peer's startup. */
-    private static final Duration ALONE_AFTER = Duration.ofSeconds(5);
+    static final Duration ALONE_AFTER = Duration.ofSeconds(5);
 
     /** Timeout in case a response is lost; allows for the leader's confirmation round. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
@@ -32,67 +33,60 @@ public final class StartBarrier {
     private final Supplier<CompletableFuture<Long>> committed;
     private final Supplier<CompletableFuture<Boolean>> reachesMajority;
     private final LongSupplier applied;
-    private final Duration aloneAfter;
+    private final Clock clock;
 
     /**
-     * @param committed asks once for an index that covers every write acknowledged so far
-     * @param reachesMajority asks once whether a majority answers
+     * @param committed requests an index that covers every write acknowledged so far
+     * @param reachesMajority probes whether a majority responds
      * @param applied last index applied here
      */
     public StartBarrier(
             Supplier<CompletableFuture<Long>> committed,
             Supplier<CompletableFuture<Boolean>> reachesMajority,
-            LongSupplier applied) {
-        this(committed, reachesMajority, applied, ALONE_AFTER);
-    }
-
-    StartBarrier(
-            Supplier<CompletableFuture<Long>> committed,
-            Supplier<CompletableFuture<Boolean>> reachesMajority,
             LongSupplier applied,
-            Duration aloneAfter) {
+            Clock clock) {
         this.committed = committed;
         this.reachesMajority = reachesMajority;
         this.applied = applied;
-        this.aloneAfter = aloneAfter;
+        this.clock = clock;
     }
 
     /** Returns true once this peer has caught up, or false if no majority was reachable for several seconds. */
     public boolean await() throws InterruptedException {
         Long target = null;
-        long now = System.nanoTime();
+        long now = clock.nanoTime();
         long reached = now;
         long nextProbe = now + PROBE_INTERVAL.toNanos();
-        long nextSay = now + LOG_INTERVAL.toNanos();
+        long nextLog = now + LOG_INTERVAL.toNanos();
         while (true) {
-            target = target == null ? answer(committed.get()) : target;
+            target = target == null ? resultOrNull(committed.get()) : target;
             if (target != null && applied.getAsLong() >= target) {
                 return true;
             }
-            now = System.nanoTime();
+            now = clock.nanoTime();
             if (now - nextProbe >= 0) {
-                if (Boolean.TRUE.equals(answer(reachesMajority.get()))) {
-                    reached = System.nanoTime();
-                } else if (now - reached >= aloneAfter.toNanos()) {
+                if (Boolean.TRUE.equals(resultOrNull(reachesMajority.get()))) {
+                    reached = clock.nanoTime();
+                } else if (now - reached >= ALONE_AFTER.toNanos()) {
                     // Uses the time from before the probe: a machine that was paused since then contacted no one.
                     return false;
                 }
-                nextProbe = System.nanoTime() + PROBE_INTERVAL.toNanos();
+                nextProbe = clock.nanoTime() + PROBE_INTERVAL.toNanos();
             }
-            if (now - nextSay >= 0) {
+            if (now - nextLog >= 0) {
                 LOG.info("catching up: applied {} of {}", applied.getAsLong(), target == null ? "unknown" : target);
-                nextSay = now + LOG_INTERVAL.toNanos();
+                nextLog = now + LOG_INTERVAL.toNanos();
             }
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
+            clock.sleep(POLL_INTERVAL);
         }
     }
 
     /** Null on failure or timeout; a retry may find another leader. */
-    private static <T> @Nullable T answer(CompletableFuture<T> question) throws InterruptedException {
+    private static <T> @Nullable T resultOrNull(CompletableFuture<T> request) throws InterruptedException {
         try {
-            return question.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return request.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("no answer yet: {}", e.toString());
+            LOG.debug("no response yet: {}", e.toString());
             return null;
         }
     }

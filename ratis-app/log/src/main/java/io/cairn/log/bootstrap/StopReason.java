@@ -14,21 +14,21 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
 
     @Override
     public void stop(String what, Throwable cause) {
-        String said = what;
+        String message = what;
         try {
             if (cause instanceof RemovedException) {
                 directory.removed();
             } else if (cause instanceof DivergedException) {
                 directory.diverged(what);
             } else if (isDamage(cause)) {
-                said = "the store is damaged; the next start gets what it needs from this peer's other files or from"
-                        + " another peer: " + what;
-                directory.suspect(said);
+                message = "the store is damaged; the next start repairs it from local files or from another peer: "
+                        + what;
+                directory.markSuspect(message);
             }
         } catch (IOException e) {
-            LOG.warn("cannot note why this peer stops", e);
+            LOG.warn("cannot record why this peer stops", e);
         }
-        failStop.stop(said, cause);
+        failStop.stop(message, cause);
     }
 
     private static boolean isDamage(Throwable cause) {

@@ -29,14 +29,14 @@ final class StoreRepair {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRepair.class);
 
     /** Matches snapshot names, including those set aside as corrupt. */
-    private static final Pattern CLAIMED = Pattern.compile("\\d+_(\\d+)(\\.corrupt)?");
+    private static final Pattern SNAPSHOT_NAME = Pattern.compile("\\d+_(\\d+)(\\.corrupt)?");
 
     private final DataDirectory directory;
     private final SnapshotStore snapshots;
-    private final Supply others;
+    private final RemoteSnapshots others;
     private final StoreOptions options;
 
-    StoreRepair(DataDirectory directory, SnapshotStore snapshots, Supply others, StoreOptions options) {
+    StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnapshots others, StoreOptions options) {
         this.directory = directory;
         this.snapshots = snapshots;
         this.others = others;
@@ -45,7 +45,7 @@ final class StoreRepair {
 
     /** The live store, or an empty one if that is damaged. */
     Store open() throws IOException {
-        boolean damaged = directory.isSuspect() && !isWhole();
+        boolean damaged = directory.isSuspect() && !isIntact();
         if (!damaged) {
             try {
                 return Store.open(directory.store(), options);
@@ -61,16 +61,16 @@ final class StoreRepair {
         return Store.open(directory.store(), options);
     }
 
-    private boolean isWhole() throws IOException {
+    private boolean isIntact() throws IOException {
         if (!Files.exists(directory.store())) {
-            directory.trust();
+            directory.clearSuspect();
             return true;
         }
-        LOG.warn("the store may be damaged: reading all of it");
+        LOG.warn("the store may be damaged: verifying all of it");
         try {
             Inspection.verify(Inspection.live(directory.store()));
-            directory.trust();
-            LOG.warn("the store is whole");
+            directory.clearSuspect();
+            LOG.warn("the store is intact");
             return true;
         } catch (FaultException fault) {
             LOG.error("the live store is damaged: {}", fault.getMessage());
@@ -83,13 +83,13 @@ final class StoreRepair {
      *
      * @throws StartRefusedException if no source has the required data
      */
-    void bring(Store store, LogFiles log) throws IOException, StartRefusedException {
+    void catchUp(Store store, LogFiles log) throws IOException, StartRefusedException {
         List<Snapshot> bad = new ArrayList<>();
         long needed = needed(log);
-        Snapshot good = own(bad, needed);
+        Snapshot good = local(bad, needed);
         if (good != null) {
             setAside(bad);
-            LOG.warn("the live store is at {}: going on from the snapshot {}", store.position(), good.lastIncluded());
+            LOG.warn("the live store is at {}: restoring the snapshot {}", store.position(), good.lastIncluded());
             store.install(good.files());
         } else if (needed > store.position().index()) {
             fetch(store, needed, bad);
@@ -100,7 +100,7 @@ final class StoreRepair {
                     store.position().index() + 1);
         }
         DurableFiles.delete(directory.damagedStore());
-        directory.trust();
+        directory.clearSuspect();
     }
 
     /**
@@ -112,20 +112,20 @@ final class StoreRepair {
         if (logStart > 0) {
             return logStart - 1;
         }
-        long claimed = 0;
+        long snapshotIndex = 0;
         for (String entry : DurableFiles.names(directory.snapshots())) {
-            Matcher name = CLAIMED.matcher(entry);
-            claimed = name.matches() ? Math.max(claimed, Long.parseLong(name.group(1))) : claimed;
+            Matcher name = SNAPSHOT_NAME.matcher(entry);
+            snapshotIndex = name.matches() ? Math.max(snapshotIndex, Long.parseLong(name.group(1))) : snapshotIndex;
         }
-        if (claimed == 0) {
+        if (snapshotIndex == 0) {
             throw new StartRefusedException(
-                    "the store is damaged, and neither a log nor a snapshot tells how far this peer was. "
+                    "the store is damaged, and neither a log nor a snapshot shows this peer's last index. "
                             + directory.remedy());
         }
-        return claimed;
+        return snapshotIndex;
     }
 
-    private @Nullable Snapshot own(List<Snapshot> bad, long needed) throws IOException {
+    private @Nullable Snapshot local(List<Snapshot> bad, long needed) throws IOException {
         for (Snapshot snapshot : snapshots.list()) {
             try {
                 if (snapshot.lastIncluded().index() >= needed) {
@@ -141,12 +141,12 @@ final class StoreRepair {
     }
 
     private void fetch(Store store, long needed, List<Snapshot> bad) throws IOException, StartRefusedException {
-        LOG.warn("no file here brings the store to entry {}: fetching what is missing from another peer", needed);
+        LOG.warn("no local file restores the store to entry {}: fetching what is missing from another peer", needed);
         try {
             others.fetch(needed, snapshots, directory.incoming());
         } catch (IOException e) {
             throw new StartRefusedException(
-                    "the store is damaged, no snapshot here can take its place, and " + e.getMessage()
+                    "the store is damaged, no local snapshot can replace it, and " + e.getMessage()
                             + ". Start the other peers, then this one again; do the following only if that does not help. "
                             + directory.remedy(),
                     e);
@@ -155,10 +155,10 @@ final class StoreRepair {
         setAside(bad);
         Snapshot fetched = snapshots.adoptIfFinished(directory.incoming());
         if (fetched == null) {
-            throw new IOException("what was fetched is older than what is here");
+            throw new IOException("the fetched snapshot is older than the local one");
         }
         store.install(fetched.files());
-        LOG.warn("the store is whole again: mended with the snapshot {} of another peer", fetched.lastIncluded());
+        LOG.warn("the store was repaired with the snapshot {} of another peer", fetched.lastIncluded());
     }
 
     private void setAside(List<Snapshot> bad) throws IOException {
@@ -169,15 +169,15 @@ final class StoreRepair {
 
     /** Another peer's snapshot, for a peer whose own files are damaged. */
     @FunctionalInterface
-    public interface Supply {
+    public interface RemoteSnapshots {
         /**
          * Fetches and verifies a snapshot. Blocks.
          *
          * @param minIndex the minimum index that the local log can continue from
-         * @param lenders local snapshots whose intact files need not be fetched
+         * @param reusable local snapshots whose intact files need not be fetched
          * @param directory destination of the finished snapshot
          * @throws IOException if no peer has one or none responds
          */
-        void fetch(long minIndex, SnapshotStore lenders, Path folder) throws IOException;
+        void fetch(long minIndex, SnapshotStore reusable, Path directory) throws IOException;
     }
 }

@@ -43,7 +43,7 @@ public final class SurvivingDirectory implements AutoCloseable {
 
     /** A shared lock needs no write permission and conflicts with a running peer's lock. */
     private static @Nullable FileChannel lock(Path path) throws IOException, StartRefusedException {
-        Path lock = path.resolve("lock");
+        Path lock = path.resolve(DataDirectory.LOCK);
         if (!Files.exists(lock)) {
             return null;
         }
@@ -72,19 +72,19 @@ public final class SurvivingDirectory implements AutoCloseable {
     }
 
     public LogFiles log() {
-        return RatisLog.files(path.resolve("raft"), identity.clusterId());
+        return RatisLog.files(path.resolve(DataDirectory.RAFT), identity.clusterId());
     }
 
     public Path store() {
-        return path.resolve("store");
+        return path.resolve(DataDirectory.STORE);
     }
 
     public Path snapshots() {
-        return path.resolve("checkpoints");
+        return path.resolve(DataDirectory.SNAPSHOTS);
     }
 
     public Path incoming() {
-        return path.resolve("incoming");
+        return path.resolve(DataDirectory.INCOMING);
     }
 
     @Override

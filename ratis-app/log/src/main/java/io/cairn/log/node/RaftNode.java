@@ -25,7 +25,7 @@ import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.Identity;
 import io.cairn.log.bootstrap.JoinProgress;
 import io.cairn.log.bootstrap.JoinService;
-import io.cairn.log.bootstrap.Joining;
+import io.cairn.log.bootstrap.Joiner;
 import io.cairn.log.bootstrap.RestoredFounding;
 import io.cairn.log.bootstrap.StartBarrier;
 import io.cairn.log.disk.DiskWatch;
@@ -228,11 +228,17 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         JoinProgress catchUp = new JoinProgress(
                 core.progress().appliedIndex(),
                 fetcher::fetchedBytes,
-                () -> !fetcher.noSpace().isEmpty());
+                () -> !fetcher.noSpace().isEmpty(),
+                core.clock());
         RestoredFounding restored = resources.push(new RestoredFounding(
-                directory, core.state().snapshots(), core.options().memory().store(), core.progress()::startFrom));
-        Joining joining = new Joining(directory, ratis, core.calls(), catchUp, core.store());
-        Bootstrap created = new Bootstrap(core.options(), directory, ratis, core.calls(), joining, restored);
+                directory,
+                core.state().snapshots(),
+                core.options().memory().store(),
+                core.progress()::startFrom,
+                core.clock()));
+        Joiner joiner = new Joiner(directory, ratis, core.calls(), catchUp, core.store(), core.clock());
+        Bootstrap created =
+                new Bootstrap(core.options(), directory, ratis, core.calls(), joiner, restored, core.clock());
         core.serve(CallCase.HELLO, created.hello(core.store()));
         return created;
     }
@@ -258,7 +264,8 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
      */
     public boolean catchUp() throws InterruptedException {
         QuorumProbe probe = new QuorumProbe(core.id(), core.log(), core.calls());
-        if (!new StartBarrier(readIndex::fromLeader, probe::reachesMajority, replica.appliedIndex()::get).await()) {
+        if (!new StartBarrier(readIndex::fromLeader, probe::reachesMajority, replica.appliedIndex()::get, core.clock())
+                .await()) {
             return false;
         }
         // Before this peer's clients can send a command that it has no memory for.

@@ -9,7 +9,6 @@ import io.cairn.log.bootstrap.InvitationLookup;
 import io.cairn.log.bootstrap.OpenedState;
 import io.cairn.log.disk.TransferSpace;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.proto.InitialMember;
 import io.cairn.log.snapshot.SnapshotDownload;
 import io.cairn.log.transport.PeerTransport;
 import io.cairn.statemachine.Configuration.Participant;
@@ -29,15 +28,12 @@ final class StateLoader {
         try (PeerTransport transport = new PeerTransport("peer-calls", tls)) {
             PeerCalls calls =
                     new PeerCalls(transport::call, directory.identity().id(), () -> 0, other -> null);
-            new InvitationLookup(options, directory, calls).accept();
+            new InvitationLookup(options, directory, calls, Clock.SYSTEM).accept();
             Identity identity = directory.identity();
             PeerCalls own = new PeerCalls(transport::call, identity.id(), identity::clusterId, other -> null);
             SnapshotDownload others = new SnapshotDownload(
-                    own,
+                    identity.helloClient(own, options.address().advertised()),
                     others(options, identity),
-                    me(options, identity),
-                    identity.clusterId(),
-                    identity.token(),
                     TransferSpace.of(options.disk(), options.dataDir())::bytes,
                     Clock.SYSTEM);
             return OpenedState.open(
@@ -54,13 +50,5 @@ final class StateLoader {
                 .filter(address -> !address.equals(me))
                 .distinct()
                 .toList();
-    }
-
-    private static InitialMember me(LogOptions options, Identity identity) {
-        return InitialMember.newBuilder()
-                .setName(options.name())
-                .setId(identity.id())
-                .setPeerUrl(options.address().advertised().hostPort())
-                .build();
     }
 }

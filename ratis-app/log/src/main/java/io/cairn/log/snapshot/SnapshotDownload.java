@@ -1,12 +1,8 @@
 package io.cairn.log.snapshot;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
-import io.cairn.log.proto.HelloRequest;
+import io.cairn.log.peer.HelloClient;
 import io.cairn.log.proto.HelloResponse;
-import io.cairn.log.proto.InitialMember;
-import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.snapshot.SpaceCheck.NoSpaceException;
 import io.cairn.statemachine.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -14,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,41 +19,27 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotDownload {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
-    private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** The others may be starting too, and take a snapshot only when one is due. */
     private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(2);
 
-    private final PeerCalls calls;
+    private final HelloClient hello;
     private final List<String> addresses;
-    private final InitialMember self;
-    private final long clusterId;
-    private final String token;
     private final SpaceCheck space;
     private final Clock clock;
 
     /**
-     * @param calls bound to this peer's id and cluster
+     * @param hello bound to this peer's id and cluster
      * @param addresses host:port of the other peers
      * @param freeBytes disk bytes currently available for a transfer
      */
-    public SnapshotDownload(
-            PeerCalls calls,
-            List<String> addresses,
-            InitialMember self,
-            long clusterId,
-            String token,
-            LongSupplier freeBytes,
-            Clock clock) {
+    public SnapshotDownload(HelloClient hello, List<String> addresses, LongSupplier freeBytes, Clock clock) {
         this.space = new SpaceCheck(freeBytes, clock);
         this.clock = clock;
-        this.calls = calls;
+        this.hello = hello;
         this.addresses = List.copyOf(addresses);
-        this.self = self;
-        this.clusterId = clusterId;
-        this.token = token;
     }
 
     /**
@@ -67,7 +48,7 @@ public final class SnapshotDownload {
      * @throws IOException if no peer supplied one in time, or disk space is insufficient
      */
     public void fetch(long minIndex, SnapshotStore local, Path directory) throws IOException {
-        SnapshotReceiver receiver = new SnapshotReceiver(directory, self.getName(), local, () -> 0, clock);
+        SnapshotReceiver receiver = new SnapshotReceiver(directory, hello.self().getName(), local, () -> 0, clock);
         long start = clock.nanoTime();
         long nextLog = start;
         while (clock.nanoTime() - start < SEARCH_TIMEOUT.toNanos()) {
@@ -87,19 +68,19 @@ public final class SnapshotDownload {
     }
 
     private boolean fetchFrom(String address, SnapshotReceiver receiver, long minIndex) throws IOException {
-        HelloResponse hello = hello(address);
-        if (hello == null || hello.getClusterId() != clusterId) {
+        HelloResponse peer = hello.tryCall(address);
+        if (peer == null || peer.getClusterId() != hello.calls().clusterId()) {
             return false;
         }
-        long id = hello.getMe().getId();
+        long id = peer.getMe().getId();
         try {
             SnapshotReceiver.Sender sender =
-                    request -> calls.callAt(address, id, request, TransferLimits.CHUNK_TIMEOUT);
+                    request -> hello.calls().callAt(address, id, request, TransferLimits.CHUNK_TIMEOUT);
             return receiver.fetch(id, sender, minIndex, new SpaceGuard()) != null;
         } catch (NoSpaceException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
-            LOG.warn("no snapshot from {}: {}", hello.getMe().getName(), e.toString());
+            LOG.warn("no snapshot from {}: {}", peer.getMe().getName(), e.toString());
             return false;
         }
     }
@@ -112,21 +93,6 @@ public final class SnapshotDownload {
         @Override
         public void progressed(IncomingTransfer receiving) throws IOException {
             space.require(receiving.missing());
-        }
-    }
-
-    private @Nullable HelloResponse hello(String address) {
-        HelloRequest request =
-                HelloRequest.newBuilder().setMe(self).setToken(token).build();
-        try {
-            return Blocking.get(
-                            calls.introduce(address, PeerRequest.newBuilder().setHello(request), HELLO_TIMEOUT),
-                            HELLO_TIMEOUT.multipliedBy(2),
-                            "no response")
-                    .getHello();
-        } catch (IOException | PeerRefusal e) {
-            LOG.debug("no response from {}", address, e);
-            return null;
         }
     }
 }

@@ -62,7 +62,7 @@ class DirectoryResetTest {
             }
             String why = assertThrows(StartRefusedException.class, () -> DataDirectory.open(data, "n1", "t"))
                     .getMessage();
-            assertTrue(why.contains("`" + Remedy.resetCommand(data) + "`"), why);
+            assertTrue(why.contains("`" + RecoveryAdvice.resetCommand(data) + "`"), why);
             DirectoryReset.run(data, CLUSTER);
             DataDirectory.open(data, "n1", "t").close();
         }
@@ -87,7 +87,8 @@ class DirectoryResetTest {
     @Test
     void shouldQuoteAPathForTheShell() {
         String path = "/a b/it's $HOME;*";
-        assertEquals(path, Shell.tryRun("printf %s " + Remedy.quoted(path)).output());
+        assertEquals(
+                path, Shell.tryRun("printf %s " + RecoveryAdvice.quoted(path)).output());
     }
 
     /** The operator is told to delete the directory afterwards. */

@@ -1,52 +1,52 @@
 package io.cairn.log.bootstrap;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.raft.AppliedIndex;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class JoinProgressTest {
-    private static final Duration SHORT = Duration.ofMillis(300);
+    private final SimulatedTime time = new SimulatedTime();
+    private final long start = time.nanoTime();
 
-    @Test
-    void shouldGiveUpWhenNothingMoves() {
-        JoinProgress catchUp = new JoinProgress(new AppliedIndex(), () -> 7, () -> false, SHORT, SHORT);
-        String message = assertThrows(IOException.class, () -> catchUp.await(1)).getMessage();
-        assertTrue(message.contains("applied 0 of 1, fetched 7 bytes"), message);
+    private boolean isWithin(int timeouts) {
+        return time.nanoTime() - start < timeouts * JoinProgress.PROGRESS_TIMEOUT.toNanos();
     }
 
     @Test
-    void shouldWaitAsLongAsBytesArrive() throws Exception {
+    void shouldFailWhenThereIsNoProgress() {
+        JoinProgress catchUp = new JoinProgress(new AppliedIndex(), () -> 7, () -> false, time);
+        String message = assertThrows(IOException.class, () -> catchUp.await(1)).getMessage();
+        assertTrue(message.contains("applied 0 of 1, fetched 7 bytes"), message);
+        assertTrue(!isWithin(1) && isWithin(2));
+    }
+
+    @Test
+    void shouldWaitAsLongAsBytesArrive() {
         AtomicLong bytes = new AtomicLong();
-        JoinProgress catchUp = new JoinProgress(new AppliedIndex(), bytes::incrementAndGet, () -> false, SHORT, SHORT);
-        Thread waiting = new Thread(() -> assertThrows(InterruptedException.class, () -> catchUp.await(1)));
-        waiting.start();
-        waiting.join(4 * SHORT.toMillis());
-        assertTrue(waiting.isAlive(), "gave up although bytes arrived");
-        waiting.interrupt();
-        waiting.join(60_000);
-        assertTrue(!waiting.isAlive());
+        JoinProgress catchUp = new JoinProgress(
+                new AppliedIndex(), () -> isWithin(2) ? bytes.incrementAndGet() : 0, () -> false, time);
+        assertThrows(IOException.class, () -> catchUp.await(1));
+        assertFalse(isWithin(3), "gave up although bytes arrived");
     }
 
     /** A restart would not free any space. */
     @Test
-    void shouldWaitAsLongAsThereIsNoRoom() throws Exception {
-        JoinProgress catchUp = new JoinProgress(new AppliedIndex(), () -> 7, () -> true, SHORT, SHORT);
-        Thread waiting = new Thread(() -> assertThrows(InterruptedException.class, () -> catchUp.await(1)));
-        waiting.start();
-        waiting.join(4 * SHORT.toMillis());
-        assertTrue(waiting.isAlive(), "gave up although only room was missing");
-        waiting.interrupt();
-        waiting.join(60_000);
-        assertTrue(!waiting.isAlive());
+    void shouldWaitAsLongAsDiskSpaceIsMissing() {
+        JoinProgress catchUp = new JoinProgress(new AppliedIndex(), () -> 7, () -> isWithin(2), time);
+        assertThrows(IOException.class, () -> catchUp.await(1));
+        assertFalse(isWithin(2), "gave up although only space was missing");
     }
 
     @Test
-    void shouldNotWaitForWhatIsThere() throws Exception {
-        new JoinProgress(new AppliedIndex(), () -> 0, () -> false, SHORT, SHORT).await(0);
+    void shouldReturnAtOnceWhenTheIndexIsApplied() throws Exception {
+        new JoinProgress(new AppliedIndex(), () -> 0, () -> false, time).await(0);
+        assertEquals(start, time.nanoTime());
     }
 }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.apply.AppliedEntries;
-import io.cairn.log.bootstrap.StoreRepair.Supply;
+import io.cairn.log.bootstrap.StoreRepair.RemoteSnapshots;
 import io.cairn.log.ratis.storage.WrittenLog;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;
@@ -41,7 +41,7 @@ class OpenedStateTest {
     Path folder;
 
     private DataDirectory directory;
-    private Supply others = (index, lenders, into) -> {
+    private RemoteSnapshots others = (index, lenders, into) -> {
         throw new IOException("nobody answers");
     };
 
@@ -210,7 +210,7 @@ class OpenedStateTest {
     @Test
     void shouldRefuseWhenOnlyTheLogIsGone() throws Exception {
         storeAt(9, 5);
-        refuses("it has forgotten what it promised");
+        refuses("it has lost its votes and acknowledged entries");
     }
 
     @Test
@@ -225,10 +225,10 @@ class OpenedStateTest {
     void shouldRefuseAJoinerWhoseLogIsGoneAfterItAppliedSomething() throws Exception {
         storeAt(9, 0);
         directory.join(CLUSTER, TWO);
-        refuses("it has forgotten what it promised");
+        refuses("it has lost its votes and acknowledged entries");
         deleteStore();
         directory.listed();
-        refuses("it has forgotten what it promised");
+        refuses("it has lost its votes and acknowledged entries");
     }
 
     @Test
@@ -298,7 +298,7 @@ class OpenedStateTest {
     void shouldTrustASuspectStoreThatIsWhole() throws Exception {
         storeAt(9, 5);
         logFrom(1, 1);
-        directory.suspect("it was read badly once");
+        directory.markSuspect("it was read badly once");
         opensAt(9, 5);
         assertMended();
     }
@@ -309,7 +309,7 @@ class OpenedStateTest {
         storeAt(9, 9);
         logFrom(1, 1);
         damage(".sst");
-        directory.suspect("a block was damaged");
+        directory.markSuspect("a block was damaged");
         opensAt(0, 0);
         assertMended();
         assertEquals(1, setAside(), "and keeps the snapshot for whoever wants to look into it");
@@ -330,7 +330,7 @@ class OpenedStateTest {
             copy(all.findFirst().orElseThrow(), spare);
         }
         damage(".sst");
-        directory.suspect("a block was damaged");
+        directory.markSuspect("a block was damaged");
         List<Long> wanted = new ArrayList<>();
         others = (index, lenders, into) -> {
             wanted.add(index);
@@ -356,7 +356,7 @@ class OpenedStateTest {
         storeAt(9, 9);
         logFrom(8, 1);
         damage(".sst");
-        directory.suspect("a block was damaged");
+        directory.markSuspect("a block was damaged");
         StartRefusedException refused = assertThrows(StartRefusedException.class, this::open);
         assertTrue(refused.getMessage().contains("nobody answers. Start the other peers"), refused.getMessage());
         assertTrue(refused.getMessage().contains("cairn member reset "), refused.getMessage());

@@ -64,7 +64,7 @@ class RestoredFoundersTest {
     void shouldLetTheMajorityFoundAndGiveTheOthersNoVote() {
         for (RestoredData odd : new RestoredData[] {OTHER_HASH, null}) {
             RestoredFounders founders = seenBy(DATA, odd, DATA, DATA);
-            assertEquals(Optional.of("n2"), founders.decider());
+            assertEquals(Optional.of("n2"), founders.coordinator());
             assertEquals(
                     List.of(UNUSED_ID, 2L, 3L),
                     founders.propose(() -> UNUSED_ID).getFoundersList().stream()
@@ -72,14 +72,14 @@ class RestoredFoundersTest {
                             .toList());
         }
         assertEquals(
-                Optional.empty(), seenBy(OTHER_HASH, OTHER_HASH, DATA, DATA).decider());
+                Optional.empty(), seenBy(OTHER_HASH, OTHER_HASH, DATA, DATA).coordinator());
     }
 
     @Test
     void shouldSayWhatEachHasIfThereIsNoMajority() {
         RestoredFounders founders = seenBy(DATA, DATA, OTHER_HASH, null);
 
-        assertEquals(Optional.empty(), founders.decider());
+        assertEquals(Optional.empty(), founders.coordinator());
         assertEquals(
                 "n1 has revision 20 of cluster 5 (entry 10, hash 00000abc); n2 has revision 20 of cluster 5 (entry 10,"
                         + " hash 00000def); n3 has an empty data directory",
@@ -91,7 +91,7 @@ class RestoredFoundersTest {
         RestoredData exact = new RestoredData(DATA.contents(), options(OptionalLong.of(0)), 20);
         RestoredFounders founders = seenBy(DATA, DATA, exact, null);
 
-        assertEquals(Optional.empty(), founders.decider());
+        assertEquals(Optional.empty(), founders.coordinator());
         assertTrue(founders.differences().contains("n3=[::1]:3 --bump-revision=0;"), founders.differences());
         assertEquals(20, firstRevision(seenBy(exact, exact, exact, exact)));
     }

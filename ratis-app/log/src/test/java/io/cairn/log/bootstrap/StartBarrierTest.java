@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
+import io.cairn.common.concurrent.SimulatedTime;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -16,53 +15,58 @@ class StartBarrierTest {
     private static final CompletableFuture<Boolean> YES = CompletableFuture.completedFuture(true);
     private static final CompletableFuture<Boolean> NO = CompletableFuture.completedFuture(false);
 
+    private final SimulatedTime time = new SimulatedTime();
+
     @Test
-    void shouldHoldUntilAllIsAppliedThatWasCommittedWhenItFirstAsked() throws Exception {
+    void shouldWaitUntilTheFirstCommitIndexIsApplied() throws Exception {
         AtomicLong committed = new AtomicLong(100);
         AtomicLong applied = new AtomicLong(97);
         StartBarrier barrier = new StartBarrier(
                 () -> CompletableFuture.completedFuture(committed.getAndAdd(1000)),
                 () -> YES,
                 applied::incrementAndGet,
-                Duration.ofMinutes(1));
+                time);
         assertTrue(barrier.await());
         assertEquals(100, applied.get());
     }
 
     @Test
-    void shouldGoOnAskingWhileAMajorityIsThereAndNobodyLeadsIt() throws Exception {
-        AtomicLong asked = new AtomicLong();
-        long began = System.nanoTime();
+    void shouldKeepWaitingWhileAMajorityHasNoLeader() throws Exception {
+        AtomicLong requests = new AtomicLong();
+        long began = time.nanoTime();
         // Longer than a peer without a majority would wait.
         StartBarrier barrier = new StartBarrier(
-                () -> System.nanoTime() - began < Duration.ofSeconds(3).toNanos()
+                () -> time.nanoTime() - began < 2 * StartBarrier.ALONE_AFTER.toNanos()
                         ? NO_LEADER
-                        : CompletableFuture.completedFuture(asked.incrementAndGet()),
+                        : CompletableFuture.completedFuture(requests.incrementAndGet()),
                 () -> YES,
                 () -> 5,
-                Duration.ofMillis(1500));
+                time);
         assertTrue(barrier.await());
-        assertEquals(1, asked.get());
+        assertEquals(1, requests.get());
     }
 
     /** A request that went unanswered because this peer stalled says nothing about the others. */
     @Test
-    void shouldAskAgainAfterItStoodStill() throws Exception {
-        AtomicLong asked = new AtomicLong();
+    void shouldProbeAgainAfterAPause() throws Exception {
+        AtomicLong requests = new AtomicLong();
         StartBarrier barrier = new StartBarrier(
-                () -> asked.get() < 2 ? NO_LEADER : CompletableFuture.completedFuture(5L),
-                () -> asked.incrementAndGet() == 1
-                        ? CompletableFuture.supplyAsync(
-                                () -> false, CompletableFuture.delayedExecutor(1500, TimeUnit.MILLISECONDS))
-                        : YES,
+                () -> requests.get() < 2 ? NO_LEADER : CompletableFuture.completedFuture(5L),
+                () -> {
+                    if (requests.incrementAndGet() > 1) {
+                        return YES;
+                    }
+                    time.advance(StartBarrier.ALONE_AFTER);
+                    return NO;
+                },
                 () -> 5,
-                Duration.ofMillis(2000));
+                time);
         assertTrue(barrier.await());
     }
 
     @Test
     void shouldGiveUpWhenNoMajorityCanBeReached() throws Exception {
-        StartBarrier barrier = new StartBarrier(() -> NO_LEADER, () -> NO, () -> 5, Duration.ofMillis(200));
+        StartBarrier barrier = new StartBarrier(() -> NO_LEADER, () -> NO, () -> 5, time);
         assertFalse(barrier.await());
     }
 }

@@ -1,7 +1,7 @@
 package io.cairn.server.config;
 
 import io.cairn.common.Version;
-import io.cairn.log.bootstrap.EarlierStart;
+import io.cairn.log.bootstrap.PersistedSettings;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
@@ -37,13 +37,13 @@ public final class PeerConfigReader {
             String[] args,
             Map<String, String> env,
             Consumer<String> warnings,
-            Function<Path, Optional<EarlierStart>> directories)
+            Function<Path, Optional<PersistedSettings>> directories)
             throws ConfigException {
         Layers layers = layers(args, env);
         try {
             EtcdValues values = new EtcdValues(layers);
             values.translateName();
-            Optional<EarlierStart> earlier =
+            Optional<PersistedSettings> earlier =
                     directories.apply(layers.get(Setting.DATA_DIR).path());
             if (earlier.isEmpty()) {
                 requireSameDataDirectory(layers, directories);
@@ -51,7 +51,7 @@ public final class PeerConfigReader {
             earlier.ifPresent(start -> complete(layers, start));
             values.translate();
             return new ConfigAssembly(
-                            layers, earlier.filter(EarlierStart::isMember).isPresent())
+                            layers, earlier.filter(PersistedSettings::isMember).isPresent())
                     .config();
         } finally {
             layers.warnings().forEach(warnings);
@@ -59,7 +59,7 @@ public final class PeerConfigReader {
     }
 
     /** Earlier builds preferred ETCD_DATA_DIR to etcd's file. Ignoring it now could found a new, empty cluster. */
-    private static void requireSameDataDirectory(Layers layers, Function<Path, Optional<EarlierStart>> directories)
+    private static void requireSameDataDirectory(Layers layers, Function<Path, Optional<PersistedSettings>> directories)
             throws ConfigException {
         SettingValue ignored = layers.replaced(Setting.DATA_DIR).orElse(null);
         if (ignored != null && directories.apply(ignored.path()).isPresent()) {
@@ -123,7 +123,7 @@ public final class PeerConfigReader {
     }
 
     /** Supplies the settings that were left out. */
-    private static void complete(Layers layers, EarlierStart earlier) {
+    private static void complete(Layers layers, PersistedSettings earlier) {
         if (earlier.name().equals(EtcdValues.DEFAULT_NAME)) {
             layers.putIfAbsent(Setting.NAME, earlier.name(), FROM_DATA_DIRECTORY);
         }

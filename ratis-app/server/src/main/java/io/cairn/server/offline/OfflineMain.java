@@ -94,7 +94,7 @@ public final class OfflineMain {
         try {
             Path aside = DirectoryReset.run(directory, Long.parseLong(flags.one("cluster")));
             report.put("moved_to", aside);
-            DataDirectory.earlierStart(aside).ifPresent(start -> report.put("token", start.token()));
+            DataDirectory.persistedSettings(aside).ifPresent(start -> report.put("token", start.token()));
         } catch (StartRefusedException e) {
             throw new OfflineException(String.valueOf(e.getMessage()));
         } catch (AccessDeniedException e) {

@@ -169,7 +169,7 @@ class BadStartIT {
         LogTail end = LogTail.of(log);
         Files.write(log, end.followedBy(Arrays.copyOf(end.nextEntry("torn"), 40), 1000));
         assertRecovers();
-        assertTrue(peer.logged().contains("cutting off the rest of"), peer::tail);
+        assertTrue(peer.logged().contains("truncating a torn, unacknowledged write"), peer::tail);
 
         peer.terminate();
         assertEquals(0, peer.exitCode(Await.LONG));

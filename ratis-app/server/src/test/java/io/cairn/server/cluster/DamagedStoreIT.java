@@ -59,8 +59,7 @@ class DamagedStoreIT {
                 Await.LONG,
                 () -> readsUntilExit(damaged));
         assertEquals(FAULT, damaged.exitCode(Await.LONG));
-        assertTrue(
-                damaged.errors().contains("the store is damaged; the next start gets what it needs"), damaged::errors);
+        assertTrue(damaged.errors().contains("the store is damaged; the next start repairs it"), damaged::errors);
 
         // Its new snapshot is ahead of what the leader has sent it, and writes keep the leader sending heartbeats.
         try (Writers more = Writers.start(2, others)) {
@@ -69,7 +68,7 @@ class DamagedStoreIT {
             damaged.start();
             damaged.awaitReady();
         }
-        assertTrue(damaged.logged().contains("the store is whole again: mended with the snapshot"), damaged::tail);
+        assertTrue(damaged.logged().contains("the store was repaired with the snapshot"), damaged::tail);
         assertEquals(id, damaged.status().getId(), "it keeps its member id");
         writers.assertKept(damaged.client());
         cluster.assertSameState();

@@ -35,7 +35,7 @@ class HostNameIT {
                 .forEach(peer -> peer.jvm("-Djdk.net.hosts.file=" + hosts, "-Djava.security.properties=" + security));
         staying.start(members);
         Await.until(
-                "n1 has tried to resolve n2", () -> staying.status().getReason().contains("n2 to answer"));
+                "n1 has tried to resolve n2", () -> staying.status().getReason().contains("n2 to respond"));
 
         for (String address : new String[] {"127.0.0.2", "127.0.0.3"}) {
             Files.writeString(hosts, address + " moving.test\n");

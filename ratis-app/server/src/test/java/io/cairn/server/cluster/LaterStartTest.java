@@ -84,6 +84,6 @@ class LaterStartTest {
                 """.formatted(
                 data, grpcPort, address.clientUrl(), advertised, address.httpUrl(), address.peerPort(), initial));
         return PeerConfigReader.read(
-                new String[] {"--config-file=" + file}, Map.of(), warning -> {}, DataDirectory::earlierStart);
+                new String[] {"--config-file=" + file}, Map.of(), warning -> {}, DataDirectory::persistedSettings);
     }
 }

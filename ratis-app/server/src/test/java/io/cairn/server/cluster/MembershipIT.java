@@ -172,7 +172,7 @@ class MembershipIT {
         PeerProcess uninvited = cluster.joiner(directory);
         uninvited.start();
         assertEquals(EXIT_REFUSED, uninvited.exitCode(Await.LONG));
-        assertTrue(uninvited.errors().contains("has no place for a peer at"), uninvited.errors());
+        assertTrue(uninvited.errors().contains("has no invitation for a peer at"), uninvited.errors());
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.HostPort;
 import io.cairn.etcd.corruption.CorruptionChecks;
-import io.cairn.log.bootstrap.EarlierStart;
+import io.cairn.log.bootstrap.PersistedSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -305,7 +305,7 @@ final class EtcdStartTest {
                         args,
                         env,
                         warnings::add,
-                        directory -> Optional.of(new EarlierStart("n1", "cairn", null))
+                        directory -> Optional.of(new PersistedSettings("n1", "cairn", null))
                                 .filter(start -> directory.endsWith("variable"))));
         assertTrue(String.valueOf(refused.getMessage()).contains("/of/variable"), refused.getMessage());
     }

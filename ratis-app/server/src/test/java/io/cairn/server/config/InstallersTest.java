@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.HostPort;
-import io.cairn.log.bootstrap.EarlierStart;
+import io.cairn.log.bootstrap.PersistedSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,7 +192,7 @@ final class InstallersTest {
                 .cluster()
                 .token();
         PeerConfig config =
-                read(installer, installer.later, Optional.of(new EarlierStart("a", token, "10.0.0.1:2380")));
+                read(installer, installer.later, Optional.of(new PersistedSettings("a", token, "10.0.0.1:2380")));
         assertObeyed(installer, config);
         assertEquals(token, config.log().cluster().token());
     }
@@ -200,7 +200,7 @@ final class InstallersTest {
     /** The doctor's advice to update the member needs the new address. */
     @Test
     void shouldKnowThatItsMachineHasANewAddress() throws Exception {
-        PeerConfig config = read(Installer.K3S, "", Optional.of(new EarlierStart("a", "cairn", "10.9.9.9:2380")));
+        PeerConfig config = read(Installer.K3S, "", Optional.of(new PersistedSettings("a", "cairn", "10.9.9.9:2380")));
         assertEquals("https://10.0.0.1:2380", config.log().address().expected().url());
     }
 
@@ -265,7 +265,7 @@ final class InstallersTest {
         assertThrows(ConfigException.class, () -> read(Installer.KUBEADM, "cipher-suites=" + weak, Optional.empty()));
     }
 
-    private PeerConfig read(Installer installer, String more, Optional<EarlierStart> earlier)
+    private PeerConfig read(Installer installer, String more, Optional<PersistedSettings> earlier)
             throws IOException, ConfigException {
         Stream<String> pairs = pairs(installer.form == Form.FILE ? more : installer.always + " " + more);
         String[] flags = {};

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.DataDirectory;
-import io.cairn.log.bootstrap.EarlierStart;
 import io.cairn.log.bootstrap.Identity;
+import io.cairn.log.bootstrap.PersistedSettings;
 import io.cairn.statemachine.backup.BackupState;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import io.cairn.testkit.Directories;
@@ -54,8 +54,8 @@ class RestoreBackupTest {
         String report = restore("a", "n1", "t");
 
         assertEquals(
-                Optional.of(new EarlierStart("n1", "t", "127.0.0.1:1")),
-                DataDirectory.earlierStart(folder.resolve("a/n1")));
+                Optional.of(new PersistedSettings("n1", "t", "127.0.0.1:1")),
+                DataDirectory.persistedSettings(folder.resolve("a/n1")));
         assertTrue(report.contains("source_revision\t" + (SampleBackup.KEYS + 1)), report);
         try (DataDirectory directory = DataDirectory.open(folder.resolve("a/n1"), "n1", "t")) {
             assertEquals(Identity.Phase.SEEDED, directory.identity().phase());

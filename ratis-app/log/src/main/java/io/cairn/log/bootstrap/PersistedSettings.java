@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param peerAddress the host:port under which the peer became a member; null until it is one
  */
-public record EarlierStart(
+public record PersistedSettings(
         String name, String token, @Nullable String peerAddress) {
 
     public boolean isMember() {

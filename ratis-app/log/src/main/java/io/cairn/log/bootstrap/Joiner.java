@@ -1,5 +1,6 @@
 package io.cairn.log.bootstrap;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerCalls.PeerRefusal;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,57 +33,65 @@ import org.slf4j.LoggerFactory;
  * up and becomes a voter (replacing the lost identity in one joint change). Every step is idempotent; a restart begins
  * again at the first.
  */
-public final class Joining {
-    private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
+public final class Joiner {
+    private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
 
     /** A step waits for a configuration to be committed, and for a snapshot to be fetched before that. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(120);
 
-    private static final Duration RETRY_AFTER = Duration.ofMillis(500);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** Rejections that are not retryable. */
-    private static final Set<Refusal.Reason> FINAL = Set.of(Refusal.Reason.TAKEN, Refusal.Reason.NOT_FOUND);
+    private static final Set<Refusal.Reason> PERMANENT = Set.of(Refusal.Reason.TAKEN, Refusal.Reason.NOT_FOUND);
 
     private final DataDirectory directory;
     private final RatisServer server;
     private final PeerCalls calls;
     private final JoinProgress catchUp;
     private final Store store;
+    private final Clock clock;
 
-    public Joining(DataDirectory directory, RatisServer server, PeerCalls calls, JoinProgress catchUp, Store store) {
+    public Joiner(
+            DataDirectory directory,
+            RatisServer server,
+            PeerCalls calls,
+            JoinProgress catchUp,
+            Store store,
+            Clock clock) {
         this.directory = directory;
         this.server = server;
         this.calls = calls;
         this.catchUp = catchUp;
         this.store = store;
+        this.clock = clock;
     }
 
     /** Accepts Raft calls only once it is certain that no other directory uses this id. */
-    void complete(InitialMember me) throws IOException, StartRefusedException, InterruptedException {
+    void complete(InitialMember self) throws IOException, StartRefusedException, InterruptedException {
         boolean claims =
                 directory.identity().claim() != 0 && directory.identity().phase() != Identity.Phase.LISTED;
         if (claims) {
-            untilDone(me, Step.CLAIM);
+            retryUntilDone(self, Step.CLAIM);
         }
         server.acceptRaftCalls();
-        listen(me);
+        listen(self);
         if (claims) {
             // A claim is a command, and once this peer votes there may be no quorum without it.
-            while (!isListed(me.getId())) {
-                TimeUnit.NANOSECONDS.sleep(RETRY_AFTER.toNanos());
-                listen(me);
+            while (!isListed(self.getId())) {
+                clock.sleep(RETRY_INTERVAL);
+                listen(self);
             }
             directory.listed();
         }
-        JoinResponse voting = untilDone(me, Step.VOTE);
+        JoinResponse voting = retryUntilDone(self, Step.VOTE);
         CrashPoint.JOINED.reached();
         directory.started();
-        LOG.info("{} caught up and {}", me.getName(), voting.getLearner() ? "stays a learner" : "has its vote");
+        LOG.info("{} caught up and {}", self.getName(), voting.getLearner() ? "remains a learner" : "is a voter");
     }
 
-    private void listen(InitialMember me) throws IOException, StartRefusedException, InterruptedException {
-        JoinResponse listening = untilDone(me, Step.LISTEN);
+    private void listen(InitialMember self) throws IOException, StartRefusedException, InterruptedException {
+        JoinResponse listening = retryUntilDone(self, Step.LISTEN);
         LOG.info("added as a listener; catching up to {}", listening.getCommit());
         catchUp.await(listening.getCommit());
     }
@@ -95,51 +105,53 @@ public final class Joining {
         }
     }
 
-    private JoinResponse untilDone(InitialMember me, Step step) throws StartRefusedException, InterruptedException {
+    private JoinResponse retryUntilDone(InitialMember self, Step step)
+            throws StartRefusedException, InterruptedException {
         JoinRequest join = JoinRequest.newBuilder()
-                .setMe(me)
+                .setMe(self)
                 .setStep(step)
                 .setClaim(directory.identity().claim())
                 .build();
-        long nextSay = System.nanoTime();
+        long nextLog = clock.nanoTime();
         while (true) {
-            String obstacle = "no member is known";
-            for (long member : candidates(me)) {
+            String lastFailure = "no member is known";
+            for (long member : candidates(self)) {
                 try {
                     return calls.call(member, PeerRequest.newBuilder().setJoin(join), STEP_TIMEOUT)
                             .get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                             .getJoin();
                 } catch (ExecutionException e) {
-                    obstacle = e.getCause().getMessage();
-                    refuseFinal(e.getCause());
+                    Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+                    lastFailure = cause.getMessage();
+                    failIfPermanent(cause);
                 } catch (TimeoutException e) {
-                    obstacle = "no answer within " + STEP_TIMEOUT;
+                    lastFailure = "no response within " + STEP_TIMEOUT.toSeconds() + " s";
                 }
             }
-            if (System.nanoTime() - nextSay >= 0) {
-                LOG.info("not done yet, {}: {}", step, obstacle);
-                nextSay = System.nanoTime() + LOG_INTERVAL.toNanos();
+            if (clock.nanoTime() - nextLog >= 0) {
+                LOG.info("join step {} is pending: {}", step, lastFailure);
+                nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
             }
-            TimeUnit.NANOSECONDS.sleep(RETRY_AFTER.toNanos());
+            clock.sleep(RETRY_INTERVAL);
         }
     }
 
     /** All candidates have addresses, so these rejections are real responses, which only a leader sends. */
-    private static void refuseFinal(Throwable cause) throws StartRefusedException {
-        if (cause instanceof PeerRefusal refusal && FINAL.contains(refusal.reason())) {
+    private static void failIfPermanent(Throwable cause) throws StartRefusedException {
+        if (cause instanceof PeerRefusal refusal && PERMANENT.contains(refusal.reason())) {
             throw new StartRefusedException("cannot join: " + refusal.getMessage());
         }
     }
 
     /** The leader first, if known. */
-    private List<Long> candidates(InitialMember me) {
+    private List<Long> candidates(InitialMember self) {
         List<Long> ids = new ArrayList<>();
         Configuration known = server.log().configuration();
         if (known.includes(server.log().leader())) {
             ids.add(server.log().leader());
         }
         for (Participant p : known.current()) {
-            if (p.voter() && p.id() != me.getId() && !ids.contains(p.id())) {
+            if (p.voter() && p.id() != self.getId() && !ids.contains(p.id())) {
                 ids.add(p.id());
             }
         }

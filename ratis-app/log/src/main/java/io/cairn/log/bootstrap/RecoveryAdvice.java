@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
  * Advice for a data directory that its peer cannot use. It never includes deleting the directory, which may hold the last
  * copy of the data.
  */
-final class Remedy {
+final class RecoveryAdvice {
     private static final Pattern SHELL_SAFE = Pattern.compile("[\\w./:=,@+-]+");
 
-    private Remedy() {}
+    private RecoveryAdvice() {}
 
     /** For damaged files on a working disk. */
     static String reset(Path directory) {

@@ -1,0 +1,60 @@
+package io.cairn.log.peer;
+
+import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.proto.HelloRequest;
+import io.cairn.log.proto.HelloResponse;
+import io.cairn.log.proto.InitialMember;
+import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.Refusal;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Queries the identity and the cluster of the peer at an address. Blocks.
+ *
+ * @param token the cluster token, which the other peer compares with its own
+ */
+public record HelloClient(PeerCalls calls, InitialMember self, String token) {
+    private static final Logger LOG = LoggerFactory.getLogger(HelloClient.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /**
+     * Returns null if the peer does not respond.
+     *
+     * @throws PeerRefusal if it has another cluster token
+     */
+    public @Nullable HelloResponse call(String address) throws InterruptedException {
+        HelloRequest hello =
+                HelloRequest.newBuilder().setMe(self).setToken(token).build();
+        try {
+            return calls.introduce(address, PeerRequest.newBuilder().setHello(hello), TIMEOUT)
+                    .get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .getHello();
+        } catch (ExecutionException | TimeoutException e) {
+            if (e.getCause() instanceof PeerRefusal rejection && rejection.reason() == Refusal.Reason.INVALID) {
+                throw rejection;
+            }
+            LOG.debug("no response from {}", address, e);
+            return null;
+        }
+    }
+
+    /** Like {@link #call}, but treats a peer with another cluster token as absent, and an interrupt as an I/O failure. */
+    public @Nullable HelloResponse tryCall(String address) throws IOException {
+        try {
+            return call(address);
+        } catch (PeerRefusal e) {
+            LOG.debug("rejected by {}", address, e);
+            return null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+}
