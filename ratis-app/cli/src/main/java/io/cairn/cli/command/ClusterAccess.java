@@ -3,9 +3,9 @@ package io.cairn.cli.command;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.api.channel.Tls;
-import io.cairn.cli.text.Terminal;
 import io.cairn.client.CairnClient;
 import io.netty.handler.ssl.SslContext;
+import java.io.Console;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -116,8 +116,10 @@ public record ClusterAccess(
                     : new UserPassword(user.substring(0, colon), user.substring(colon + 1));
         }
 
+        @SuppressWarnings("SystemConsoleNull") // Only Java 22 to 24 return a console without a terminal.
         private static String prompt() {
-            char[] typed = Terminal.isInteractive() ? System.console().readPassword("Password: ") : null;
+            Console terminal = System.console();
+            char[] typed = terminal == null ? null : terminal.readPassword("Password: ");
             if (typed == null) {
                 throw badArguments("no password: give --user name:password, or --password");
             }

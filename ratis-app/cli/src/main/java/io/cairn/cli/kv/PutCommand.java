@@ -7,7 +7,6 @@ import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
-import io.cairn.cli.text.Terminal;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Kv.PutResult;
 import io.cairn.client.Op;
@@ -128,6 +127,7 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
     }
 
     /** Whether standard input is a pipe or a file. On a terminal, a missing argument must not look like a hang. */
+    @SuppressWarnings("SystemConsoleNull") // Only Java 22 to 24 return a console without a terminal.
     private static boolean hasInput(Console console) {
         if (console.in() != System.in) {
             return true;
@@ -135,9 +135,9 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
         try {
             return Files.exists(STANDARD_INPUT)
                     ? !Files.readSymbolicLink(STANDARD_INPUT).startsWith("/dev")
-                    : !Terminal.isInteractive();
+                    : System.console() == null;
         } catch (IOException unreadable) {
-            return !Terminal.isInteractive();
+            return System.console() == null;
         }
     }
 }

@@ -8,12 +8,6 @@ import java.nio.file.Path;
 public final class Terminal {
     private Terminal() {}
 
-    /** Whether there is a terminal to prompt on. */
-    @SuppressWarnings("SystemConsoleNull") // Only Java 22 to 24 return a console without a terminal.
-    public static boolean isInteractive() {
-        return System.console() != null;
-    }
-
     public static boolean isStandardOutput() {
         return isAt(Path.of("/proc/self/fd/1"));
     }

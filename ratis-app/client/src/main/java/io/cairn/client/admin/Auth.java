@@ -34,11 +34,7 @@ import java.util.concurrent.CompletableFuture;
 public final class Auth {
     private final Async async;
 
-    /**
-     * Not part of the API; use {@link io.cairn.client.CairnClient#auth()}.
-     *
-     * @hidden
-     */
+    /** Not part of the API; use {@link io.cairn.client.CairnClient#auth()}. */
     public Auth(Calls calls) {
         this.async = new Async(calls);
     }

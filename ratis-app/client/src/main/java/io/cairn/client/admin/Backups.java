@@ -36,11 +36,7 @@ public final class Backups {
     private final Calls calls;
     private final Connections connections;
 
-    /**
-     * Not part of the API; use {@link io.cairn.client.CairnClient#backups()}.
-     *
-     * @hidden
-     */
+    /** Not part of the API; use {@link io.cairn.client.CairnClient#backups()}. */
     public Backups(Calls calls) {
         this.calls = calls;
         this.connections = calls.connections();

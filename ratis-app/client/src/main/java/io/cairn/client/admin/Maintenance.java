@@ -19,11 +19,7 @@ import java.util.function.Function;
 public final class Maintenance {
     private final Async async;
 
-    /**
-     * Not part of the API; use {@link io.cairn.client.CairnClient#maintenance()}.
-     *
-     * @hidden
-     */
+    /** Not part of the API; use {@link io.cairn.client.CairnClient#maintenance()}. */
     public Maintenance(Calls calls) {
         this.async = new Async(calls);
     }

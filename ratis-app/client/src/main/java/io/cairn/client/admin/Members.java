@@ -23,11 +23,7 @@ import java.util.concurrent.CompletableFuture;
 public final class Members {
     private final Async async;
 
-    /**
-     * Not part of the API; use {@link io.cairn.client.CairnClient#members()}.
-     *
-     * @hidden
-     */
+    /** Not part of the API; use {@link io.cairn.client.CairnClient#members()}. */
     public Members(Calls calls) {
         this.async = new Async(calls);
     }

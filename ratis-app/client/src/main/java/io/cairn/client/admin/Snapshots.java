@@ -19,11 +19,7 @@ import java.util.concurrent.CompletableFuture;
 public final class Snapshots {
     private final Async async;
 
-    /**
-     * Not part of the API; use {@link io.cairn.client.CairnClient#snapshots()}.
-     *
-     * @hidden
-     */
+    /** Not part of the API; use {@link io.cairn.client.CairnClient#snapshots()}. */
     public Snapshots(Calls calls) {
         this.async = new Async(calls);
     }

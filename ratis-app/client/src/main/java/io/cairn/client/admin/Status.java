@@ -28,11 +28,7 @@ import java.util.concurrent.CompletableFuture;
 public final class Status {
     private final Async async;
 
-    /**
-     * Not part of the API; use {@link io.cairn.client.CairnClient#status()}.
-     *
-     * @hidden
-     */
+    /** Not part of the API; use {@link io.cairn.client.CairnClient#status()}. */
     public Status(Calls calls) {
         this.async = new Async(calls);
     }

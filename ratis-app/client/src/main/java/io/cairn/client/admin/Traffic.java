@@ -31,11 +31,7 @@ import java.util.stream.Collectors;
 public final class Traffic {
     private final Calls calls;
 
-    /**
-     * Not part of the API; use {@link io.cairn.client.CairnClient#traffic()}.
-     *
-     * @hidden
-     */
+    /** Not part of the API; use {@link io.cairn.client.CairnClient#traffic()}. */
     public Traffic(Calls calls) {
         this.calls = calls;
     }
