@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -113,11 +114,7 @@ final class Submissions implements AutoCloseable {
     }
 
     private synchronized void poll() {
-        while (!waiting.isEmpty() && clock.nanoTime() - waiting.peek().deadlineNanos() >= 0) {
-            waiting.remove()
-                    .outcome()
-                    .completeExceptionally(new UnavailableException(UnavailableException.Reason.NOT_SENT));
-        }
+        reject(UnavailableException.Reason.NOT_SENT, next -> clock.nanoTime() - next.deadlineNanos() >= 0);
         if (started && !polling && !closed) {
             features.get().thenAccept(responses -> scheduler.execute(() -> received(responses)));
             polling = true;
@@ -152,10 +149,12 @@ final class Submissions implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         scheduler.close();
-        while (!waiting.isEmpty()) {
-            waiting.remove()
-                    .outcome()
-                    .completeExceptionally(new UnavailableException(UnavailableException.Reason.STOPPED));
+        reject(UnavailableException.Reason.STOPPED, next -> true);
+    }
+
+    private void reject(UnavailableException.Reason reason, Predicate<Waiting> due) {
+        while (!waiting.isEmpty() && due.test(waiting.element())) {
+            waiting.remove().outcome().completeExceptionally(new UnavailableException(reason));
         }
     }
 }

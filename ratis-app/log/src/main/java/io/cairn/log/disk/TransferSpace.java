@@ -10,23 +10,10 @@ import java.nio.file.Path;
  * How much of the data directory's disk a transfer may use. The rest is the reserve, or headroom so that this peer
  * neither runs out of space nor makes the cluster reject writes. Thread-safe.
  */
-public final class TransferSpace {
-    private final FreeSpace disk;
-    private final DiskWatermarks marks;
-    private final Path reserve;
-
-    private TransferSpace(FreeSpace disk, DiskWatermarks marks, Path dataDir) {
-        this.disk = disk;
-        this.marks = marks;
-        this.reserve = dataDir.resolve(Reserve.NAME);
-    }
+public record TransferSpace(FreeSpace disk, DiskWatermarks marks, Path dataDir) {
 
     public static TransferSpace of(DiskWatermarks marks, Path dataDir) {
-        return of(DirectoryDisk.of(dataDir), marks, dataDir);
-    }
-
-    static TransferSpace of(FreeSpace disk, DiskWatermarks marks, Path dataDir) {
-        return new TransferSpace(disk, marks, dataDir);
+        return new TransferSpace(DirectoryDisk.of(dataDir), marks, dataDir);
     }
 
     /** The bytes available now, or {@link Long#MAX_VALUE} if unknown. */
@@ -42,7 +29,7 @@ public final class TransferSpace {
     /** The reserve may have been released, or not built yet. */
     private long reserveMissing() {
         try {
-            return Math.max(0, marks.reserveBytes() - Files.size(reserve));
+            return Math.max(0, marks.reserveBytes() - Files.size(dataDir.resolve(Reserve.NAME)));
         } catch (IOException none) {
             return marks.reserveBytes();
         }

@@ -12,25 +12,14 @@ import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Transfers leadership before this peer stops, so that the cluster need not wait for an election timeout. */
-public final class LeaderHandover {
+/**
+ * Transfers leadership before this peer stops, so that the cluster need not wait for an election timeout.
+ *
+ * @param hasSpace whether a peer has enough disk space; peers without it are tried last
+ * @param electionTimeout timeout per attempt; followers silent for this long are skipped
+ */
+public record LeaderHandover(long ownId, MemberChanges log, LongPredicate hasSpace, Duration electionTimeout) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderHandover.class);
-
-    private final long ownId;
-    private final MemberChanges log;
-    private final LongPredicate hasSpace;
-    private final Duration electionTimeout;
-
-    /**
-     * @param hasSpace whether a peer has enough disk space; peers without it are tried last
-     * @param electionTimeout timeout per attempt; followers silent for this long are skipped
-     */
-    public LeaderHandover(long ownId, MemberChanges log, LongPredicate hasSpace, Duration electionTimeout) {
-        this.ownId = ownId;
-        this.log = log;
-        this.hasSpace = hasSpace;
-        this.electionTimeout = electionTimeout;
-    }
 
     /** Blocks until another peer is the leader or no successor is left. Writes wait during a transfer. */
     public void run() {

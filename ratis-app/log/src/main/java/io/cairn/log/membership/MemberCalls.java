@@ -25,8 +25,21 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 
-/** Forwards membership changes from any peer to the leader and waits until they are visible locally. */
-public final class MemberCalls implements MemberControl {
+/**
+ * Forwards membership changes from any peer to the leader and waits until they are visible locally.
+ *
+ * @param local handles changes while this peer is the leader
+ */
+public record MemberCalls(
+        long ownId,
+        LogState log,
+        MemberService local,
+        PeerCalls calls,
+        AppliedIndex applied,
+        Store store,
+        Clock clock,
+        Scheduler scheduler)
+        implements MemberControl {
     /** Same as etcd's request timeout: 5 s plus two election timeouts. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
@@ -34,35 +47,6 @@ public final class MemberCalls implements MemberControl {
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(6);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
-
-    private final long ownId;
-    private final LogState log;
-    private final MemberService own;
-    private final PeerCalls calls;
-    private final AppliedIndex applied;
-    private final Store store;
-    private final Clock clock;
-    private final Scheduler scheduler;
-
-    /** @param own handles changes while this peer is the leader */
-    public MemberCalls(
-            long ownId,
-            LogState log,
-            MemberService own,
-            PeerCalls calls,
-            AppliedIndex applied,
-            Store store,
-            Clock clock,
-            Scheduler scheduler) {
-        this.ownId = ownId;
-        this.log = log;
-        this.own = own;
-        this.calls = calls;
-        this.applied = applied;
-        this.store = store;
-        this.clock = clock;
-        this.scheduler = scheduler;
-    }
 
     @Override
     public CompletableFuture<View> change(MemberChange change) {
@@ -85,7 +69,7 @@ public final class MemberCalls implements MemberControl {
 
     @Override
     public List<MemberProgress> progress() {
-        return own.progress();
+        return local.progress();
     }
 
     private CompletionStage<Void> awaitApplied(MemberChange change, long index) {
@@ -111,7 +95,7 @@ public final class MemberCalls implements MemberControl {
         PeerRequest.Builder request = PeerRequest.newBuilder().setMemberChange(MemberService.write(change));
         if (leader == ownId) {
             try {
-                return own.answer(request.build()).thenApply(PeerResponse.Builder::build);
+                return local.answer(request.build()).thenApply(PeerResponse.Builder::build);
             } catch (PeerRefusal refusal) {
                 return CompletableFuture.failedFuture(refusal);
             }

@@ -50,7 +50,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
         try {
             return CompletableFuture.supplyAsync(() -> leader.execute(change), thread)
                     .thenApply(index -> MemberChangeResponse.newBuilder().setIndex(index))
-                    .exceptionally(MemberService::refusal)
+                    .exceptionally(MemberService::rejection)
                     .thenApply(result -> PeerResponse.newBuilder().setMemberChange(result));
         } catch (RejectedExecutionException e) {
             throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "too many membership changes are queued");
@@ -61,9 +61,10 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
         return leader.progress();
     }
 
-    private static MemberChangeResponse.Builder refusal(Throwable failure) {
-        if (failure.getCause() instanceof MemberChangeException refusal) {
-            return MemberChangeResponse.newBuilder().setRefusal(refusal.reason().name());
+    private static MemberChangeResponse.Builder rejection(Throwable failure) {
+        if (failure.getCause() instanceof MemberChangeException rejected) {
+            return MemberChangeResponse.newBuilder()
+                    .setRefusal(rejected.reason().name());
         }
         throw failure.getCause() instanceof RuntimeException known ? known : new IllegalStateException(failure);
     }

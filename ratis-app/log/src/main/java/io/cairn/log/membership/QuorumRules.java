@@ -32,8 +32,7 @@ record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
         if (started(id) < majority(voters(id))) {
             throw new MemberChangeException(Reason.NOT_ENOUGH_STARTED);
         }
-        boolean down = id != log.leader() && log.silentMillis(id) > aliveMillis;
-        if (!down && alive() - 1 < majority(participants().size() - 1)) {
+        if (isAlive(id) && alive() - 1 < majority(participants().size() - 1)) {
             throw new MemberChangeException(Reason.UNHEALTHY);
         }
     }
@@ -41,8 +40,8 @@ record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
     /** The others must have a quorum without the peer until it runs at its new address. */
     void checkMove(long id) {
         int voters = participants().size();
-        boolean responsive = id == log.leader() || log.silentMillis(id) <= aliveMillis;
-        if (voters > 1 && alive() - (responsive ? 1 : 0) < majority(voters)) {
+
+        if (voters > 1 && alive() - (isAlive(id) ? 1 : 0) < majority(voters)) {
             throw new MemberChangeException(Reason.UNHEALTHY);
         }
     }
@@ -75,8 +74,10 @@ record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
     }
 
     private int alive() {
-        return (int) participants().stream()
-                .filter(p -> p.id() == log.leader() || log.silentMillis(p.id()) <= aliveMillis)
-                .count();
+        return (int) participants().stream().filter(p -> isAlive(p.id())).count();
+    }
+
+    private boolean isAlive(long id) {
+        return id == log.leader() || log.silentMillis(id) <= aliveMillis;
     }
 }

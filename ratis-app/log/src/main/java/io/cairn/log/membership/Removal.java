@@ -11,20 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stops this peer when the leader reports that it was removed. */
-public final class Removal implements PeerService.Call {
+public record Removal(Runnable stop, Scheduler scheduler) implements PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(Removal.class);
 
     /** Time to send the responses to the leader and to a client that removed this peer. */
     private static final Duration STOP_DELAY = Duration.ofMillis(500);
-
-    private final Runnable stop;
-    private final Scheduler scheduler;
-
-    /** @param stop runs on the scheduler */
-    public Removal(Runnable stop, Scheduler scheduler) {
-        this.stop = stop;
-        this.scheduler = scheduler;
-    }
 
     @Override
     public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {

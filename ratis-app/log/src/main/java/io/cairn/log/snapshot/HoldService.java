@@ -16,24 +16,11 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Retains the leader's log after a snapshot that a peer receives from a follower, since the peer continues from that
  * log. Grants a hold only for a snapshot that the leader would have sent itself.
+ *
+ * @param firstIndex reads where the log on disk begins; 0 if there is no log
  */
-final class HoldService implements PeerService.Call {
-    private final LogState log;
-    private final Start start;
-    private final OutgoingTransfers outgoing;
-
-    /** Where the log on disk begins. */
-    @FunctionalInterface
-    interface Start {
-        /** Returns 0 if there is no log. */
-        long firstIndex() throws IOException;
-    }
-
-    HoldService(LogState log, Start start, OutgoingTransfers outgoing) {
-        this.log = log;
-        this.start = start;
-        this.outgoing = outgoing;
-    }
+record HoldService(LogState log, Blocking.Call<Long> firstIndex, OutgoingTransfers outgoing)
+        implements PeerService.Call {
 
     @Override
     public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
@@ -57,16 +44,16 @@ final class HoldService implements PeerService.Call {
         if (lastIncluded.term() > log.term() || lastIncluded.index() > log.commit()) {
             throw new PeerRefusal(Refusal.Reason.WRONG_TERM, lastIncluded + " is not known to be committed");
         }
-        long first = firstIndex();
+        long first = readFirstIndex();
         // Ratis needs the previous entry's term to replicate, so the snapshot's last entry must be in the log.
         if (first == 0 || first > lastIncluded.index()) {
             throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "the log begins at " + first + ", after " + lastIncluded);
         }
     }
 
-    private long firstIndex() {
+    private long readFirstIndex() {
         try {
-            return start.firstIndex();
+            return firstIndex.run();
         } catch (IOException e) {
             throw new PeerRefusal(
                     Refusal.Reason.NOT_READY, "cannot read the first index of the log: " + e.getMessage());

@@ -1,6 +1,5 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.common.concurrent.Clock;
 import io.cairn.log.TransferStatus;
 import io.cairn.statemachine.Position;
 
@@ -10,12 +9,7 @@ import io.cairn.statemachine.Position;
  * @param peer the sender's id
  * @param reused bytes that were already available locally
  */
-record IncomingTransfer(
-        long peer, String peerName, Position lastIncluded, long total, long reused, Progress progress, Clock clock) {
-    IncomingTransfer(
-            long peer, String peerName, Position lastIncluded, long total, long reused, long received, Clock clock) {
-        this(peer, peerName, lastIncluded, total, reused, new Progress(clock.nanoTime(), received), clock);
-    }
+record IncomingTransfer(long peer, String peerName, Position lastIncluded, long total, long reused, Progress progress) {
 
     /** Bytes still to be fetched. */
     long missing() {
@@ -23,7 +17,7 @@ record IncomingTransfer(
     }
 
     /** Thread-safe. */
-    TransferStatus status() {
+    TransferStatus status(long nanos) {
         return new TransferStatus(
                 false,
                 peer,
@@ -32,6 +26,6 @@ record IncomingTransfer(
                 progress.bytes(),
                 total,
                 reused,
-                progress.bytesPerSecond(clock.nanoTime()));
+                progress.bytesPerSecond(nanos));
     }
 }

@@ -1,6 +1,5 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.log.TransferStatus;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.proto.HoldRequest;
 import io.cairn.log.proto.PeerRequest;
@@ -9,17 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Asks the leader to retain its log after a snapshot fetched from a follower, and reports progress to it. */
-final class LeaderHold {
+record LeaderHold(PeerCalls calls, String ownName) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderHold.class);
-
-    private final PeerCalls calls;
-    private final String name;
-
-    /** @param name this peer's name */
-    LeaderHold(PeerCalls calls, String name) {
-        this.calls = calls;
-        this.name = name;
-    }
 
     /**
      * Blocks.
@@ -44,16 +34,15 @@ final class LeaderHold {
     }
 
     private PeerRequest.Builder request(IncomingTransfer receiving, long minIndex) {
-        TransferStatus status = receiving.status();
         return PeerRequest.newBuilder()
                 .setHold(HoldRequest.newBuilder()
                         .setTerm(receiving.lastIncluded().term())
                         .setIndex(receiving.lastIncluded().index())
-                        .setTotal(status.totalBytes())
-                        .setReceived(status.bytes())
-                        .setReused(status.reusedBytes())
+                        .setTotal(receiving.total())
+                        .setReceived(receiving.progress().bytes())
+                        .setReused(receiving.reused())
                         .setMinIndex(minIndex)
-                        .setName(name)
+                        .setName(ownName)
                         .setSource(receiving.peerName()));
     }
 }

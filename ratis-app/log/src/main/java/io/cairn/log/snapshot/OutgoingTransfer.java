@@ -86,11 +86,6 @@ final class OutgoingTransfer {
         return progress.bytes() >= transferred.bytes();
     }
 
-    /** The last entry that the peer no longer needs. */
-    long index() {
-        return Math.max(transferred.lastIncluded().index(), commit);
-    }
-
     TransferStatus status(long nanos) {
         return new TransferStatus(
                 true,
@@ -118,7 +113,9 @@ final class OutgoingTransfer {
                         + status(nanos).progress() + ")";
         String throttled =
                 outrun && throttles ? "; writes are throttled because they outran its previous transfer" : "";
-        return new LogHolds.Hold(index(), "transfer to " + peerName + ": it" + phase + throttled);
+        return new LogHolds.Hold(
+                Math.max(transferred.lastIncluded().index(), commit),
+                "transfer to " + peerName + ": it" + phase + throttled);
     }
 
     /**

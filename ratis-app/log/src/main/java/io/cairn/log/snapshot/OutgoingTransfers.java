@@ -23,8 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class OutgoingTransfers implements LogHolds {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingTransfers.class);
 
-    private static final String OUTRUN = "; the log was purged during the previous transfer";
-
     private final LongSupplier newestSnapshot;
     private final LongUnaryOperator commits;
     private final BooleanSupplier leads;
@@ -53,9 +51,7 @@ public final class OutgoingTransfers implements LogHolds {
      * @param minIndex the minimum index that the peer must reach
      */
     public void begun(long peer, String name, Position lastIncluded, long bytes, long minIndex) {
-        boolean outrun = put(peer, name, TransferredSnapshot.own(lastIncluded, bytes), minIndex)
-                .isOutrun();
-        LOG.info("sending the snapshot {} to {}: {} bytes{}", lastIncluded, name, bytes, outrun ? OUTRUN : "");
+        hold(peer, name, TransferredSnapshot.own(lastIncluded, bytes), minIndex);
     }
 
     /** Whether the peer is known to be receiving exactly this snapshot. */
@@ -64,16 +60,24 @@ public final class OutgoingTransfers implements LogHolds {
         return transfer != null && transfer.transferred().equals(transferred);
     }
 
-    /** Starts retaining the log for a peer that receives a snapshot from another peer. */
+    /** Starts retaining the log for a peer that receives a snapshot from this or another peer. */
     void hold(long peer, String name, TransferredSnapshot transferred, long minIndex) {
-        boolean outrun = put(peer, name, transferred, minIndex).isOutrun();
-        LOG.info(
-                "retaining the log after the snapshot {}, which {} is receiving from {}: {} bytes{}",
-                transferred.lastIncluded(),
-                name,
-                transferred.from(),
-                transferred.bytes(),
-                outrun ? OUTRUN : "");
+        long now = clock.nanoTime();
+        boolean outrun = isOutrun(byPeer.get(peer), minIndex, now);
+        byPeer.put(peer, new OutgoingTransfer(peer, name, transferred, outrun, now));
+        String suffix = outrun ? "; the log was purged during the previous transfer" : "";
+        Position snapshot = transferred.lastIncluded();
+        if (transferred.isOwn()) {
+            LOG.info("sending the snapshot {} to {}: {} bytes{}", snapshot, name, transferred.bytes(), suffix);
+        } else {
+            LOG.info(
+                    "retaining the log after the snapshot {}, which {} is receiving from {}: {} bytes{}",
+                    snapshot,
+                    name,
+                    transferred.from(),
+                    transferred.bytes(),
+                    suffix);
+        }
     }
 
     /** Records the progress of a peer that receives a snapshot from another peer. */
@@ -82,14 +86,6 @@ public final class OutgoingTransfers implements LogHolds {
         if (transfer != null && transfer.transferred().equals(transferred)) {
             transfer.progressed(clock.nanoTime(), received, received, reused);
         }
-    }
-
-    private OutgoingTransfer put(long peer, String name, TransferredSnapshot transferred, long minIndex) {
-        long now = clock.nanoTime();
-        OutgoingTransfer next =
-                new OutgoingTransfer(peer, name, transferred, isOutrun(byPeer.get(peer), minIndex, now), now);
-        byPeer.put(peer, next);
-        return next;
     }
 
     /** Whether the peer needs a newer snapshot because the log after its previous one was purged. */

@@ -76,23 +76,13 @@ public final class SnapshotDownload {
         try {
             SnapshotReceiver.Sender sender =
                     request -> hello.calls().callAt(address, id, request, TransferLimits.CHUNK_TIMEOUT);
-            return receiver.fetch(id, sender, minIndex, new SpaceGuard()) != null;
+            // During startup, fails instead of waiting for disk space.
+            return receiver.fetch(id, sender, minIndex, receiving -> space.require(receiving.missing())) != null;
         } catch (NoSpaceException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
             LOG.warn("no snapshot from {}: {}", peer.getMe().getName(), e.toString());
             return false;
-        }
-    }
-
-    /** During startup, fails instead of waiting for disk space. */
-    private final class SpaceGuard implements SnapshotReceiver.Guard {
-        @Override
-        public void offered(IncomingTransfer offer) {}
-
-        @Override
-        public void progressed(IncomingTransfer receiving) throws IOException {
-            space.require(receiving.missing());
         }
     }
 }

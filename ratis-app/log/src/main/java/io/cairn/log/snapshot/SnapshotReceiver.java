@@ -48,7 +48,7 @@ final class SnapshotReceiver {
     /** Decides whether a transfer may start and continue. */
     interface Guard {
         /** Called before anything is changed locally. */
-        void offered(IncomingTransfer offer) throws IOException;
+        default void offered(IncomingTransfer offer) throws IOException {}
 
         /** Called before the first byte (once reusable data is known), about once a second, and on completion. */
         void progressed(IncomingTransfer receiving) throws IOException;
@@ -91,7 +91,8 @@ final class SnapshotReceiver {
         if (!lastIncluded.equals(new Position(offer.getTerm(), offer.getIndex())) || lastIncluded.index() < minIndex) {
             throw new IOException("the offered snapshot " + lastIncluded + " does not match the request");
         }
-        guard.offered(new IncomingTransfer(peer, offer.getName(), lastIncluded, manifest.bytes(), 0, 0, clock));
+        guard.offered(new IncomingTransfer(
+                peer, offer.getName(), lastIncluded, manifest.bytes(), 0, new Progress(clock.nanoTime(), 0)));
         try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, manifest)) {
             IncomingTransfer begun = begin(peer, offer.getName(), lastIncluded, incoming);
             guard.progressed(begun);
@@ -134,7 +135,12 @@ final class SnapshotReceiver {
                 reused,
                 before);
         return new IncomingTransfer(
-                peer, peerName, lastIncluded, incoming.bytesTotal(), reused, incoming.bytesReceived(), clock);
+                peer,
+                peerName,
+                lastIncluded,
+                incoming.bytesTotal(),
+                reused,
+                new Progress(clock.nanoTime(), incoming.bytesReceived()));
     }
 
     private void receive(IncomingTransfer from, Sender sender, IncomingSnapshot incoming, Guard guard)
@@ -155,7 +161,7 @@ final class SnapshotReceiver {
                 LOG.info(
                         "fetching the snapshot {}: {}",
                         from.lastIncluded(),
-                        from.status().progress());
+                        from.status(clock.nanoTime()).progress());
                 nextReport += TransferLimits.PROGRESS_INTERVAL.toNanos();
             }
         }
@@ -190,7 +196,7 @@ final class SnapshotReceiver {
     @Nullable
     TransferStatus transfer() {
         IncomingTransfer current = receiving;
-        return current == null ? null : current.status();
+        return current == null ? null : current.status(clock.nanoTime());
     }
 
     /** Bytes fetched, including failed transfers. */

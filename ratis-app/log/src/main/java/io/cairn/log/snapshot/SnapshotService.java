@@ -45,7 +45,7 @@ final class SnapshotService implements AutoCloseable {
     }
 
     private final Source source;
-    private final SnapshotStore snapshots;
+
     private final OutgoingTransfers outgoing;
     private final Listener listener;
     private final Clock clock;
@@ -72,7 +72,7 @@ final class SnapshotService implements AutoCloseable {
 
     SnapshotService(Source source, OutgoingTransfers outgoing, Listener listener, Clock clock, Scheduler scheduler) {
         this.source = source;
-        this.snapshots = source.snapshots();
+
         this.outgoing = outgoing;
         this.listener = listener;
         this.clock = clock;
@@ -124,18 +124,18 @@ final class SnapshotService implements AutoCloseable {
     /** The snapshot that the peer has partly received, if the log still continues from it; otherwise the newest. */
     private @Nullable Snapshot offered(SnapshotRequest request) {
         Position part = new Position(request.getResumeTerm(), request.getResumeIndex());
-        for (Snapshot snapshot : snapshots.list()) {
+        for (Snapshot snapshot : source.snapshots().list()) {
             if (snapshot.lastIncluded().equals(part) && part.index() >= request.getMinIndex()) {
                 return snapshot;
             }
         }
-        return snapshots.newest();
+        return source.snapshots().newest();
     }
 
     private InUse use(Snapshot snapshot) {
         InUse use = inUse.get(snapshot.lastIncluded());
         if (use == null) {
-            Pin pin = snapshots.pin(snapshot);
+            Pin pin = source.snapshots().pin(snapshot);
             if (pin == null) {
                 throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "the snapshot is being deleted");
             }
@@ -155,7 +155,7 @@ final class SnapshotService implements AutoCloseable {
         use.lastUseNanos = clock.nanoTime();
         verify(use, request.getFile());
         int length = Math.min(request.getLength(), rateLimit.chunkBytes());
-        byte[] data = snapshots.read(use.pin.snapshot(), request.getFile(), request.getOffset(), length);
+        byte[] data = source.snapshots().read(use.pin.snapshot(), request.getFile(), request.getOffset(), length);
         outgoing.chunkSent(call.getSender(), use.pin.snapshot().bytes(), request, data.length);
         return ChunkResponse.newBuilder()
                 .setData(UnsafeByteOperations.unsafeWrap(data))

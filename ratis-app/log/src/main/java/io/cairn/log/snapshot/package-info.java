@@ -1,4 +1,7 @@
-/** When snapshots are taken, what the log may be purged up to, and how a snapshot gets from peer to peer. */
+/**
+ * Snapshots, and the log that they bound. {@code SnapshotSchedule} decides when to take one and how far to purge;
+ * {@code Snapshotter} does it. {@code SnapshotService} sends snapshots to peers, {@code SnapshotFetcher} receives them.
+ */
 @NullMarked
 package io.cairn.log.snapshot;
 

@@ -26,7 +26,7 @@ class DigestsTest {
     }
 
     @Test
-    void shouldGoOnWithAMajority() {
+    void shouldContinueWhenAMajorityAgrees() {
         digests.compare(1, OWN.hash());
         assertGoesOn(2 * Digests.DISPUTE_ROUNDS_MAX);
     }
@@ -38,7 +38,7 @@ class DigestsTest {
     }
 
     @Test
-    void shouldStopWithoutAThirdOpinionHoweverManyEntriesFollow() {
+    void shouldStopOnAnUnresolvedDisputeHoweverManyEntriesFollow() {
         LongStream.range(0, Digests.KEPT).forEach(i -> digests.add(2 + i, OWN));
         assertEquals(Digests.KEPT, digests.between(0, Long.MAX_VALUE).size());
         assertGoesOn(Digests.DISPUTE_ROUNDS_MAX);

@@ -47,7 +47,7 @@ class HashingMachineTest {
     }
 
     @Test
-    void shouldNoticeAnswersKeysValuesAndDeletions() {
+    void shouldHashResultsKeysValuesAndDeletions() {
         List<Integer> hashes = List.of(
                 hash(A, keys -> {}),
                 hash(B, keys -> {}),

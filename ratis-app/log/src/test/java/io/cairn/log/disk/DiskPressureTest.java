@@ -87,7 +87,7 @@ class DiskPressureTest {
         }
     }
 
-    private List<Long> refusing() {
+    private List<Long> rejectingWrites() {
         return members.stream()
                 .filter(m -> m.pressure.rejectsWrites())
                 .map(m -> m.id)
@@ -99,7 +99,7 @@ class DiskPressureTest {
     }
 
     @Test
-    void shouldHandLeadershipToWhoHasRoomAndTheMostOfTheLog() {
+    void shouldTransferLeadershipToTheMostUpToDateVoterWithSpace() {
         cluster(5, 1);
         disk(5, Level.REFUSING);
         for (long peer = 2; peer <= 6; peer++) {
@@ -110,7 +110,7 @@ class DiskPressureTest {
         disk(1, Level.REFUSING);
         pass(Duration.ofSeconds(1));
         assertEquals(List.of(3L), member(1).log.transferred, "2 has less, 4 is away, 5 is as full, 6 is a learner");
-        assertEquals(List.of(), refusing());
+        assertEquals(List.of(), rejectingWrites());
         pass(Duration.ofSeconds(8));
         assertEquals(1, member(1).log.transferred.size(), "clients wait while it is tried");
         pass(Duration.ofSeconds(2));
@@ -119,12 +119,12 @@ class DiskPressureTest {
 
     /** A new leader does not yet know which other peers are low on space. */
     @Test
-    void shouldLeadForAWhileBeforeItHandsOver() {
+    void shouldWaitForReportsBeforeTransferringLeadership() {
         disk(1, Level.REFUSING);
         disk(2, Level.REFUSING);
         led(3);
         pass(Duration.ofSeconds(5));
-        assertEquals(List.of(1L, 2L), refusing());
+        assertEquals(List.of(1L, 2L), rejectingWrites());
         disk(2, Level.OK);
         pass(Duration.ofSeconds(5));
         led(1);
@@ -135,28 +135,28 @@ class DiskPressureTest {
     }
 
     @Test
-    void shouldRefuseWritesOnlyWhileNoMajorityHasRoom() {
+    void shouldRejectWritesOnlyWhileNoMajorityHasSpace() {
         disk(3, Level.REFUSING);
         pass(Duration.ofSeconds(5));
-        assertEquals(List.of(), refusing());
+        assertEquals(List.of(), rejectingWrites());
         disk(2, Level.REFUSING);
         pass(Duration.ofSeconds(2));
-        assertEquals(List.of(2L, 3L), refusing());
+        assertEquals(List.of(2L, 3L), rejectingWrites());
         disk(1, Level.REFUSING);
         pass(Duration.ofSeconds(2));
-        assertEquals(List.of(1L, 2L, 3L), refusing());
-        assertEquals(List.of(), member(1).log.transferred, "nobody has more room");
+        assertEquals(List.of(1L, 2L, 3L), rejectingWrites());
+        assertEquals(List.of(), member(1).log.transferred, "no peer has more space");
         disk(1, Level.OK);
         disk(2, Level.PURGING);
         pass(Duration.ofSeconds(5));
-        assertEquals(List.of(), refusing());
+        assertEquals(List.of(), rejectingWrites());
     }
 
     @Test
-    void shouldTakeNoEntriesWithAFullDiskWhileTheOthersCanDoWithoutIt() {
+    void shouldRejectEntriesOnAFullDiskWhileTheOthersHaveAQuorum() {
         disk(3, Level.REFUSING);
         pass(Duration.ofSeconds(2));
-        assertFalse(member(3).pressure.rejectsEntries(), "there is room for some");
+        assertFalse(member(3).pressure.rejectsEntries(), "some space is left");
         disk(3, Level.FULL);
         pass(POLL_INTERVAL);
         assertTrue(member(3).pressure.rejectsEntries());
@@ -167,12 +167,12 @@ class DiskPressureTest {
         pass(Duration.ofSeconds(2));
         assertFalse(member(3).pressure.rejectsEntries(), "nothing can be committed without it");
         assertFalse(member(1).pressure.rejectsEntries(3));
-        assertEquals(List.of(3L), refusing(), "what it still has room for is not for what grows");
+        assertEquals(List.of(3L), rejectingWrites(), "its remaining space is not for writes that grow the store");
 
         member(1).log.silentMillis.put(2L, 0L);
         pass(Duration.ofSeconds(2));
         assertTrue(member(3).pressure.rejectsEntries());
-        assertEquals(List.of(), refusing());
+        assertEquals(List.of(), rejectingWrites());
         disk(3, Level.OK);
         pass(Duration.ofSeconds(4));
         assertFalse(member(3).pressure.rejectsEntries());
@@ -184,12 +184,12 @@ class DiskPressureTest {
         cluster(2, 0);
         disk(2, Level.FULL);
         pass(Duration.ofSeconds(2));
-        assertEquals(List.of(2L), refusing());
+        assertEquals(List.of(2L), rejectingWrites());
         assertFalse(member(2).pressure.rejectsEntries());
         cluster(1, 0);
         disk(1, Level.FULL);
         pass(Duration.ofSeconds(2));
-        assertEquals(List.of(1L), refusing());
+        assertEquals(List.of(1L), rejectingWrites());
         assertFalse(member(1).pressure.rejectsEntries());
     }
 
@@ -198,7 +198,7 @@ class DiskPressureTest {
         cluster(1, 1);
         disk(2, Level.FULL);
         pass(Duration.ofSeconds(2));
-        assertEquals(List.of(), refusing());
+        assertEquals(List.of(), rejectingWrites());
         assertTrue(member(2).pressure.rejectsEntries());
     }
 }

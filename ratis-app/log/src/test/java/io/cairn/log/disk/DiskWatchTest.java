@@ -132,7 +132,7 @@ class DiskWatchTest {
     }
 
     @Test
-    void shouldGiveUpTheReserveWhenNothingElseIsLeftAndBuildItAgain() throws Exception {
+    void shouldReleaseTheReserveAsALastResortAndRebuildIt() throws Exception {
         start();
         expectReserve(true);
         free = MARKS.reserveBytes();
@@ -148,7 +148,7 @@ class DiskWatchTest {
     }
 
     @Test
-    void shouldNotTakeSnapshotsThatMakeNoRoom() throws Exception {
+    void shouldNotSnapshotWhenNothingWasApplied() throws Exception {
         free = 40 * MIB;
         start();
         expect(Level.PURGING);
@@ -161,7 +161,7 @@ class DiskWatchTest {
     }
 
     @Test
-    void shouldKnowAtItsStartAndKeepWhatItKnowsWhenItCannotLook() throws Exception {
+    void shouldMeasureAtStartAndKeepTheLevelWhenFreeSpaceIsUnknown() throws Exception {
         free = 10 * MIB;
         start();
         assertEquals(Level.FULL, watch.space().level());
@@ -184,7 +184,7 @@ class DiskWatchTest {
     }
 
     @Test
-    void shouldTakeNoSnapshotWithoutRoomForIt() throws Exception {
+    void shouldNotSnapshotWithoutSpaceForIt() throws Exception {
         free = 10 * MIB;
         start();
         assertEquals(Level.FULL, watch.space().level());
@@ -197,7 +197,7 @@ class DiskWatchTest {
 
     /** Otherwise whatever is filling the disk would consume the reserve too. */
     @Test
-    void shouldKeepTheReserveUntilWhateverFillsTheDiskHasMetItsEnd() throws IOException {
+    void shouldKeepTheReserveWhileFreeSpaceIsFalling() throws IOException {
         new Reserve(directory, MARKS.reserveBytes()).build();
         make();
         free = 3 * MIB;
@@ -208,7 +208,7 @@ class DiskWatchTest {
     }
 
     @Test
-    void shouldNotKeepTheReserveForLongThough() throws IOException {
+    void shouldReleaseTheReserveAfterTenPollsOfFallingSpace() throws IOException {
         new Reserve(directory, MARKS.reserveBytes()).build();
         make();
         free = 3 * MIB;

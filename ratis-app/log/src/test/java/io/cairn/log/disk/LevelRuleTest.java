@@ -50,7 +50,7 @@ class LevelRuleTest {
     }
 
     @Test
-    void shouldWarnOnlyWhenToldSo() {
+    void shouldOnlyWarnWhenNoOtherMarkIsSet() {
         assertEquals(Level.LOW, new LevelRule(new DiskWatermarks(1000, 0, 0, 0)).next(Level.OK, 0));
     }
 }

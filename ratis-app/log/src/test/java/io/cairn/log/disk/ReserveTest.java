@@ -22,7 +22,7 @@ class ReserveTest {
     }
 
     @Test
-    void shouldTakeUpSpaceAndGiveItBack() throws IOException {
+    void shouldAllocateAndReleaseSpace() throws IOException {
         Reserve reserve = new Reserve(directory, BYTES);
         assertEquals(BYTES, reserve.missing());
         reserve.build();
@@ -43,13 +43,13 @@ class ReserveTest {
     }
 
     @Test
-    void shouldKeepWhatAnEarlierProcessMade() throws IOException {
+    void shouldAdoptTheReserveOfAnEarlierProcess() throws IOException {
         new Reserve(directory, BYTES).build();
         assertEquals(BYTES, new Reserve(directory, BYTES).held());
     }
 
     @Test
-    void shouldGiveUpWhatIsHalfBuiltOrNoLongerWanted() throws IOException {
+    void shouldReleaseAReserveOfTheWrongSize() throws IOException {
         Files.write(file(), new byte[5]);
         assertEquals(0, new Reserve(directory, BYTES).held());
         assertFalse(Files.exists(file()));
@@ -59,7 +59,7 @@ class ReserveTest {
     }
 
     @Test
-    void shouldLeaveNothingWhenItCannotBeMade() throws IOException {
+    void shouldLeaveNoFileWhenTheBuildFails() throws IOException {
         Reserve reserve = new Reserve(directory.resolve("absent"), BYTES);
         assertThrows(IOException.class, reserve::build);
         assertEquals(0, reserve.held());

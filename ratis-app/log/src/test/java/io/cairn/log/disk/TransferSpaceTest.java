@@ -18,7 +18,7 @@ class TransferSpaceTest {
 
     private long usable = 1000 * MIB;
 
-    private long room(DiskWatermarks marks) {
+    private long available(DiskWatermarks marks) {
         FreeSpace disk = new FreeSpace() {
             @Override
             public long usableBytes() {
@@ -30,32 +30,32 @@ class TransferSpaceTest {
                 return 2000 * MIB;
             }
         };
-        return TransferSpace.of(disk, marks, directory).bytes();
+        return new TransferSpace(disk, marks, directory).bytes();
     }
 
     @Test
-    void shouldLeaveWhatTheReserveStillNeedsAndWhatWritesNeed() throws IOException {
-        assertEquals((1000 - 250 - 50) * MIB, room(MARKS));
+    void shouldExcludeSpaceForTheReserveAndForWrites() throws IOException {
+        assertEquals((1000 - 250 - 50) * MIB, available(MARKS));
         Files.write(directory.resolve(Reserve.NAME), new byte[(int) (20 * MIB)]);
-        assertEquals((1000 - 250 - 30) * MIB, room(MARKS), "20 of it are taken already");
+        assertEquals((1000 - 250 - 30) * MIB, available(MARKS), "20 of it are taken already");
         Files.write(directory.resolve(Reserve.NAME), new byte[(int) (50 * MIB)]);
-        assertEquals((1000 - 250) * MIB, room(MARKS));
+        assertEquals((1000 - 250) * MIB, available(MARKS));
     }
 
     @Test
-    void shouldLeaveWhatAStartNeedsWhateverTheMarks() {
-        assertEquals(1000 * MIB - StartSpace.NEEDED_BYTES, room(new DiskWatermarks(0, 0, 0, 0)));
+    void shouldAlwaysExcludeSpaceForAStart() {
+        assertEquals(1000 * MIB - StartSpace.NEEDED_BYTES, available(new DiskWatermarks(0, 0, 0, 0)));
     }
 
     @Test
-    void shouldHaveNoneWhenLessIsFree() {
+    void shouldNeverBeNegative() {
         usable = 100 * MIB;
-        assertEquals(0, room(MARKS));
+        assertEquals(0, available(MARKS));
     }
 
     @Test
-    void shouldNotStandInTheWayWhenNobodyCanTell() {
+    void shouldBeUnlimitedWhenFreeSpaceIsUnknown() {
         usable = FreeSpace.UNKNOWN;
-        assertEquals(Long.MAX_VALUE, room(MARKS));
+        assertEquals(Long.MAX_VALUE, available(MARKS));
     }
 }

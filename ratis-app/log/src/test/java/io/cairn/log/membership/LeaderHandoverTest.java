@@ -34,21 +34,21 @@ class LeaderHandoverTest {
     }
 
     @Test
-    void shouldChooseTheVoterThatHasLeastToCatchUpWith() {
+    void shouldChooseTheMostUpToDateVoter() {
         handOver.run();
         assertEquals(List.of(3L), log.transferred);
     }
 
     /** Writes block during a transfer to an unresponsive peer. */
     @Test
-    void shouldNotAskWhoIsSilent() {
+    void shouldSkipSilentFollowers() {
         log.silentMillis.put(3L, ELECTION_TIMEOUT.toMillis());
         handOver.run();
         assertEquals(List.of(2L), log.transferred);
     }
 
     @Test
-    void shouldAskTheNextWhenOneDoesNotTakeOver() {
+    void shouldTryTheNextVoterWhenATransferFails() {
         log.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
         handOver.run();
         assertEquals(List.of(3L, 2L), log.transferred);
@@ -56,7 +56,7 @@ class LeaderHandoverTest {
 
     /** It would soon have to hand over again. */
     @Test
-    void shouldAskWhoseDiskIsNearlyFullLast() {
+    void shouldTryPeersWithNearlyFullDisksLast() {
         full = 3;
         log.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
         handOver.run();
@@ -64,7 +64,7 @@ class LeaderHandoverTest {
     }
 
     @Test
-    void shouldGiveAwayOnlyWhatItHas() {
+    void shouldNotTransferWhenNotTheLeader() {
         log.leader = 2;
         handOver.run();
         assertEquals(List.of(), log.transferred);

@@ -53,7 +53,7 @@ class LeaderMembersTest {
     Path directory;
 
     private final ScriptedLog log = new ScriptedLog();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> notified = new ArrayList<>();
     private AppliedEntries entries;
     private LeaderMembers leader;
     private long sequence;
@@ -81,7 +81,7 @@ class LeaderMembersTest {
     private CompletableFuture<byte[]> transport(String address, byte[] request, Duration timeout, boolean quick) {
         try {
             PeerRequest read = PeerRequest.parseFrom(request);
-            told.add(address + " " + read.getTarget() + " " + read.getCallCase());
+            notified.add(address + " " + read.getTarget() + " " + read.getCallCase());
             return CompletableFuture.completedFuture(PeerResponse.newBuilder()
                     .setResponder(read.getTarget())
                     .setRemoved(RemovedResponse.getDefaultInstance())
@@ -120,7 +120,7 @@ class LeaderMembersTest {
         return new MemberChange.Add(id, List.of("http://h:" + id), learner);
     }
 
-    private void refuse(Reason reason, MemberChange change) {
+    private void assertRejected(Reason reason, MemberChange change) {
         assertEquals(
                 reason,
                 assertThrows(MemberChangeException.class, () -> leader.execute(change))
@@ -140,54 +140,54 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldAnnounceWithoutAnyChangeOfTheLog() {
+    void shouldAddAMemberWithoutChangingTheConfiguration() {
         assertEquals(100, leader.execute(add(NEW, false)));
         assertEquals(List.of(), log.reconfigured);
         assertTrue(members().contains(new Member(NEW, "", List.of("http://h:44"), List.of(), true)));
-        refuse(Reason.ID_EXISTS, new MemberChange.Add(NEW, List.of("http://x:1"), false));
-        refuse(Reason.URL_EXISTS, new MemberChange.Add(45, List.of("http://h:44"), false));
-        refuse(Reason.URL_EXISTS, new MemberChange.Add(45, List.of("http://h:2"), true));
+        assertRejected(Reason.ID_EXISTS, new MemberChange.Add(NEW, List.of("http://x:1"), false));
+        assertRejected(Reason.URL_EXISTS, new MemberChange.Add(45, List.of("http://h:44"), false));
+        assertRejected(Reason.URL_EXISTS, new MemberChange.Add(45, List.of("http://h:2"), true));
     }
 
     @Test
     void shouldAllowOneLearner() {
         leader.execute(add(NEW, true));
-        refuse(Reason.TOO_MANY_LEARNERS, add(45, true));
+        assertRejected(Reason.TOO_MANY_LEARNERS, add(45, true));
     }
 
     @Test
     void shouldAddNoMoreVotersThanHaveStarted() {
         leader.execute(add(44, false));
         leader.execute(add(45, false));
-        refuse(Reason.NOT_ENOUGH_STARTED, add(46, false));
+        assertRejected(Reason.NOT_ENOUGH_STARTED, add(46, false));
         leader.execute(add(46, true));
     }
 
     @Test
-    void shouldAddNoVoterWhenOneIsDownButALearner() {
+    void shouldAddOnlyLearnersWhileAVoterIsDown() {
         log.silentMillis.put(3L, 2001L);
-        refuse(Reason.UNHEALTHY, add(NEW, false));
+        assertRejected(Reason.UNHEALTHY, add(NEW, false));
         leader.execute(add(NEW, true));
     }
 
     @Test
-    void shouldAddASecondToAnOnlyOne() {
+    void shouldAddASecondMemberToASingleMemberCluster() {
         have(N1);
         leader.execute(add(NEW, false));
-        refuse(Reason.NOT_ENOUGH_STARTED, add(45, false));
-        refuse(Reason.NOT_ENOUGH_STARTED, new MemberChange.Remove(1));
+        assertRejected(Reason.NOT_ENOUGH_STARTED, add(45, false));
+        assertRejected(Reason.NOT_ENOUGH_STARTED, new MemberChange.Remove(1));
     }
 
     @Test
-    void shouldRemoveAndTell() {
+    void shouldRemoveAndNotifyAMember() {
         leader.execute(new MemberChange.Remove(2));
         configured(N1, N3);
-        assertEquals(List.of("h:2 2 REMOVED"), told);
+        assertEquals(List.of("h:2 2 REMOVED"), notified);
     }
 
     /** A deposed leader's change may survive in the next leader's log. */
     @Test
-    void shouldPromiseNothingOfAChangeWhoseOutcomeIsNotKnown() {
+    void shouldReportATimeoutWhenTheOutcomeIsUnknown() {
         log.reconfiguration = CompletableFuture.failedFuture(new IOException("not leader any more"));
         UnavailableException unknown =
                 assertThrows(UnavailableException.class, () -> leader.execute(new MemberChange.Remove(2)));
@@ -195,11 +195,11 @@ class LeaderMembersTest {
         log.reconfiguration = CompletableFuture.failedFuture(new RefusedException(RefusedException.Reason.TOO_BUSY));
         PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(2)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
-        assertEquals(List.of(), told, "removed is nobody");
+        assertEquals(List.of(), notified, "removed is nobody");
     }
 
     @Test
-    void shouldTellWhatWasNeverProposedFromWhatMayStillHappen() {
+    void shouldDistinguishUnsentProposalsFromUnknownOutcomes() {
         proposalsFail = UnavailableException.Reason.TOO_MANY_REQUESTS;
         PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(add(NEW, false)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
@@ -209,15 +209,15 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldSayThatItDidNothingWhenLeadershipCannotBeMoved() {
+    void shouldReportNoEffectWhenTheLeadershipTransferFails() {
         log.transfer = CompletableFuture.failedFuture(new IOException("no"));
         PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(1)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
     }
 
-    /** It will take part once it has caught up, with or without an invitation. */
+    /** It will join once it has caught up, with or without an invitation. */
     @Test
-    void shouldNotTakeTheInvitationFromOneThatIsJoining() {
+    void shouldNotRemoveAMemberThatIsJoining() {
         leader.execute(add(NEW, false));
         log.silentMillis.put(NEW, 0L);
         PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(NEW)));
@@ -226,24 +226,24 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldTakeAnAnnouncementBack() {
+    void shouldRemoveAMemberThatNeverJoined() {
         leader.execute(add(NEW, false));
         leader.execute(new MemberChange.Remove(NEW));
         assertEquals(3, members().size());
-        refuse(Reason.NOT_FOUND, new MemberChange.Remove(NEW));
-        assertEquals(List.of(), told);
+        assertRejected(Reason.NOT_FOUND, new MemberChange.Remove(NEW));
+        assertEquals(List.of(), notified);
     }
 
     @Test
-    void shouldRemoveWhoIsDownRatherThanWhoIsNeeded() {
+    void shouldRemoveAFailedMemberButNotOneNeededForQuorum() {
         log.silentMillis.put(3L, Long.MAX_VALUE);
-        refuse(Reason.UNHEALTHY, new MemberChange.Remove(2));
+        assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
         leader.execute(new MemberChange.Remove(3));
         configured(N1, N2);
     }
 
     @Test
-    void shouldHandOverBeforeItLeaves() {
+    void shouldTransferLeadershipBeforeRemovingTheLeader() {
         PeerRefusal refusal = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(1)));
         assertEquals(Refusal.Reason.NOT_LEADER, refusal.reason());
         assertEquals(List.of(2L), log.transferred);
@@ -251,17 +251,17 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldPromoteWhoIsInSync() {
+    void shouldPromoteOnlyALearnerThatIsInSync() {
         leader.execute(add(NEW, true));
-        refuse(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
+        assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         have(N1, N2, N3, LEARNER);
-        refuse(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
+        assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         publish(NEW);
         log.commits.put(NEW, 89L);
-        refuse(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
+        assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         log.commits.put(NEW, 90L);
         log.silentMillis.put(NEW, 2001L);
-        refuse(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
+        assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         log.silentMillis.put(NEW, 0L);
         leader.execute(new MemberChange.Promote(NEW));
         configured(N1, N2, N3, new Participant(NEW, "h:4", true));
@@ -269,38 +269,38 @@ class LeaderMembersTest {
 
     @Test
     void shouldPromoteLearnersOnly() {
-        refuse(Reason.NOT_A_LEARNER, new MemberChange.Promote(2));
-        refuse(Reason.NOT_FOUND, new MemberChange.Promote(NEW));
+        assertRejected(Reason.NOT_A_LEARNER, new MemberChange.Promote(2));
+        assertRejected(Reason.NOT_FOUND, new MemberChange.Promote(NEW));
         leader.execute(add(NEW, false));
-        refuse(Reason.NOT_A_LEARNER, new MemberChange.Promote(NEW));
+        assertRejected(Reason.NOT_A_LEARNER, new MemberChange.Promote(NEW));
     }
 
     @Test
-    void shouldSwapInOneStepWhoIsInSyncForOneThatIsDown() {
+    void shouldReplaceAFailedVoterWithALearnerInOneStep() {
         leader.execute(add(NEW, true));
-        refuse(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
+        assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
         have(N1, N2, N3, LEARNER);
         publish(NEW);
         log.silentMillis.put(3L, Long.MAX_VALUE);
         log.commits.put(NEW, 89L);
-        refuse(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
+        assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
         log.commits.put(NEW, 90L);
-        refuse(Reason.NOT_FOUND, new MemberChange.Replace(7, NEW));
-        refuse(Reason.NOT_A_LEARNER, new MemberChange.Replace(3, 2));
+        assertRejected(Reason.NOT_FOUND, new MemberChange.Replace(7, NEW));
+        assertRejected(Reason.NOT_A_LEARNER, new MemberChange.Replace(3, 2));
         leader.execute(new MemberChange.Replace(3, NEW));
         configured(N1, N2, new Participant(NEW, "h:4", true));
-        assertEquals(List.of("h:3 3 REMOVED"), told);
+        assertEquals(List.of("h:3 3 REMOVED"), notified);
     }
 
     @Test
-    void shouldHaveSwappedWhatWasSwappedBefore() {
+    void shouldTreatARepeatedReplacementAsDone() {
         have(N1, N2, new Participant(NEW, "h:4", true));
         leader.execute(new MemberChange.Replace(3, NEW));
         assertEquals(List.of(), log.reconfigured);
     }
 
     @Test
-    void shouldHandOverBeforeItIsSwapped() {
+    void shouldTransferLeadershipBeforeReplacingTheLeader() {
         leader.execute(add(NEW, true));
         have(N1, N2, N3, LEARNER);
         publish(NEW);
@@ -310,7 +310,7 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldTellHowEachStandsWhileItLeads() {
+    void shouldReportMemberProgressOnlyAsLeader() {
         have(N1, N2, N3, LEARNER);
         log.silentMillis.put(2L, 2001L);
         log.commits.put(NEW, 7L);
@@ -326,9 +326,9 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldUpdateTheTableAndWhereTheLogReachesThePeer() {
-        refuse(Reason.NOT_FOUND, new MemberChange.Update(NEW, List.of("http://x:1")));
-        refuse(Reason.URL_EXISTS, new MemberChange.Update(2, List.of("http://h:3")));
+    void shouldUpdateTheMemberTableAndTheRaftAddress() {
+        assertRejected(Reason.NOT_FOUND, new MemberChange.Update(NEW, List.of("http://x:1")));
+        assertRejected(Reason.URL_EXISTS, new MemberChange.Update(2, List.of("http://h:3")));
         leader.execute(new MemberChange.Update(2, List.of("garbage")));
         leader.execute(new MemberChange.Update(2, List.of("http://h:2", "http://y:2")));
         assertEquals(List.of(), log.reconfigured, "an address that is none, and the one it has");
@@ -338,17 +338,17 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldMoveNobodyTheOthersCannotDoWithout() {
+    void shouldNotMoveAMemberNeededForQuorum() {
         log.silentMillis.put(3L, Long.MAX_VALUE);
-        refuse(Reason.UNHEALTHY, new MemberChange.Update(2, List.of("http://x:1")));
-        refuse(Reason.UNHEALTHY, new MemberChange.Update(1, List.of("http://x:1")));
+        assertRejected(Reason.UNHEALTHY, new MemberChange.Update(2, List.of("http://x:1")));
+        assertRejected(Reason.UNHEALTHY, new MemberChange.Update(1, List.of("http://x:1")));
         assertEquals(List.of("http://h:2"), members().get(1).peerUrls(), "not half done");
         leader.execute(new MemberChange.Update(3, List.of("http://x:1")));
         assertEquals(1, log.reconfigured.size(), "one that is down anyway may be moved");
     }
 
     @Test
-    void shouldHandOverBeforeTheLeaderMoves() {
+    void shouldTransferLeadershipBeforeMovingTheLeader() {
         PeerRefusal refused = assertThrows(
                 PeerRefusal.class, () -> leader.execute(new MemberChange.Update(1, List.of("http://x:1"))));
         assertEquals(Refusal.Reason.NOT_LEADER, refused.reason(), "the next leader does it");
@@ -357,14 +357,14 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldMoveTheOnlyVoterThereIs() {
+    void shouldMoveTheOnlyVoter() {
         have(N1);
         leader.execute(new MemberChange.Update(1, List.of("http://x:1")));
         assertEquals(List.of(List.of(new Participant(1, "x:1", true))), log.reconfigured);
     }
 
     @Test
-    void shouldDecideOnlyWhileItLeadsAndNothingElseChanges() {
+    void shouldRejectChangesUnlessLeaderOfAStableConfiguration() {
         log.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
         assertEquals(
                 Refusal.Reason.TOO_BUSY,
@@ -378,7 +378,7 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldSayTheSameOverTheWire() {
+    void shouldRoundTripEveryChange() {
         for (MemberChange change : List.of(
                 add(NEW, true),
                 add(NEW, false),

@@ -30,7 +30,7 @@ class LeaderMovesTest {
     }
 
     @Test
-    void shouldMoveNothingThatItDoesNotHave() {
+    void shouldRejectATransferWhenNotTheLeader() {
         log.leader = 2;
         assertEquals(Result.NOT_LEADER, moves.transfer(2).join());
         assertEquals(Result.NOT_LEADER, moves.transfer(99).join());
@@ -38,7 +38,7 @@ class LeaderMovesTest {
     }
 
     @Test
-    void shouldMoveToVotersOnly() {
+    void shouldTransferToVotersOnly() {
         assertEquals(Result.BAD_TRANSFEREE, moves.transfer(3).join());
         assertEquals(Result.BAD_TRANSFEREE, moves.transfer(99).join());
         assertEquals(Result.DONE, moves.transfer(1).join());
@@ -46,7 +46,7 @@ class LeaderMovesTest {
     }
 
     @Test
-    void shouldWaitUntilTheOtherIsKnownToLead() throws Exception {
+    void shouldWaitUntilTheTargetIsKnownToLead() throws Exception {
         CompletableFuture<Result> moved = moves.transfer(2);
         time.advance(Duration.ofSeconds(1));
         assertEquals(List.of(2L), log.transferred);
@@ -64,7 +64,7 @@ class LeaderMovesTest {
     }
 
     @Test
-    void shouldSayThatItTookTooLong() {
+    void shouldReportATimeoutWhenTheTransferFails() {
         log.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
         assertEquals(Result.TIMED_OUT, moves.transfer(2).join());
     }

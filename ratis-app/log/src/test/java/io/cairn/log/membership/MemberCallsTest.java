@@ -108,7 +108,7 @@ class MemberCallsTest {
     }
 
     @Test
-    void shouldAnswerWhenTheChangeCanBeSeenHere() {
+    void shouldCompleteWhenTheChangeIsAppliedLocally() {
         respond(entries.last() + 1, "");
         CompletableFuture<View> change = members.change(REMOVE);
         assertFalse(change.isDone());
@@ -118,7 +118,7 @@ class MemberCallsTest {
     }
 
     @Test
-    void shouldAskAgainWhatHadNoEffect() {
+    void shouldRetryARequestThatHadNoEffect() {
         reject(Refusal.Reason.NOT_LEADER);
         reject(Refusal.Reason.TOO_BUSY);
         respond(1, "");
@@ -127,13 +127,13 @@ class MemberCallsTest {
     }
 
     @Test
-    void shouldNotWaitToSeeItsOwnEnd() {
+    void shouldNotWaitToApplyItsOwnRemoval() {
         respond(1_000_000, "");
         members.change(new MemberChange.Remove(1)).join().close();
     }
 
     @Test
-    void shouldSayWhatTheLeaderSaid() {
+    void shouldPassOnTheLeadersRejection() {
         for (MemberChangeException.Reason reason : MemberChangeException.Reason.values()) {
             respond(0, reason.name());
             assertEquals(reason, ((MemberChangeException) failure(members.change(REMOVE))).reason());
@@ -141,7 +141,7 @@ class MemberCallsTest {
     }
 
     @Test
-    void shouldNotAskAgainWhatMayHaveHappened() {
+    void shouldNotRetryAfterATimeout() {
         responses.add(CompletableFuture.failedFuture(new TimeoutException()));
         assertEquals(
                 UnavailableException.Reason.TIMED_OUT,
@@ -151,7 +151,7 @@ class MemberCallsTest {
 
     /** For example, the leader timed out waiting for its log; the change may still take effect. */
     @Test
-    void shouldNotAskAgainWhatFailedThere() {
+    void shouldNotRetryAfterAFailureOnTheLeader() {
         reject(Refusal.Reason.UNSPECIFIED);
         respond(0, MemberChangeException.Reason.NOT_FOUND.name());
         assertEquals(
@@ -169,7 +169,7 @@ class MemberCallsTest {
     }
 
     @Test
-    void shouldSayAfterAWhileThatNobodyLeads() {
+    void shouldFailWithNoLeaderAfterRetrying() {
         log.leader = 0;
         assertEquals(
                 UnavailableException.Reason.NO_LEADER,

@@ -171,7 +171,7 @@ class FollowerTransferTest {
     }
 
     @Test
-    void shouldComeFromTheFollowerWhileTheLeaderKeepsItsLog() throws Exception {
+    void shouldFetchFromAFollowerWhileTheLeaderHoldsItsLog() throws Exception {
         assertEquals(new Position(5, 40), fetch(31));
         assertEquals(List.of(3L, 3L, 3L, 3L), sentChunks());
         assertFilesOf(3);
@@ -182,7 +182,7 @@ class FollowerTransferTest {
     }
 
     @Test
-    void shouldTellTheLeaderBeforeTheFirstByteAndWhenAllIsThere() throws Exception {
+    void shouldReportToTheLeaderBeforeTheFirstChunkAndOnCompletion() throws Exception {
         fetch(31);
         List<PeerRequest> holds = requests.stream().filter(PeerRequest::hasHold).toList();
         assertTrue(requests.indexOf(holds.get(0))
@@ -199,7 +199,7 @@ class FollowerTransferTest {
     }
 
     @Test
-    void shouldComeFromTheLeaderWhenNoFollowerHasOneThatNew() throws Exception {
+    void shouldFetchFromTheLeaderWhenNoFollowerHasARecentSnapshot() throws Exception {
         assertEquals(new Position(5, 50), fetch(42));
         assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
     }
@@ -210,7 +210,7 @@ class FollowerTransferTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {41, 42})
-    void shouldComeFromTheLeaderWhenItsLogDoesNotReachBackToTheFollowers(long logStart) throws Exception {
+    void shouldFetchFromTheLeaderWhenItsLogStartsAfterTheFollowersSnapshot(long logStart) throws Exception {
         this.logStart = logStart;
         assertEquals(new Position(5, 50), fetch(31));
         assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
@@ -219,14 +219,14 @@ class FollowerTransferTest {
 
     /** Otherwise the receiver would hold files from a term its log has never seen, and could not restart. */
     @Test
-    void shouldNotComeFromAFollowerInALaterTerm() throws Exception {
+    void shouldNotFetchFromAFollowerInALaterTerm() throws Exception {
         senders.get(3L).term = 6;
         assertEquals(new Position(5, 50), fetch(31));
         assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
     }
 
     @Test
-    void shouldNotComeFromAFollowerWhenTheLeaderIsNoneAnyMore() throws Exception {
+    void shouldNotFetchFromAFollowerWhenTheLeaderIsDeposed() throws Exception {
         log.ready = false;
         assertEquals(new Position(5, 50), fetch(31));
         assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
@@ -234,14 +234,14 @@ class FollowerTransferTest {
 
     /** A leader that does not know the snapshot is committed may be a stale leader. */
     @Test
-    void shouldNotComeFromAFollowerThatIsAheadOfTheLeadersCommit() throws Exception {
+    void shouldNotFetchFromAFollowerThatIsAheadOfTheLeadersCommit() throws Exception {
         log.commit = 39;
         assertEquals(new Position(5, 50), fetch(31));
         assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
     }
 
     @Test
-    void shouldComeFromTheLeaderWhenTheFollowerDiesOnTheWay() throws Exception {
+    void shouldFetchFromTheLeaderWhenTheFollowerFailsMidTransfer() throws Exception {
         AtomicInteger chunks = new AtomicInteger();
         followerIsCut = () -> chunks.incrementAndGet() > 2;
         assertEquals(new Position(5, 50), fetch(31));
@@ -253,7 +253,7 @@ class FollowerTransferTest {
 
     /** The log fails a pending fetch when the leader changes; the new leader may request the same one. */
     @Test
-    void shouldStopWhenNobodyWaitsForItAndGoOnWhereItWasForTheNextLeader() throws Exception {
+    void shouldStopWhenCancelledAndResumeForTheNextLeader() throws Exception {
         CompletableFuture<CompletableFuture<Position>> pending = new CompletableFuture<>();
         AtomicInteger chunks = new AtomicInteger();
         followerIsCut = () -> {
@@ -271,12 +271,12 @@ class FollowerTransferTest {
                 .filter(PeerRequest::hasSnapshot)
                 .map(PeerRequest::getTarget)
                 .toList();
-        assertEquals(List.of(3L, 3L), wanted, "the leader that is none any more was asked as well");
+        assertEquals(List.of(3L, 3L), wanted, "the former leader was contacted too");
     }
 
     /** The leader changed before it asked again. */
     @Test
-    void shouldFetchNothingTwiceWhenTheResultWasNotTaken() throws Exception {
+    void shouldNotRefetchWhenTheResultWasNotInstalled() throws Exception {
         assertEquals(new Position(5, 40), fetch(31));
         requests.clear();
         assertEquals(new Position(5, 40), fetchFor(3, 31));
@@ -286,7 +286,7 @@ class FollowerTransferTest {
 
     /** The chunks already received cannot be reused for another peer's snapshot. */
     @Test
-    void shouldGoOnWithTheFollowerWhenItIsBackSoon() throws Exception {
+    void shouldResumeFromTheFollowerAfterABriefOutage() throws Exception {
         AtomicInteger chunks = new AtomicInteger();
         followerIsCut = () -> chunks.incrementAndGet() == 3;
         assertEquals(new Position(5, 40), fetch(31));
@@ -302,7 +302,7 @@ class FollowerTransferTest {
 
     /** The leader died too; the next leader asks again. */
     @Test
-    void shouldGoOnWithTheSameFollowerAtTheNextAttempt() throws Exception {
+    void shouldResumeFromTheSameFollowerAtTheNextAttempt() throws Exception {
         AtomicInteger chunks = new AtomicInteger();
         followerIsCut = () -> chunks.incrementAndGet() > 2;
         Sender leader = senders.get(2L);
@@ -315,7 +315,7 @@ class FollowerTransferTest {
     }
 
     @Test
-    void shouldFailWhenTheLeaderDoesNotAnswerEither() {
+    void shouldFailWhenNoPeerCanSend() {
         senders.get(3L).term = 6;
         log.term = 4;
         assertThrows(ExecutionException.class, () -> fetch(31));
@@ -323,7 +323,7 @@ class FollowerTransferTest {
     }
 
     @Test
-    void shouldNotBeginWithoutRoomForAllThatIsMissing() throws Exception {
+    void shouldNotBeginWithoutSpaceForTheMissingBytes() throws Exception {
         freeBytes = CHUNKS * TransferLimits.CHUNK_BYTES - 1;
         assertThrows(ExecutionException.class, () -> fetch(31));
         assertEquals(List.of(), sentChunks(), "from the leader neither");
@@ -335,7 +335,7 @@ class FollowerTransferTest {
 
     /** Something else fills the disk mid-transfer; received data is kept, so only the remainder needs space. */
     @Test
-    void shouldGoOnWithTheRestWhenThereIsRoomForThat() throws Exception {
+    void shouldResumeWhenTheRemainingBytesFit() throws Exception {
         AtomicInteger chunks = new AtomicInteger();
         followerIsCut = () -> chunks.incrementAndGet() > 2;
         Sender leader = senders.get(2L);
@@ -352,7 +352,7 @@ class FollowerTransferTest {
 
     /** The leader's writers outran the transfer, even though the leader was not the sender. */
     @Test
-    void shouldCountAsOutrunWhenTheLogBehindItIsGoneInTheEnd() throws Exception {
+    void shouldCountAsOutrunWhenTheLogWasPurgedDuringTheTransfer() throws Exception {
         fetch(31);
         fetcher.abandonSnapshots();
         fetcher.finished();

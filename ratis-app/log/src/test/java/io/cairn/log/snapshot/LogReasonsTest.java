@@ -23,7 +23,7 @@ class LogReasonsTest {
     }
 
     @Test
-    void shouldNameWhoNeedsAFileMost() {
+    void shouldNameTheLowestHoldOnASegment() {
         SegmentStatus part = explain(65, 80, false);
         assertEquals("transfer", part.heldBy());
         assertEquals(
@@ -31,7 +31,7 @@ class LogReasonsTest {
     }
 
     @Test
-    void shouldNotBlameAPeerForWhatItDoesNotNeed() {
+    void shouldNotAttributeUnheldSegmentsToATransfer() {
         assertEquals("retained", explain(51, 60, false).heldBy());
         assertEquals("purging", explain(1, 50, false).heldBy());
         assertEquals("snapshot", explain(90, 101, false).heldBy());

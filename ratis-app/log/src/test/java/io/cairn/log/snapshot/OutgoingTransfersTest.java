@@ -56,7 +56,7 @@ class OutgoingTransfersTest {
     }
 
     @Test
-    void shouldTellHowFarThePeerIs() {
+    void shouldReportTransferProgress() {
         advance(SECOND);
         sendChunk(300, 100);
         assertEquals(List.of(new TransferStatus(true, 3, "n3", 100, 400, 1000, 200, 100)), outgoing.transfers());
@@ -84,7 +84,7 @@ class OutgoingTransfersTest {
     }
 
     @Test
-    void shouldLetGoOfAPeerThatAsksNoMore() {
+    void shouldReleaseTheHoldOfAnIdlePeer() {
         advance(IDLE);
         assertEquals(List.of(100L), heldFrom());
         sendChunk(0, 100);
@@ -96,7 +96,7 @@ class OutgoingTransfersTest {
     }
 
     @Test
-    void shouldLetGoOfAPeerThatGotAllAndThenDied() {
+    void shouldReleaseTheHoldOfAPeerThatFailsAfterTheTransfer() {
         sendChunk(900, 100);
         create(200);
         advance(IDLE);
@@ -107,7 +107,7 @@ class OutgoingTransfersTest {
     }
 
     @Test
-    void shouldHoldAgainForAPeerThatComesBack() {
+    void shouldHoldAgainWhenAPeerResumes() {
         advance(IDLE + 1);
         assertEquals(List.of(), heldFrom());
         sendChunk(500, 100);
@@ -116,7 +116,7 @@ class OutgoingTransfersTest {
 
     /** Writers have priority over a first transfer. */
     @Test
-    void shouldNotCallATransferOutrunThatStartsAgainOrIsTheFirst() {
+    void shouldNotCountAFirstOrRestartedTransferAsOutrun() {
         assertEquals(-1, outgoing.outrunNeedMillis());
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
         assertEquals(-1, outgoing.outrunNeedMillis());
@@ -126,11 +126,11 @@ class OutgoingTransfersTest {
     }
 
     @Test
-    void shouldTellHowLongATransferNeedsThatWasOutrunBefore() {
+    void shouldEstimateTheRemainingTimeOfAnOutrunTransfer() {
         sendChunk(900, 100);
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
-        assertEquals(0, outgoing.outrunNeedMillis(), "nobody can tell yet");
+        assertEquals(0, outgoing.outrunNeedMillis(), "no estimate yet");
         advance(SECOND);
         sendChunk(300, 100);
         assertEquals(6000, outgoing.outrunNeedMillis());
@@ -148,7 +148,7 @@ class OutgoingTransfersTest {
 
     /** The snapshot is newer than the one the receiver started with, but the log still reached back to that one. */
     @Test
-    void shouldNotCallATransferOutrunThatGoesOnWithWhatAnotherPeerHas() {
+    void shouldNotCountAChangeOfSourceAsOutrun() {
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, 100);
         assertEquals(-1, outgoing.outrunNeedMillis());
@@ -157,7 +157,7 @@ class OutgoingTransfersTest {
     }
 
     @Test
-    void shouldHoldTheLogForWhatAnotherPeerSends() {
+    void shouldHoldTheLogForATransferFromAnotherPeer() {
         TransferredSnapshot transferred = new TransferredSnapshot(new Position(1, 90), 500, "n2");
         outgoing.hold(3, "n3", transferred, 80);
         assertEquals(List.of(90L), heldFrom(), "in place of what it was sent from here");
@@ -177,7 +177,7 @@ class OutgoingTransfersTest {
     }
 
     @Test
-    void shouldSlowWritersDownOnlyWhereTheyWrite() {
+    void shouldThrottleOnlyOnTheLeader() {
         leads = false;
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, 200);
@@ -187,7 +187,7 @@ class OutgoingTransfersTest {
     }
 
     @Test
-    void shouldNotSlowWritersDownForAPeerThatIsSilent() {
+    void shouldNotThrottleForASilentPeer() {
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
         assertEquals(0, outgoing.outrunNeedMillis());
@@ -196,7 +196,7 @@ class OutgoingTransfersTest {
     }
 
     @Test
-    void shouldNotSlowWritersDownForEverForAPeerThatCannotFollow() {
+    void shouldStopThrottlingForAPeerThatCannotKeepUp() {
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
         sendChunk(900, 100);

@@ -105,7 +105,7 @@ class OutrunTransferTest {
     }
 
     @Test
-    void shouldEndAtTheSecondTimeBecauseWritersGiveWay() {
+    void shouldCompleteTheSecondTransferWithThrottling() {
         assertEquals(2, transfers(throttle::delayNanos));
         assertTrue(throttle.delayNanos(ENTRY) > ENTRY_NANOS, "slower, until it has caught up");
         outgoing.holds();
@@ -114,7 +114,7 @@ class OutrunTransferTest {
     }
 
     @Test
-    void shouldNotSlowWritersDownTheFirstTime() {
+    void shouldNotThrottleDuringTheFirstTransfer() {
         begin(5_000_000);
         throttle.update(policy.headroomBytes(logBytes), outgoing.outrunNeedMillis());
         assertEquals(0, throttle.delayNanos(ENTRY));
@@ -123,7 +123,7 @@ class OutrunTransferTest {
 
     /** The baseline for the other tests. */
     @Test
-    void shouldBeOutrunEveryTimeIfWritersGaveNoWay() {
+    void shouldBeOutrunEveryTimeWithoutThrottling() {
         assertEquals(TRANSFERS_MAX + 1, transfers(bytes -> 0));
     }
 }

@@ -8,7 +8,7 @@ class ProgressTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
-    void shouldCountOnlyWhatArrived() {
+    void shouldExcludeInitialBytesFromTheRate() {
         Progress progress = new Progress(0, 5000);
         assertEquals(0, progress.bytesPerSecond(SECOND));
         progress.at(SECOND, 5700);
@@ -18,7 +18,7 @@ class ProgressTest {
     }
 
     @Test
-    void shouldForgetHowFastItWasLongAgo() {
+    void shouldMeasureTheRateOverRecentWindowsOnly() {
         Progress progress = new Progress(0, 0);
         for (int second = 1; second <= 60; second++) {
             progress.at(second * SECOND, second <= 30 ? second * 1000 : 30_000 + (second - 30) * 10);
@@ -27,7 +27,7 @@ class ProgressTest {
     }
 
     @Test
-    void shouldHaveNoRateBelowZero() {
+    void shouldNeverReportANegativeRate() {
         Progress progress = new Progress(0, 5000);
         progress.at(SECOND, 100);
         assertEquals(0, progress.bytesPerSecond(SECOND));

@@ -16,7 +16,7 @@ class RateLimitTest {
     }
 
     @Test
-    void shouldLetTheNextWaitForTheOneBefore() {
+    void shouldDelayEachChunkAfterThePreviousOne() {
         RateLimit pace = new RateLimit(1000, 0);
         assertEquals(SECOND / 4, pace.delayNanos(250, 0));
         assertEquals(SECOND / 2, pace.delayNanos(250, 0));
@@ -24,13 +24,13 @@ class RateLimitTest {
     }
 
     @Test
-    void shouldNotSaveUpWhatWasNotUsed() {
+    void shouldNotAccumulateUnusedCapacity() {
         RateLimit pace = new RateLimit(1000, 0);
         assertEquals(SECOND / 4, pace.delayNanos(250, 100 * SECOND));
     }
 
     @Test
-    void shouldSendShortChunksSlowly() {
+    void shouldUseSmallerChunksAtLowRates() {
         assertEquals(250, new RateLimit(1000, 0).chunkBytes());
         assertEquals(TransferLimits.CHUNK_BYTES, new RateLimit(1L << 40, 0).chunkBytes());
     }

@@ -53,23 +53,23 @@ class RetentionTest {
     }
 
     @Test
-    void shouldKeepNoMoreSmallEntriesThanTheHeapAllows() {
+    void shouldRetainNoMoreEntriesThanTheHeapAllows() {
         taken(at(10), 500);
         assertNull(target(109, 600, 0, NO_HOLD));
         assertEquals(at(10), target(110, 600, 0, NO_HOLD));
     }
 
     @Test
-    void shouldKeepTheLogForAWhileForThoseThatLag() {
+    void shouldRetainTheLogForLaggingFollowers() {
         taken(at(10), 500);
         assertNull(target(30, 1499, 0, NO_HOLD));
         assertEquals(at(10), target(30, 1500, 0, NO_HOLD));
         schedule.purged(at(10));
-        assertNull(target(30, 9000, 0, NO_HOLD), "it was said once");
+        assertNull(target(30, 9000, 0, NO_HOLD), "already purged");
     }
 
     @Test
-    void shouldNameTheNewestThatIsOldEnoughAndForgetOlderOnes() {
+    void shouldPurgeToTheNewestSnapshotThatIsOldEnough() {
         taken(at(10), 500);
         taken(at(20), 1000);
         taken(at(30), 1600);
@@ -81,7 +81,7 @@ class RetentionTest {
     }
 
     @Test
-    void shouldNameTheNewestWhenTheLogIsNearlyFull() {
+    void shouldPurgeToTheNewestSnapshotWhenTheLogIsNearlyFull() {
         taken(at(10), 500);
         taken(at(20), 1000);
         assertEquals(at(20), target(30, 1000, FULL, NO_HOLD));
@@ -90,7 +90,7 @@ class RetentionTest {
     }
 
     @Test
-    void shouldNameTheNewestWhenAskedTo() {
+    void shouldPurgeToTheNewestSnapshotWhenForced() {
         assertNull(forcedTarget(0, NO_HOLD));
         taken(at(10), 500);
         taken(at(20), 1000);
@@ -100,7 +100,7 @@ class RetentionTest {
     }
 
     @Test
-    void shouldKeepTheLogForWhoNeedsItEvenWhenItIsNearlyFull() {
+    void shouldHonourHoldsWhenTheLogIsNearlyFull() {
         taken(at(10), 500);
         taken(at(20), 1000);
         taken(at(30), 1600);
@@ -111,7 +111,7 @@ class RetentionTest {
     }
 
     @Test
-    void shouldLetGoOfWhoNeedsTheLogBeforeWritesWouldStop() {
+    void shouldOverrideHoldsBeforeWritesWouldStop() {
         taken(at(10), 500);
         taken(at(20), 1000);
         assertNull(target(30, 9000, HOLD_LIMIT - 1, 9));
@@ -119,7 +119,7 @@ class RetentionTest {
     }
 
     @Test
-    void shouldKeepTheLogForWhoNeedsItAlsoWhenAskedToPurge() {
+    void shouldHonourHoldsInAForcedPurge() {
         taken(at(10), 500);
         taken(at(20), 1000);
         assertEquals(at(10), forcedTarget(0, 15));

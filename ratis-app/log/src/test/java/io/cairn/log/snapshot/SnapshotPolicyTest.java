@@ -38,7 +38,7 @@ class SnapshotPolicyTest {
     }
 
     @Test
-    void shouldStopKeepingTheLogForOthersAtThreeQuartersAndStopWritesBeforeItsBound() {
+    void shouldBeUrgentAtThreeQuartersAndFullTwoSegmentsBeforeTheLimit() {
         long urgent = LOG_MAX / 4 * 3;
         assertEquals(false, policy.isUrgent(urgent - 1));
         assertEquals(true, policy.isUrgent(urgent));

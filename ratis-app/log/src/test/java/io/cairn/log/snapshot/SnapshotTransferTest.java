@@ -141,7 +141,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void shouldBringVerifiedFilesThatTheStoreCanBeOpenedFrom() throws Exception {
+    void shouldFetchVerifiedFilesThatTheStoreCanOpen() throws Exception {
         assertEquals(new Position(1, 4), fetch(3));
         assertEquals(new Position(1, 4), fetcher.fetched().lastIncluded());
         assertEquals(4, Store.readPosition(fetcher.fetched().files()).index());
@@ -159,7 +159,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void shouldSayThatTheLeaderHasNoneThatReachesItsLog() throws Exception {
+    void shouldReturnNullWhenTheLeadersSnapshotIsOlderThanItsLog() throws Exception {
         assertNull(fetch(6), "the log begins at 6, the snapshot ends at 4");
         assertEquals(List.of(5L), unsent.wanted().stream().distinct().toList(), "it is to take one");
         assertNotNull(fetch(5), "4 reaches a log from 5 on");
@@ -187,7 +187,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void shouldGoOnWhereItWasCut() throws Exception {
+    void shouldResumeAnInterruptedTransfer() throws Exception {
         failAfter = 4;
         assertThrows(ExecutionException.class, () -> fetch(3));
         assertThrows(NullPointerException.class, fetcher::fetched, "half a snapshot is none");
@@ -205,7 +205,7 @@ class SnapshotTransferTest {
 
     /** The peer must not consider itself ready between two attempts. */
     @Test
-    void shouldBeUnderWayAfterABreakUntilItIsHereOrTheLogGoesOn() throws Exception {
+    void shouldStayInProgressAfterAFailureUntilFetchedOrTheLogAdvances() throws Exception {
         failAfter = 3;
         assertThrows(ExecutionException.class, () -> fetch(3));
 
@@ -221,7 +221,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void shouldNotTakeDamagedFilesAndFetchThemAgain() throws Exception {
+    void shouldRejectAndRefetchCorruptChunks() throws Exception {
         corrupt = true;
         assertThrows(ExecutionException.class, () -> fetch(3));
         assertThrows(NullPointerException.class, fetcher::fetched);
@@ -231,7 +231,7 @@ class SnapshotTransferTest {
 
     /** The snapshot is retired mid-transfer, because a newer one was taken and only one is retained. */
     @Test
-    void shouldKeepWhatItIsSending() throws Exception {
+    void shouldPinASnapshotUntilItsTransferIsIdle() throws Exception {
         failAfter = 3;
         assertThrows(ExecutionException.class, () -> fetch(3));
         Snapshot sending = leaderSnapshots.newest();
@@ -247,7 +247,7 @@ class SnapshotTransferTest {
 
     /** The leader has taken a newer snapshot, but retains the one that the peer has partly fetched. */
     @Test
-    void shouldGoOnWithTheSnapshotThatItHasAPartOf() throws Exception {
+    void shouldResumeAPartialSnapshotAlthoughANewerOneExists() throws Exception {
         failAfter = 3;
         assertThrows(ExecutionException.class, () -> fetch(3));
         leader.put();
@@ -260,7 +260,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void shouldTakeTheNewestWhenTheLogDoesNotReachBackToThePartThatItHas() throws Exception {
+    void shouldFetchTheNewestWhenTheLogStartsAfterThePartialSnapshot() throws Exception {
         failAfter = 3;
         assertThrows(ExecutionException.class, () -> fetch(3));
         leader.put();
@@ -271,7 +271,7 @@ class SnapshotTransferTest {
 
     /** The peer fell behind the log after index 4, so its own snapshot has the same tables as the leader's. */
     @Test
-    void shouldNotFetchTheTablesThatAnOwnSnapshotHas() throws Exception {
+    void shouldReuseTablesOfALocalSnapshot() throws Exception {
         assertEquals(new Position(1, 4), fetch(3));
         fetcher.abandonSnapshots();
         fetcher.finished();
@@ -311,7 +311,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void shouldTellBothEndsHowFarItIs() throws Exception {
+    void shouldReportProgressOnBothPeers() throws Exception {
         List<TransferStatus> received = new ArrayList<>();
         List<TransferStatus> sent = new ArrayList<>();
         watch = () -> {
@@ -329,7 +329,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void shouldTakeASnapshotOnDemandAndClaimWhatWasDelivered() throws Exception {
+    void shouldIncludeOnlyDeliveredEntriesInARequestedSnapshot() throws Exception {
         follower.configuration(TWO);
         follower.put();
         follower.advance();

@@ -113,7 +113,7 @@ class SnapshotterTest {
     }
 
     @Test
-    void shouldTakeAnotherInPlaceOfADamagedOne() throws Exception {
+    void shouldReplaceACorruptSnapshot() throws Exception {
         Snapshot bad = taken();
         snapshotter.damaged(bad, new CorruptSnapshotException("000009.sst", "differs"));
         assertAfterAWhile("another one", () -> snapshots.newest() != null && snapshots.newest() != bad);
@@ -123,7 +123,7 @@ class SnapshotterTest {
 
     /** A peer whose own snapshots are corrupt must not wait half an hour until one is due here. */
     @Test
-    void shouldTakeOneThatAnotherPeerNeeds() throws Exception {
+    void shouldSnapshotWhenAnotherPeerNeedsOne() throws Exception {
         long first = taken().lastIncluded().index();
         snapshotter.wanted(first);
         snapshotter.wanted(first + 1);
@@ -152,7 +152,7 @@ class SnapshotterTest {
     }
 
     @Test
-    void shouldTakeOneAfterSoManyBytes() throws Exception {
+    void shouldSnapshotAtTheByteThreshold() throws Exception {
         start(500, NEVER, NOT_TODAY);
         for (int i = 0; i < 4; i++) {
             entries.put();
@@ -170,7 +170,7 @@ class SnapshotterTest {
     }
 
     @Test
-    void shouldTakeOneAfterSoManyEntriesHoweverSmall() throws Exception {
+    void shouldSnapshotAtTheEntryThreshold() throws Exception {
         start(NEVER, 5, NOT_TODAY);
         for (int i = 0; i < 4; i++) {
             entries.put();
@@ -181,7 +181,7 @@ class SnapshotterTest {
     }
 
     @Test
-    void shouldTakeOneAfterSomeTimeIfAnythingChanged() throws Exception {
+    void shouldSnapshotAtTheMaximumAgeIfAnythingChanged() throws Exception {
         start(NEVER, NEVER, Duration.ofSeconds(60));
         entries.put();
         time.advance(Duration.ofSeconds(59));
@@ -196,7 +196,7 @@ class SnapshotterTest {
 
     /** A snapshot covers only applied entries; unapplied ones stay in the log. */
     @Test
-    void shouldSayThatTheLogIsFullUntilThereIsRoomAgain() throws Exception {
+    void shouldReportAFullLogUntilAPurgeFreesSpace() throws Exception {
         long applied = entries.last();
         log.addFile(1, applied);
         for (long i = 1; i < 7; i++) {
@@ -230,7 +230,7 @@ class SnapshotterTest {
     }
 
     @Test
-    void shouldWaitForItsTurnAndSayWhenItIsOver() throws Exception {
+    void shouldWaitForItsTurnAndReleaseIt() throws Exception {
         turns.mine = false;
         start(NEVER, 1, NOT_TODAY);
         entries.put();
@@ -244,7 +244,7 @@ class SnapshotterTest {
 
     /** Otherwise writers fill the other half while the snapshot waits, and are rejected. */
     @Test
-    void shouldTakeWhatIsDueWithoutATurnWhenHalfOfTheLogIsFull() throws Exception {
+    void shouldSnapshotWithoutATurnWhenDueAndTheLogIsHalfFull() throws Exception {
         turns.mine = false;
         long applied = entries.last();
         for (long i = 0; i < 5; i++) {
@@ -256,7 +256,7 @@ class SnapshotterTest {
     }
 
     @Test
-    void shouldGoWithoutATurnWhenTheLogIsNearlyFull() throws Exception {
+    void shouldSnapshotWithoutATurnWhenTheLogIsNearlyFull() throws Exception {
         turns.mine = false;
         long applied = entries.last();
         for (long i = 0; i < 8; i++) {
@@ -269,7 +269,7 @@ class SnapshotterTest {
 
     /** At most seven segments are retained for the receiver. */
     @Test
-    void shouldKeepTheLogForAPeerThatReceivesASnapshotUpToABound() throws Exception {
+    void shouldHoldTheLogForATransferUpToTheHoldLimit() throws Exception {
         long lastIncluded = entries.last();
         start(NEVER, NEVER, NOT_TODAY);
         admin.create().get(60, TimeUnit.SECONDS);
@@ -334,7 +334,7 @@ class SnapshotterTest {
 
     /** The store is about to be replaced: files of its old state must not become the newest snapshot. */
     @Test
-    void shouldDropWhatItIsTakingWhenAnInstallBegins() throws Exception {
+    void shouldAbandonASnapshotWhenAnInstallBegins() throws Exception {
         start(NEVER, NEVER, NOT_TODAY);
         entries.put();
         duringSnapshot = snapshotter::abandon;
@@ -362,7 +362,7 @@ class SnapshotterTest {
     }
 
     @Test
-    void shouldTakeALastOneAtACleanStopUnlessNothingChanged() {
+    void shouldTakeAFinalSnapshotAtACleanStopUnlessNothingChanged() {
         start(NEVER, NEVER, NOT_TODAY);
         entries.put();
         snapshotter.stop();

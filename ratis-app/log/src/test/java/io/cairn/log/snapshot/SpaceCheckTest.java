@@ -19,14 +19,14 @@ class SpaceCheckTest {
     private final SpaceCheck check = new SpaceCheck(() -> freeBytes, time);
 
     @Test
-    void shouldLetThroughWhatJustFits() throws IOException {
+    void shouldAllowATransferThatFitsExactly() throws IOException {
         check.require(10 * MIB);
         assertEquals("", check.reason());
         assertThrows(NoSpaceException.class, () -> check.require(10 * MIB + 1));
     }
 
     @Test
-    void shouldSayWhatIsMissingUntilItFits() throws IOException {
+    void shouldReportTheShortageUntilTheTransferFits() throws IOException {
         assertThrows(NoSpaceException.class, () -> check.require(12 * MIB));
         assertEquals("has no space for a snapshot: 12 MiB needed, 10 MiB available", check.reason());
         freeBytes = 12 * MIB;
@@ -36,7 +36,7 @@ class SpaceCheckTest {
     }
 
     @Test
-    void shouldNotAskForItUntilThereIsRoomOrALongTimePassed() {
+    void shouldNotRetryUntilSpaceIsFreedOrTheRetryIntervalPasses() {
         assertFalse(check.isStillLacking());
         assertThrows(NoSpaceException.class, () -> check.require(12 * MIB));
         assertTrue(check.isStillLacking());

@@ -88,7 +88,7 @@ class TurnServiceTest {
     }
 
     @Test
-    void shouldGoOneAfterTheOtherAndTheLeaderLast() {
+    void shouldGrantTurnsOneAtATimeAndToTheLeaderLast() {
         assertTrue(notYet(leader));
         assertTrue(soon(second));
         assertTrue(notYet(third));
@@ -104,7 +104,7 @@ class TurnServiceTest {
     }
 
     @Test
-    void shouldGoWithoutATurnWhenTheLeaderIsSilent() {
+    void shouldProceedWithoutATurnWhenTheLeaderIsSilent() {
         cut = true;
         long begin = time.nanoTime();
         assertTrue(soon(second));
@@ -121,13 +121,13 @@ class TurnServiceTest {
     }
 
     @Test
-    void shouldNotTakeATurnFromWhoDoesNotLead() {
+    void shouldNotGetATurnFromANonLeader() {
         leads = false;
         assertTrue(notYet(second));
     }
 
     @Test
-    void shouldNotBeSilentWhileTheLeaderSaysThatItIsAnothersTurn() {
+    void shouldKeepWaitingWhileTheLeaderDeniesTheTurn() {
         assertTrue(soon(second));
         assertFalse(within(third, TransferLimits.TURN_SILENCE_MAX.plusSeconds(1)));
     }

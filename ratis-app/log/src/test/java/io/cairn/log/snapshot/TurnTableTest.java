@@ -33,7 +33,7 @@ class TurnTableTest {
     }
 
     @Test
-    void shouldTakeTheTurnFromWhoDiedInIt() {
+    void shouldExpireTheTurnOfAFailedPeer() {
         assertTrue(table.acquire(1, 3, 0));
         long dead = TransferLimits.TURN_MAX.toNanos();
         assertFalse(table.acquire(2, 3, dead));
@@ -56,10 +56,10 @@ class TurnTableTest {
     }
 
     @Test
-    void shouldNotLetTheLeaderWaitForWhoDoesNotAnswerNorForEver() {
-        assertTrue(table.acquireLast(1, List.of(), 3, 0, WAIT, 0), "nobody answers");
+    void shouldBoundTheLeadersWaitAndSkipUnresponsiveFollowers() {
+        assertTrue(table.acquireLast(1, List.of(), 3, 0, WAIT, 0), "no follower responds");
         table.release(1, 1);
-        assertTrue(table.acquireLast(1, List.of(2L, 3L), 3, 1, !WAIT, 2), "its patience is over");
+        assertTrue(table.acquireLast(1, List.of(2L, 3L), 3, 1, !WAIT, 2), "the wait has timed out");
         table.release(1, 3);
         table.acquire(2, 3, 4);
         assertFalse(table.acquireLast(1, List.of(2L, 3L), 3, 3, !WAIT, 5), "two at once would be a majority");

@@ -12,14 +12,14 @@ class WriteThrottleTest {
     private final WriteThrottle throttle = new WriteThrottle();
 
     @Test
-    void shouldHoldNothingUpWhileNobodyWasOutrun() {
+    void shouldNotDelayWritesUnlessATransferWasOutrun() {
         assertEquals(0, throttle.delayNanos(MIB));
         throttle.update(0, -1);
         assertEquals(0, throttle.delayNanos(MIB));
     }
 
     @Test
-    void shouldMakeTheRoomLastTwiceAsLongAsItIsNeeded() {
+    void shouldMakeTheHeadroomLastTwiceTheEstimate() {
         throttle.update(25 * MIB, 10_000);
         assertEquals(TimeUnit.MILLISECONDS.toNanos(1000), throttle.delayNanos(MIB), "25 MiB in 25 s");
         assertEquals(TimeUnit.MILLISECONDS.toNanos(500), throttle.delayNanos(MIB / 2));
@@ -28,14 +28,14 @@ class WriteThrottleTest {
     }
 
     @Test
-    void shouldHoldNoEntryUpForLong() {
+    void shouldDelayAnEntryByAtMostOneSecond() {
         throttle.update(-5, 1_000_000);
         assertEquals(TimeUnit.SECONDS.toNanos(1), throttle.delayNanos(1000));
     }
 
     /** Even if the estimate stays off by half, the log never exceeds its space as long as entry sizes are typical. */
     @Test
-    void shouldKeepARoomThatItFillsAsFastAsItMay() {
+    void shouldNotExhaustTheHeadroomAtTheMaximumRate() {
         long headroom = 24 * MIB;
         long needMillis = 60_000;
         long entry = 64 << 10;
@@ -46,6 +46,6 @@ class WriteThrottleTest {
             headroom -= entry;
             nanos += throttle.delayNanos(entry);
         }
-        assertTrue(headroom > 0, "room " + headroom);
+        assertTrue(headroom > 0, "headroom " + headroom);
     }
 }

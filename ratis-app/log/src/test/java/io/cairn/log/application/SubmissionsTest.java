@@ -1,0 +1,48 @@
+package io.cairn.log.application;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.UnavailableException.Reason;
+import io.cairn.log.propose.ProposalLimits;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The members never report whether they have a state machine. */
+class SubmissionsTest {
+    private final SimulatedTime time = new SimulatedTime();
+    private final Submissions submissions = new Submissions(
+            CompletableFuture::new,
+            (command, requester) -> fail("proposed"),
+            () -> true,
+            100,
+            time,
+            time.newScheduler());
+
+    private static Reason reason(CompletableFuture<?> outcome) {
+        Throwable failure = outcome.handle((result, thrown) -> thrown).getNow(null);
+        return assertInstanceOf(UnavailableException.class, failure).reason();
+    }
+
+    @Test
+    void shouldFailEachWaitingCommandAtItsOwnDeadlineOrAtTheStop() {
+        submissions.start();
+        CompletableFuture<?> first = submissions.submit(Bytes.EMPTY);
+        time.advance(ProposalLimits.REQUEST_TIMEOUT.minusSeconds(1));
+        CompletableFuture<?> second = submissions.submit(Bytes.EMPTY);
+        assertFalse(first.isDone());
+
+        time.advance(Duration.ofSeconds(2));
+        assertEquals(Reason.NOT_SENT, reason(first));
+        assertFalse(second.isDone());
+
+        submissions.close();
+        assertEquals(Reason.STOPPED, reason(second));
+    }
+}
