@@ -9,7 +9,6 @@ import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.Member;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Backups.BackupSaved;
-import io.cairn.server.offline.OfflineMain;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -59,7 +58,7 @@ class BackupIT {
         assertOnlyNewFilesMoved(full, more);
         List<KeyValue> saved = first.client().all("key-");
         int hash = first.client().hash(more.revision()).getHash();
-        assertTrue(OfflineCommand.run(OfflineMain.class, directory, "verify", "--path=" + more.directory())
+        assertTrue(OfflineCommand.run(directory, "verify", "--path=" + more.directory())
                 .contains("hash\t" + String.format("%08x", hash)));
         first.client().put("after", "the backup");
         long lastOld = first.client().revision();
@@ -141,7 +140,7 @@ class BackupIT {
             args.add("--member=" + peer.name() + "=" + peer.data());
             args.add("--peer=" + peer.name() + "=" + peer.peerUrl().replace("http://", ""));
         }
-        OfflineCommand.run(OfflineMain.class, directory, args.toArray(String[]::new));
+        OfflineCommand.run(directory, args.toArray(String[]::new));
     }
 
     private Path lost(PeerProcess peer) {

@@ -2,8 +2,8 @@ package io.cairn.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.server.offline.OfflineMain;
 import io.cairn.testkit.Await;
-import io.cairn.testkit.ChildProcess;
 import io.cairn.testkit.PeerJvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,16 +16,22 @@ final class OfflineCommand {
     private OfflineCommand() {}
 
     /** Returns the command's output, which is kept in the directory. The command must succeed. */
-    static String run(Class<?> main, Path directory, String... args) throws IOException {
-        List<String> command = new ArrayList<>(PeerJvm.command(main.getName()));
+    static String run(Path directory, String... args) throws IOException {
+        List<String> command = new ArrayList<>(PeerJvm.command(OfflineMain.class.getName()));
         command.addAll(List.of(args));
         Path output = Files.createTempFile(directory, "command", ".out");
-        try (ChildProcess process = new ChildProcess(main.getSimpleName())) {
-            process.start(new ProcessBuilder(command), output);
-            int exitCode = process.exitCode(Await.LONG.multipliedBy(2));
-            String printed = Files.readString(output);
-            assertEquals(0, exitCode, printed);
-            return printed;
+        // Standard input stays an open pipe: the command takes its end for the death of its parent.
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            Await.until(args[0] + " exits", Await.LONG.multipliedBy(2), () -> !process.isAlive());
+        } finally {
+            process.destroyForcibly();
         }
+        String printed = Files.readString(output);
+        assertEquals(0, process.exitValue(), printed);
+        return printed;
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.etcd.Member;
-import io.cairn.server.offline.OfflineMain;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -71,8 +70,7 @@ class RecoverIT {
     }
 
     private void assertInspected(PeerProcess behind, PeerProcess left) throws Exception {
-        String report = OfflineCommand.run(
-                OfflineMain.class, directory, "inspect", "--dir=" + behind.data(), "--dir=" + left.data());
+        String report = OfflineCommand.run(directory, "inspect", "--dir=" + behind.data(), "--dir=" + left.data());
         String of = report.substring(report.indexOf("name\t" + behind.name()));
         assertTrue(of.contains("most_advanced\tfalse"), report);
         assertTrue(report.contains("best\t" + left.data()), report);
@@ -95,7 +93,7 @@ class RecoverIT {
             args.add("--member=" + peer.name() + "=" + peer.data());
             args.add("--peer=" + peer.name() + "=" + peer.peerUrl().replace("http://", ""));
         }
-        OfflineCommand.run(OfflineMain.class, directory, args.toArray(String[]::new));
+        OfflineCommand.run(directory, args.toArray(String[]::new));
     }
 
     private static Set<Long> ids(PeerProcess peer) {
