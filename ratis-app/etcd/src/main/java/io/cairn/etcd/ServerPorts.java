@@ -61,7 +61,8 @@ final class ServerPorts {
 
         gateway = resources.push(new Gateway(services.grpc()::channel));
         LiveCredentials tls = host.tls();
-        HttpHandler api = tls != null && tls.namesUsers() ? new CommonNameFilter(gateway, context.reads()) : gateway;
+        HttpHandler api =
+                tls != null && tls.clientCertAuth() ? new CommonNameFilter(gateway, context.reads()) : gateway;
         BrowserGuard guard = new BrowserGuard(options.http(), options.clients());
         client = new ClientServer(
                 host.loops(),

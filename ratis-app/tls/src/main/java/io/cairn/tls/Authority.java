@@ -75,7 +75,7 @@ public final class Authority {
                             identifiers.createSubjectKeyIdentifier(pair.getPublic()));
             return new Authority(new Issued(signed(builder, pair), pair.getPrivate()));
         } catch (GeneralSecurityException | CertIOException | OperatorCreationException e) {
-            throw new IllegalStateException("cannot make a certificate authority", e);
+            throw new IllegalStateException("cannot create a certificate authority", e);
         }
     }
 
@@ -103,7 +103,7 @@ public final class Authority {
             KeyPair authority = new KeyPair(own.certificate().getPublicKey(), own.key());
             return new Issued(signed(builder, authority), pair.getPrivate());
         } catch (GeneralSecurityException | CertIOException | OperatorCreationException e) {
-            throw new IllegalStateException("cannot make a certificate", e);
+            throw new IllegalStateException("cannot create a certificate", e);
         }
     }
 
@@ -121,7 +121,7 @@ public final class Authority {
             serialNumbers.forEach(number -> builder.addCRLEntry(number, date(now), CRLReason.unspecified));
             return new JcaX509CRLConverter().getCRL(builder.build(signer(own.key())));
         } catch (GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalStateException("cannot make a revocation list", e);
+            throw new IllegalStateException("cannot create a revocation list", e);
         }
     }
 
@@ -170,7 +170,7 @@ public final class Authority {
             generator.initialize(new ECGenParameterSpec(CURVE), RANDOM);
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java makes no keys for " + CURVE, e);
+            throw new IllegalStateException("this JVM cannot generate keys for " + CURVE, e);
         }
     }
 

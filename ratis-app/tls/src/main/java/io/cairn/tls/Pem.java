@@ -63,7 +63,7 @@ public final class Pem {
             }
         }
         if (all.isEmpty()) {
-            throw new IOException("no certificate in PEM is in it");
+            throw new IOException("no PEM certificate found");
         }
         return List.copyOf(all);
     }
@@ -86,14 +86,14 @@ public final class Pem {
                 return decoded(key, algorithm);
             }
         }
-        throw new IOException("no private key in PEM is in it");
+        throw new IOException("no PEM private key found");
     }
 
     private static PrivateKey decoded(PrivateKeyInfo key, String algorithm) throws IOException {
         try {
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded()));
         } catch (GeneralSecurityException e) {
-            throw new IOException("the private key is not one for " + algorithm, e);
+            throw new IOException("the private key is not valid for " + algorithm, e);
         }
     }
 
@@ -119,7 +119,7 @@ public final class Pem {
         if (key instanceof Ed25519PrivateKeyParameters edwards) {
             return edwards.generatePublicKey();
         }
-        throw new IOException("the private key is not one for RSA, EC or Ed25519");
+        throw new IOException("the private key is not valid for RSA, EC or Ed25519");
     }
 
     /**
@@ -137,14 +137,14 @@ public final class Pem {
                 return decoded(certificate.getSubjectPublicKeyInfo(), algorithm);
             }
         }
-        throw new IOException("no public key in PEM is in it");
+        throw new IOException("no PEM public key found");
     }
 
     private static PublicKey decoded(SubjectPublicKeyInfo key, String algorithm) throws IOException {
         try {
             return KeyFactory.getInstance(algorithm).generatePublic(new X509EncodedKeySpec(key.getEncoded()));
         } catch (GeneralSecurityException e) {
-            throw new IOException("the public key is not one for " + algorithm, e);
+            throw new IOException("the public key is not valid for " + algorithm, e);
         }
     }
 

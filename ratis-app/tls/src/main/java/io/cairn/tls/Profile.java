@@ -15,7 +15,7 @@ import javax.naming.ldap.Rdn;
  */
 public record Profile(String subject, List<String> hosts, Set<Use> uses, Instant from, Instant until) {
     /** A subject must not be empty when there are no hosts. */
-    private static final String NOBODY = "O=Cairn client";
+    private static final String ANONYMOUS = "O=Cairn client";
 
     /** Certificates are backdated by this much, so that they are valid immediately despite clock skew. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
@@ -38,7 +38,7 @@ public record Profile(String subject, List<String> hosts, Set<Use> uses, Instant
 
     /** @param user the client's identity if peers authenticate by certificate; empty for none */
     public static Profile ofClient(String user, Duration validity) {
-        return valid(user.isEmpty() ? NOBODY : commonName(user), List.of(), Set.of(Use.CLIENT), validity);
+        return valid(user.isEmpty() ? ANONYMOUS : commonName(user), List.of(), Set.of(Use.CLIENT), validity);
     }
 
     private static String commonName(String name) {

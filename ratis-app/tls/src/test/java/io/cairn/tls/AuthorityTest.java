@@ -21,7 +21,7 @@ class AuthorityTest {
     private final Authority authority = Authority.create("small, but \"fine\"", Duration.ofDays(1));
 
     @Test
-    void shouldIssueWhatItsOwnCertificateVouchesFor() throws Exception {
+    void shouldIssueCertificatesThatVerifyAgainstItsOwn() throws Exception {
         X509Certificate peer = authority
                 .issue(Profile.ofPeer("n1", List.of("10.0.0.1", "fe80::1", "n1.example"), Duration.ofHours(1)))
                 .certificate();

@@ -77,11 +77,11 @@ class PemTest {
     }
 
     @Test
-    void shouldSayWhatIsWrong() throws Exception {
+    void shouldNameTheErrorInInvalidInput() throws Exception {
         PrivateKey key = authority.own().key();
-        assertEquals("no certificate in PEM is in it", reason(() -> Pem.certificates(bytes(Pem.text(key)))));
-        assertEquals("no private key in PEM is in it", reason(() -> Pem.privateKey(new byte[0], "EC")));
-        assertEquals("the private key is not one for RSA", reason(() -> Pem.privateKey(bytes(Pem.text(key)), "RSA")));
+        assertEquals("no PEM certificate found", reason(() -> Pem.certificates(bytes(Pem.text(key)))));
+        assertEquals("no PEM private key found", reason(() -> Pem.privateKey(new byte[0], "EC")));
+        assertEquals("the private key is not valid for RSA", reason(() -> Pem.privateKey(bytes(Pem.text(key)), "RSA")));
         StringWriter encrypted = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(encrypted)) {
             writer.writeObject(new JcaPKCS8Generator(

@@ -38,7 +38,7 @@ public final class HashService implements PeerService.Call, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         HistoryHashRequest asked = request.getHistoryHash();
         // Reads share that future, so only a copy may time out.
         return applied.reach(asked.getIndex())

@@ -1,7 +1,7 @@
 package io.cairn.etcd.lease;
 
 import io.cairn.log.UnavailableException;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.LeaseHandover;
 import io.cairn.log.proto.LeaseRequest;
@@ -25,7 +25,7 @@ public final class LeaseCallService implements PeerService.Call {
     }
 
     @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         if (request.getLease().hasHandover()) {
             return CompletableFuture.completedFuture(PeerResponse.newBuilder()
                     .setLease(handOver(request.getLease().getHandover())));
@@ -41,18 +41,18 @@ public final class LeaseCallService implements PeerService.Call {
                 .exceptionally(failure -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     throw cause instanceof UnavailableException
-                            ? new PeerRefusal(Refusal.Reason.NOT_LEADER, cause.getMessage())
+                            ? new PeerRefusalException(Refusal.Reason.NOT_LEADER, cause.getMessage())
                             : new CompletionException(cause);
                 });
     }
 
     private LeaseResponse handOver(LeaseHandover question) {
         if (question.getLeaseCount() != question.getGrantedCount()) {
-            throw new PeerRefusal(Refusal.Reason.INVALID, "leases without a grant");
+            throw new PeerRefusalException(Refusal.Reason.INVALID, "leases without a grant");
         }
         List<Long> left = keeper.handOver(question.getTerm(), question.getLeaseList(), question.getGrantedList());
         if (left == null) {
-            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "did not lead in term " + question.getTerm());
+            throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "did not lead in term " + question.getTerm());
         }
         return LeaseResponse.newBuilder().addAllHanded(left).build();
     }

@@ -30,7 +30,7 @@ public final class KvCounts {
         }
     }
 
-    /** Counts one outcome, of a command applied here or of a read answered here. Thread-safe; cheap. */
+    /** Counts one outcome, of a command applied here or of a read served here. Thread-safe; cheap. */
     public void add(Outcome outcome) {
         if (outcome instanceof Outcome.Put) {
             puts.inc();

@@ -64,7 +64,7 @@ public final class PrometheusText {
     private void addGauge(String family, String labels, Gauge<?> gauge) {
         Object value = read(gauge);
         if (value instanceof Number number) {
-            sample(family(family, typeOf(family)), family, labels, number.doubleValue());
+            sample(family(family, typeOf(family)), family, labels, number);
         } else if (value instanceof Boolean is) {
             sample(family(family, "gauge"), family, labels, is ? 1 : 0);
         }
@@ -117,12 +117,12 @@ public final class PrometheusText {
                         .append('\n'));
     }
 
-    private static void sample(StringBuilder out, String name, String labels, double value) {
+    private static void sample(StringBuilder out, String name, String labels, Number value) {
         out.append(name);
         if (!labels.isEmpty()) {
             out.append('{').append(labels).append('}');
         }
-        out.append(' ').append(number(value)).append('\n');
+        out.append(' ').append(number(value.doubleValue())).append('\n');
     }
 
     private static String joined(String labels, String last) {

@@ -9,7 +9,7 @@ import io.cairn.api.admin.PeerOverview;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.log.Reads;
 import io.cairn.log.UnavailableException;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.proto.OverviewRequest;
 import io.cairn.log.proto.PeerRequest;
@@ -81,7 +81,7 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
             return CompletableFuture.supplyAsync(task, worker);
         } catch (RejectedExecutionException busy) {
             return CompletableFuture.failedFuture(
-                    new PeerRefusal(Refusal.Reason.TOO_BUSY, "too many ask for overviews"));
+                    new PeerRefusalException(Refusal.Reason.TOO_BUSY, "too many ask for overviews"));
         }
     }
 
@@ -147,7 +147,7 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
 
     private static String reason(Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        return cause instanceof PeerRefusal
+        return cause instanceof PeerRefusalException
                 ? "answers, but does not say how it is: it is starting, busy, or older than this peer"
                 : "does not answer";
     }

@@ -2,7 +2,7 @@ package io.cairn.etcd.overview;
 
 import io.cairn.api.admin.PeerProbe;
 import io.cairn.api.admin.ProbePeersResponse;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.Refusal;
@@ -62,7 +62,7 @@ public record Reachability(PeerNetwork neighbours, String advertisedUrl)
 
     private static String reason(Participant member, Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        return cause instanceof PeerRefusal refusal && refusal.reason() == Refusal.Reason.WRONG_TARGET
+        return cause instanceof PeerRefusalException refusal && refusal.reason() == Refusal.Reason.WRONG_TARGET
                 ? "another member or another cluster answers there"
                 : NETTY_DETAIL
                         .matcher(String.valueOf(cause.getMessage()).replace(member.address() + ": ", ""))

@@ -49,7 +49,7 @@ final class Handshake extends ChannelInboundHandlerAdapter {
             ctx.pipeline().replace(this, null, next.apply(client(engine.getSession())));
             tls.connected(ctx.channel(), engine);
         } else {
-            handshakes.refused(ctx.channel(), done.cause());
+            handshakes.rejected(ctx.channel(), done.cause());
             ctx.close();
         }
     }
@@ -61,7 +61,7 @@ final class Handshake extends ChannelInboundHandlerAdapter {
     }
 
     private Attributes client(SSLSession session) {
-        if (!tls.namesUsers()) {
+        if (!tls.clientCertAuth()) {
             return Attributes.EMPTY;
         }
         String name = CommonName.of(session);

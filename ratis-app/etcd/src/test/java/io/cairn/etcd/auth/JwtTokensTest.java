@@ -106,7 +106,7 @@ class JwtTokensTest {
     void shouldNotStartWithKeysThatCannotWork() throws Exception {
         Path key = keys("EC", 256).signing();
         assertRefused("keys don't match", "ES256", key, keys("EC", 256).verifying());
-        assertRefused("not one for RSA", "RS256", key, null);
+        assertRefused("not valid for RSA", "RS256", key, null);
         assertRefused("P-384", "ES384", key, null);
         assertRefused("is missing", "ES256", directory.resolve("absent"), null);
         assertRefused("256 bits", "HS256", Files.writeString(secret, "short"), null);

@@ -56,7 +56,7 @@ class PeerMetricsTest {
     }
 
     @Test
-    void shouldTellTheAgeOfTheLastBackup() {
+    void shouldReportTheAgeOfTheLastBackup() {
         PeerGauges.register(registry, peer, peer, peer, 1000);
         // The clock has since been set back: the age is zero, not negative.
         peer.backups = new BackupStatus(System.currentTimeMillis() + 3_600_000, 90_500);
@@ -117,7 +117,7 @@ class PeerMetricsTest {
     }
 
     @Test
-    void shouldCountAndMeasureWhatThePeersPartsTell() {
+    void shouldReportTheCountsAndLatenciesOfTheLog() {
         LogMetrics meters = new LogMetrics(registry);
         meters.leaderChanged();
         meters.applied(500_000);

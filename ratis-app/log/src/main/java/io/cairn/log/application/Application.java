@@ -33,7 +33,7 @@ public final class Application implements AutoCloseable {
         Store store = log.store();
         determinism = new DeterminismCheck(machine, log.replica().network(), failStop, SharedScheduler.newScheduler());
         submissions = new Submissions(
-                features::ask,
+                features::query,
                 proposals,
                 () -> !store.entryLimits().isEmpty(),
                 commandBytesMax,

@@ -1,6 +1,6 @@
 package io.cairn.log.bootstrap;
 
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.HelloResponse;
 import io.cairn.log.proto.InitialMember;
@@ -46,10 +46,10 @@ public final class HelloService implements PeerService.Call {
     }
 
     @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         Identity identity = directory.identity();
         if (!request.getHello().getToken().equals(identity.token())) {
-            throw new PeerRefusal(
+            throw new PeerRefusalException(
                     Refusal.Reason.INVALID,
                     self.getName() + " has the cluster token '" + identity.token()
                             + "', the caller another one; correct --initial-cluster-token or --initial-cluster");

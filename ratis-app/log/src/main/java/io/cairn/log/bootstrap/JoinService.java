@@ -2,7 +2,7 @@ package io.cairn.log.bootstrap;
 
 import io.cairn.log.Proposals;
 import io.cairn.log.Requester;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.InitialMember;
 import io.cairn.log.proto.JoinRequest;
@@ -53,23 +53,23 @@ public final class JoinService implements PeerService.Call {
     }
 
     @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         JoinRequest join = request.getJoin();
         if (!log.leadsReady()) {
-            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "not the leader");
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
         }
         if (request.getSender() != join.getMe().getId()) {
-            throw new PeerRefusal(Refusal.Reason.INVALID, "a peer can only join for itself");
+            throw new PeerRefusalException(Refusal.Reason.INVALID, "a peer can only join for itself");
         }
         if (join.getStep() == JoinRequest.Step.CLAIM) {
             return claim(join);
         }
         if (!PeerUrls.isAddress(join.getMe().getPeerUrl())) {
-            throw new PeerRefusal(Refusal.Reason.INVALID, "no host:port to reach the joiner at");
+            throw new PeerRefusalException(Refusal.Reason.INVALID, "no host:port to reach the joiner at");
         }
         Configuration now = log.configuration();
         if (!now.isStable()) {
-            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
         }
         if (join.getClaim() != 0 && now.includes(join.getMe().getId()) && !isInvited(join)) {
             return change.reconfigure(now, without(now, join.getMe().getId())).thenApply(done -> {
@@ -94,7 +94,7 @@ public final class JoinService implements PeerService.Call {
         InitialMember me = join.getMe();
         try (View view = store.view()) {
             if (view.members().stream().anyMatch(m -> m.name().equals(me.getName()) && m.id() != me.getId())) {
-                throw new PeerRefusal(
+                throw new PeerRefusalException(
                         Refusal.Reason.TAKEN,
                         "there is another member named '" + me.getName() + "'; choose a new name");
             }
@@ -109,12 +109,13 @@ public final class JoinService implements PeerService.Call {
                 });
     }
 
-    private static PeerRefusal uninvited() {
-        return new PeerRefusal(Refusal.Reason.NOT_FOUND, "the invitation was withdrawn: the member was removed");
+    private static PeerRefusalException uninvited() {
+        return new PeerRefusalException(
+                Refusal.Reason.NOT_FOUND, "the invitation was withdrawn: the member was removed");
     }
 
-    private static PeerRefusal taken() {
-        return new PeerRefusal(
+    private static PeerRefusalException taken() {
+        return new PeerRefusalException(
                 Refusal.Reason.TAKEN,
                 "another data directory has already joined as this member: start the peer with that one; if it is lost,"
                         + " remove the member, add it again, and start the peer on an empty directory");
@@ -163,7 +164,7 @@ public final class JoinService implements PeerService.Call {
         Participant present =
                 next.stream().filter(p -> p.id() == me.getId()).findFirst().orElse(null);
         if (present == null && join.getStep() == JoinRequest.Step.VOTE) {
-            throw new PeerRefusal(Refusal.Reason.NOT_READY, "not a listener yet");
+            throw new PeerRefusalException(Refusal.Reason.NOT_READY, "not a listener yet");
         }
         boolean voter = vote || present != null && present.voter();
         next.remove(present);
@@ -175,10 +176,10 @@ public final class JoinService implements PeerService.Call {
         Set<Long> old = oldIdentities(now, joiner);
         boolean present = now.includes(joiner.getId());
         if (old.isEmpty() && !present) {
-            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "no member named '" + joiner.getName() + "'");
+            throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "no member named '" + joiner.getName() + "'");
         }
         if (vote && !present) {
-            throw new PeerRefusal(Refusal.Reason.NOT_READY, "not a listener yet");
+            throw new PeerRefusalException(Refusal.Reason.NOT_READY, "not a listener yet");
         }
         requireDead(now, old);
         List<Participant> next = new ArrayList<>();
@@ -215,7 +216,7 @@ public final class JoinService implements PeerService.Call {
             // The leader gets no responses from itself, but is obviously alive.
             long silent = p.id() == log.leader() ? 0 : log.silentMillis(p.id());
             if (p.voter() && old.contains(p.id()) && silent < silentMillis) {
-                throw new PeerRefusal(
+                throw new PeerRefusalException(
                         Refusal.Reason.STILL_ALIVE,
                         "the member of that name, " + Long.toHexString(p.id()) + ", responded " + silent + " ms ago");
             }
@@ -239,7 +240,7 @@ public final class JoinService implements PeerService.Call {
         }
 
         /**
-         * Fails with {@link PeerRefusal} if the change failed or its outcome is unknown: join steps are idempotent and
+         * Fails with {@link PeerRefusalException} if the change failed or its outcome is unknown: join steps are idempotent and
          * retried until they succeed. Never blocks.
          */
         synchronized CompletableFuture<?> reconfigure(Configuration from, List<Participant> to) {
@@ -259,10 +260,10 @@ public final class JoinService implements PeerService.Call {
             return done;
         }
 
-        private static PeerRefusal retryable(Throwable failure) {
+        private static PeerRefusalException retryable(Throwable failure) {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            return new PeerRefusal(Refusal.Reason.TOO_BUSY, String.valueOf(cause));
+            return new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(cause));
         }
     }
 }

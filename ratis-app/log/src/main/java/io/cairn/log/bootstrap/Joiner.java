@@ -3,7 +3,7 @@ package io.cairn.log.bootstrap;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.InitialMember;
 import io.cairn.log.proto.JoinRequest;
 import io.cairn.log.proto.JoinRequest.Step;
@@ -138,7 +138,7 @@ public final class Joiner {
 
     /** All candidates have addresses, so these rejections are real responses, which only a leader sends. */
     private static void failIfPermanent(Throwable cause) throws StartRefusedException {
-        if (cause instanceof PeerRefusal refusal && PERMANENT.contains(refusal.reason())) {
+        if (cause instanceof PeerRefusalException refusal && PERMANENT.contains(refusal.reason())) {
             throw new StartRefusedException("cannot join: " + refusal.getMessage());
         }
     }

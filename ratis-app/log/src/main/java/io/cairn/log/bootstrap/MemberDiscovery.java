@@ -3,7 +3,7 @@ package io.cairn.log.bootstrap;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.peer.HelloClient;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.HelloResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class MemberDiscovery {
     private @Nullable HelloResponse call(String address) throws StartRefusedException, InterruptedException {
         try {
             return hello.call(address);
-        } catch (PeerRefusal e) {
+        } catch (PeerRefusalException e) {
             throw new StartRefusedException("rejected by the peer at " + address + ": " + e.getMessage());
         }
     }

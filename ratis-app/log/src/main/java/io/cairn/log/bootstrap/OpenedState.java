@@ -64,7 +64,7 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
             return new OpenedState(store, snapshots, Position.START);
         }
         LogFiles files = RatisLog.files(directory.raft(), identity.clusterId());
-        mendPromise(directory, store, files);
+        repairHardState(directory, store, files);
         Snapshot newest = snapshots.newest();
         requireLogIntact(directory, store, files, newest);
         long snapshotIndex = newest == null ? 0 : newest.lastIncluded().index();
@@ -79,7 +79,7 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
             files.discard(from.index());
         }
         long logStart = files.exists() ? files.firstIndex() : 0;
-        mendConfiguration(identity, store, files);
+        repairConfiguration(identity, store, files);
         boolean gap = logStart > from.index() + 1
                 || (logStart == 0 && store.position().index() > from.index());
         Position start = gap ? bridge(directory, store, snapshots, logStart) : from;
@@ -100,20 +100,21 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
                 && files.firstIndex() == 0;
     }
 
-    private static void mendPromise(DataDirectory directory, Store store, LogFiles files) throws StartRefusedException {
+    private static void repairHardState(DataDirectory directory, Store store, LogFiles files)
+            throws StartRefusedException {
         try {
-            files.mendPromise(store.position().term());
+            files.repairHardState(store.position().term());
         } catch (IOException e) {
             throw new StartRefusedException(
                     e.getMessage() + ": this peer's term and vote are unknown. " + directory.remedy(), e);
         }
     }
 
-    private static void mendConfiguration(Identity identity, Store store, LogFiles files) throws IOException {
+    private static void repairConfiguration(Identity identity, Store store, LogFiles files) throws IOException {
         try (View view = store.view()) {
             Configuration applied = view.configuration();
             boolean early = identity.joins() && !applied.includes(identity.id());
-            files.mendConfiguration(
+            files.repairConfiguration(
                     early ? Configuration.EMPTY : applied, store.position().index());
         }
     }

@@ -5,7 +5,7 @@ import io.cairn.log.DiskHeadroom;
 import io.cairn.log.DiskSpace;
 import io.cairn.log.DiskSpace.Level;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.DiskRequest;
 import io.cairn.log.proto.DiskResponse;
@@ -151,13 +151,13 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         long sender = request.getSender();
         boolean full = request.getDisk().getFull();
         Report before = lastReport(sender);
         reports.put(sender, new Report(clock.nanoTime(), full, before != null && before.needed()));
         if (!hasAllReports()) {
-            throw new PeerRefusal(Refusal.Reason.NOT_READY, "not the leader, or elected too recently");
+            throw new PeerRefusalException(Refusal.Reason.NOT_READY, "not the leader, or elected too recently");
         }
         boolean senderNeeded = !hasHealthyMajority();
         reports.put(sender, new Report(clock.nanoTime(), full, senderNeeded));

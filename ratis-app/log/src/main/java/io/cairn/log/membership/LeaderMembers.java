@@ -9,7 +9,7 @@ import io.cairn.log.Requester;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.bootstrap.PeerUrls;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.proto.RemovedRequest;
@@ -76,15 +76,15 @@ final class LeaderMembers {
     /**
      * @return an index at which the change is visible
      * @throws MemberChangeException if etcd would reject the change
-     * @throws PeerRefusal if nothing changed and a retry, later or on another peer, may succeed
+     * @throws PeerRefusalException if nothing changed and a retry, later or on another peer, may succeed
      * @throws UnavailableException if the outcome is unknown
      */
     long execute(MemberChange change) {
         if (!log.leadsReady()) {
-            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "not the leader");
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
         }
         if (!log.configuration().isStable()) {
-            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
         }
         if (change instanceof MemberChange.Add add) {
             add(add);
@@ -138,7 +138,7 @@ final class LeaderMembers {
         if (!now.includes(id)) {
             if (log.silentMillis(id) != Long.MAX_VALUE) {
                 // The leader is replicating to it: it was admitted and joins once it has caught up.
-                throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "the member is about to join");
+                throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member is about to join");
             }
             propose(new RemoveMember(id));
             return;
@@ -171,9 +171,9 @@ final class LeaderMembers {
                 .orElseThrow(() -> new MemberChangeException(Reason.UNHEALTHY));
         LOG.info("transferring leadership to {} before leaving", hex(successor.id()));
         await(log.transfer(successor.id(), STEP_TIMEOUT).exceptionally(failure -> {
-            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
         }));
-        throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "no longer the leader");
+        throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "no longer the leader");
     }
 
     private void promote(long id) {
@@ -269,7 +269,7 @@ final class LeaderMembers {
                 case TOO_MANY_LEARNERS -> new MemberChangeException(Reason.TOO_MANY_LEARNERS);
                 case MEMBER_NOT_FOUND -> new MemberChangeException(Reason.NOT_FOUND);
                 // The member joined while the request was in flight; retry.
-                case MEMBER_JOINED -> new PeerRefusal(Refusal.Reason.TOO_BUSY, "the member has just joined");
+                case MEMBER_JOINED -> new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member has just joined");
                 default -> new IllegalStateException("rejected: " + rejected.reason());
             };
         }
@@ -289,14 +289,14 @@ final class LeaderMembers {
     }
 
     private static RuntimeException translate(Throwable failure) {
-        if (failure instanceof PeerRefusal refusal) {
+        if (failure instanceof PeerRefusalException refusal) {
             return refusal;
         }
         if (failure instanceof UnavailableException unavailable && !changedNothing(unavailable)) {
             return unavailable;
         }
         if (failure instanceof RefusedException || failure instanceof UnavailableException) {
-            return new PeerRefusal(Refusal.Reason.TOO_BUSY, String.valueOf(failure.getMessage()));
+            return new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(failure.getMessage()));
         }
         LOG.info("the outcome of a membership change is unknown: {}", failure.toString());
         return new UnavailableException(UnavailableException.Reason.TIMED_OUT);

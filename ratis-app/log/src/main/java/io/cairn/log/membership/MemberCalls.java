@@ -8,7 +8,7 @@ import io.cairn.log.MemberControl.MemberChangeException;
 import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.MemberChangeResponse;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
@@ -81,7 +81,7 @@ public record MemberCalls(
 
     private CompletableFuture<Long> sendWithRetries(MemberChange change, long deadline) {
         return send(change).thenApply(MemberCalls::index).exceptionallyCompose(failure -> {
-            boolean noEffect = cause(failure) instanceof PeerRefusal;
+            boolean noEffect = cause(failure) instanceof PeerRefusalException;
             if (!noEffect || clock.nanoTime() - deadline > 0) {
                 return CompletableFuture.failedFuture(cause(failure));
             }
@@ -95,8 +95,8 @@ public record MemberCalls(
         PeerRequest.Builder request = PeerRequest.newBuilder().setMemberChange(MemberService.write(change));
         if (leader == ownId) {
             try {
-                return local.answer(request.build()).thenApply(PeerResponse.Builder::build);
-            } catch (PeerRefusal refusal) {
+                return local.handle(request.build()).thenApply(PeerResponse.Builder::build);
+            } catch (PeerRefusalException refusal) {
                 return CompletableFuture.failedFuture(refusal);
             }
         }
@@ -116,8 +116,8 @@ public record MemberCalls(
         if (cause instanceof MemberChangeException || cause instanceof UnavailableException) {
             return cause;
         }
-        boolean leaderless = cause instanceof PeerRefusal && log.leader() == 0;
-        boolean timedOut = cause instanceof TimeoutException || cause instanceof PeerRefusal;
+        boolean leaderless = cause instanceof PeerRefusalException && log.leader() == 0;
+        boolean timedOut = cause instanceof TimeoutException || cause instanceof PeerRefusalException;
         return leaderless
                 ? new UnavailableException(UnavailableException.Reason.NO_LEADER)
                 : new UnavailableException(

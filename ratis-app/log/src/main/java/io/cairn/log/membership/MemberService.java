@@ -6,7 +6,7 @@ import io.cairn.log.MemberControl.MemberChangeException;
 import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.Proposals;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.MemberChangeRequest;
 import io.cairn.log.proto.MemberChangeResponse;
@@ -45,7 +45,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         MemberChange change = read(request.getMemberChange());
         try {
             return CompletableFuture.supplyAsync(() -> leader.execute(change), thread)
@@ -53,7 +53,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
                     .exceptionally(MemberService::rejection)
                     .thenApply(result -> PeerResponse.newBuilder().setMemberChange(result));
         } catch (RejectedExecutionException e) {
-            throw new PeerRefusal(Refusal.Reason.TOO_BUSY, "too many membership changes are queued");
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "too many membership changes are queued");
         }
     }
 
@@ -84,7 +84,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
             case REPLACE ->
                 new MemberChange.Replace(
                         request.getReplace().getId(), request.getReplace().getBy());
-            case CHANGE_NOT_SET -> throw new PeerRefusal(Refusal.Reason.INVALID, "no change");
+            case CHANGE_NOT_SET -> throw new PeerRefusalException(Refusal.Reason.INVALID, "no change");
         };
     }
 

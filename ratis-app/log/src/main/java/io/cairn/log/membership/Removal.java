@@ -18,7 +18,7 @@ public record Removal(Runnable stop, Scheduler scheduler) implements PeerService
     private static final Duration STOP_DELAY = Duration.ofMillis(500);
 
     @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         LOG.warn("{} reports that this peer was removed", Long.toHexString(request.getSender()));
         scheduler.schedule(STOP_DELAY, stop);
         return CompletableFuture.completedFuture(

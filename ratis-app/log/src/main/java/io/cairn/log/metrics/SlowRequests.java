@@ -19,7 +19,7 @@ public final class SlowRequests {
     private final Consumer<String> lines;
     private final AtomicLong nextLine;
     private final Clock clock;
-    private final AtomicLong leftOut = new AtomicLong();
+    private final AtomicLong suppressed = new AtomicLong();
 
     /** @param threshold the latency at which a request counts as slow */
     public SlowRequests(Duration threshold, Clock clock) {
@@ -36,20 +36,20 @@ public final class SlowRequests {
 
     /**
      * @param nanos the latency of a request, or the maximum of several
-     * @param why evaluated only if a line is logged
+     * @param details evaluated only if a line is logged
      */
-    public void took(long nanos, Supplier<String> why) {
+    public void took(long nanos, Supplier<String> details) {
         if (nanos < thresholdNanos) {
             return;
         }
         long now = clock.nanoTime();
         long next = nextLine.get();
         if (now - next < 0 || !nextLine.compareAndSet(next, now + LINE_INTERVAL_NANOS)) {
-            leftOut.incrementAndGet();
+            suppressed.incrementAndGet();
             return;
         }
-        long others = leftOut.getAndSet(0);
-        lines.accept("slow: " + why.get() + (others == 0 ? "" : "; " + others + " such lines were left out before it"));
+        long others = suppressed.getAndSet(0);
+        lines.accept("slow: " + details.get() + (others == 0 ? "" : "; " + others + " similar lines suppressed"));
     }
 
     /** Formats a count for a log line: 1 write, 2 writes. */

@@ -50,7 +50,7 @@ record EntryLimitPublisher(
 
     private boolean isUpgraded() throws InterruptedException, ExecutionException, TimeoutException {
         return !published.get().isEmpty()
-                || features.ask()
+                || features.query()
                         .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .allHave(FeaturesResponse::getEntryLimits);
     }

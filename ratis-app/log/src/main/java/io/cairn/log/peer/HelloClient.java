@@ -1,6 +1,6 @@
 package io.cairn.log.peer;
 
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.HelloRequest;
 import io.cairn.log.proto.HelloResponse;
 import io.cairn.log.proto.InitialMember;
@@ -27,7 +27,7 @@ public record HelloClient(PeerCalls calls, InitialMember self, String token) {
     /**
      * Returns null if the peer does not respond.
      *
-     * @throws PeerRefusal if it has another cluster token
+     * @throws PeerRefusalException if it has another cluster token
      */
     public @Nullable HelloResponse call(String address) throws InterruptedException {
         HelloRequest hello =
@@ -37,7 +37,8 @@ public record HelloClient(PeerCalls calls, InitialMember self, String token) {
                     .get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .getHello();
         } catch (ExecutionException | TimeoutException e) {
-            if (e.getCause() instanceof PeerRefusal rejection && rejection.reason() == Refusal.Reason.INVALID) {
+            if (e.getCause() instanceof PeerRefusalException rejection
+                    && rejection.reason() == Refusal.Reason.INVALID) {
                 throw rejection;
             }
             LOG.debug("no response from {}", address, e);
@@ -49,7 +50,7 @@ public record HelloClient(PeerCalls calls, InitialMember self, String token) {
     public @Nullable HelloResponse tryCall(String address) throws IOException {
         try {
             return call(address);
-        } catch (PeerRefusal e) {
+        } catch (PeerRefusalException e) {
             LOG.debug("rejected by {}", address, e);
             return null;
         } catch (InterruptedException e) {

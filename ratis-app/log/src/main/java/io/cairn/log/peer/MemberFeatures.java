@@ -57,27 +57,27 @@ public final class MemberFeatures implements PeerService.Call {
         }
     }
 
-    /** Asks all members. Never fails. */
-    public CompletableFuture<Responses> ask() {
+    /** Queries all members. Never fails. */
+    public CompletableFuture<Responses> query() {
         Configuration now = members.get();
         List<Participant> all = Stream.concat(now.current().stream(), now.previous().stream())
                 .distinct()
                 .toList();
         Map<Long, FeaturesResponse> received = new ConcurrentHashMap<>(Map.of(ownId, own));
-        CompletableFuture<?>[] asked = all.stream()
+        CompletableFuture<?>[] queries = all.stream()
                 .filter(member -> member.id() != ownId)
-                .map(member -> ask(member.id()).thenAccept(features -> received.put(member.id(), features)))
+                .map(member -> query(member.id()).thenAccept(features -> received.put(member.id(), features)))
                 .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(asked).handle((done, failure) -> new Responses(all, Map.copyOf(received)));
+        return CompletableFuture.allOf(queries).handle((done, failure) -> new Responses(all, Map.copyOf(received)));
     }
 
-    private CompletableFuture<FeaturesResponse> ask(long member) {
+    private CompletableFuture<FeaturesResponse> query(long member) {
         PeerRequest.Builder request = PeerRequest.newBuilder().setFeatures(FeaturesRequest.getDefaultInstance());
         return calls.quickCall(member, request, TIMEOUT).thenApply(PeerResponse::getFeatures);
     }
 
     @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         return CompletableFuture.completedFuture(PeerResponse.newBuilder().setFeatures(own));
     }
 }

@@ -44,7 +44,7 @@ public final class PeerCalls {
     }
 
     /**
-     * Calls a peer by id; only that identity may respond. Fails with {@link PeerRefusal} if the call had no effect.
+     * Calls a peer by id; only that identity may respond. Fails with {@link PeerRefusalException} if the call had no effect.
      * After any other failure, it may have taken effect.
      */
     public CompletableFuture<PeerResponse> call(long target, PeerRequest.Builder request, Duration timeout) {
@@ -61,7 +61,7 @@ public final class PeerCalls {
         String address = addresses.apply(target);
         if (address == null) {
             return CompletableFuture.failedFuture(
-                    new PeerRefusal(Refusal.Reason.NOT_FOUND, "no address for " + Long.toHexString(target)));
+                    new PeerRefusalException(Refusal.Reason.NOT_FOUND, "no address for " + Long.toHexString(target)));
         }
         return send(address, target, request, timeout, quick);
     }
@@ -79,44 +79,44 @@ public final class PeerCalls {
                 .setClusterId(clusterId.getAsLong())
                 .build()
                 .toByteArray();
-        return transport.call(address, bytes, timeout, quick).thenApply(answer -> checked(answer, target));
+        return transport.call(address, bytes, timeout, quick).thenApply(response -> checked(response, target));
     }
 
     /** Calls the peer at an address before its id is known. */
     public CompletableFuture<PeerResponse> introduce(String address, PeerRequest.Builder request, Duration timeout) {
         byte[] bytes = request.setSender(ownId).build().toByteArray();
-        return transport.call(address, bytes, timeout, false).thenApply(answer -> checked(answer, 0));
+        return transport.call(address, bytes, timeout, false).thenApply(response -> checked(response, 0));
     }
 
     private static PeerResponse checked(byte[] bytes, long target) {
-        PeerResponse answer;
+        PeerResponse response;
         try {
-            answer = PeerResponse.parseFrom(bytes);
+            response = PeerResponse.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
             throw new CompletionException(e);
         }
-        if (answer.hasRefusal() && answer.getRefusal().getReason() == Refusal.Reason.UNSPECIFIED) {
+        if (response.hasRefusal() && response.getRefusal().getReason() == Refusal.Reason.UNSPECIFIED) {
             // The call failed remotely and may have had an effect.
-            throw new CompletionException(
-                    new IOException("failed there: " + answer.getRefusal().getMessage()));
+            throw new CompletionException(new IOException(
+                    "failed on the remote peer: " + response.getRefusal().getMessage()));
         }
-        if (answer.hasRefusal()) {
-            throw new PeerRefusal(
-                    answer.getRefusal().getReason(), answer.getRefusal().getMessage());
+        if (response.hasRefusal()) {
+            throw new PeerRefusalException(
+                    response.getRefusal().getReason(), response.getRefusal().getMessage());
         }
-        if (target != 0 && answer.getResponder() != target) {
-            throw new PeerRefusal(Refusal.Reason.WRONG_TARGET, "answered by another identity");
+        if (target != 0 && response.getResponder() != target) {
+            throw new PeerRefusalException(Refusal.Reason.WRONG_TARGET, "response from another identity");
         }
-        return answer;
+        return response;
     }
 
     /** The peer rejected the request; the call had no effect. */
-    public static final class PeerRefusal extends RuntimeException {
+    public static final class PeerRefusalException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private final Refusal.Reason reason;
 
-        public PeerRefusal(Refusal.Reason reason, String message) {
+        public PeerRefusalException(Refusal.Reason reason, String message) {
             super(message, null, false, false);
             this.reason = reason;
         }

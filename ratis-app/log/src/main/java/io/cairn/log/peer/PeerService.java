@@ -2,7 +2,7 @@ package io.cairn.log.peer;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cairn.common.LogThrottle;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.proto.PeerResponse;
@@ -27,18 +27,18 @@ public final class PeerService implements PeerHandler {
     private static final LogThrottle THROTTLE = new LogThrottle();
 
     /**
-     * Handles one request type. Must not block. Rejects a request by failing with {@link PeerRefusal}, which means that
+     * Handles one request type. Must not block. Rejects a request by failing with {@link PeerRefusalException}, which means that
      * it had no effect or is safe to retry.
      */
     @FunctionalInterface
     public interface Call {
-        CompletableFuture<PeerResponse.Builder> answer(PeerRequest request);
+        CompletableFuture<PeerResponse.Builder> handle(PeerRequest request);
     }
 
     private final long ownId;
     private final LongSupplier clusterId;
     private final Map<CallCase, Call> calls = new ConcurrentHashMap<>();
-    private volatile LongPredicate refused = sender -> false;
+    private volatile LongPredicate rejected = sender -> false;
 
     /** @param clusterId 0 while this peer has none */
     public PeerService(long ownId, LongSupplier clusterId) {
@@ -48,7 +48,7 @@ public final class PeerService implements PeerHandler {
 
     /** Rejects calls from these peers, by Raft id. For tests. */
     public void refuse(LongPredicate senders) {
-        refused = senders;
+        rejected = senders;
     }
 
     public void serve(CallCase kind, Call call) {
@@ -57,19 +57,20 @@ public final class PeerService implements PeerHandler {
 
     @Override
     public CompletableFuture<byte[]> handle(byte[] bytes) {
-        CompletableFuture<PeerResponse.Builder> answer;
+        CompletableFuture<PeerResponse.Builder> response;
         try {
             PeerRequest request = PeerRequest.parseFrom(bytes);
-            if (refused.test(request.getSender())) {
+            if (rejected.test(request.getSender())) {
                 return CompletableFuture.failedFuture(new IOException("cut off by a test"));
             }
-            answer = dispatch(request);
+            response = dispatch(request);
         } catch (InvalidProtocolBufferException e) {
-            answer = CompletableFuture.failedFuture(new PeerRefusal(Refusal.Reason.INVALID, "not a peer call"));
+            response =
+                    CompletableFuture.failedFuture(new PeerRefusalException(Refusal.Reason.INVALID, "not a peer call"));
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        return answer.exceptionally(PeerService::refusal)
+        return response.exceptionally(PeerService::refusal)
                 .thenApply(b -> b.setResponder(ownId).build().toByteArray());
     }
 
@@ -78,20 +79,20 @@ public final class PeerService implements PeerHandler {
         boolean wrongTarget = request.getTarget() != ownId && !(introduction && request.getTarget() == 0);
         boolean wrongCluster = !introduction && request.getClusterId() != clusterId.getAsLong();
         if (wrongTarget || wrongCluster) {
-            throw new PeerRefusal(Refusal.Reason.WRONG_TARGET, "meant for another identity or cluster");
+            throw new PeerRefusalException(Refusal.Reason.WRONG_TARGET, "meant for another identity or cluster");
         }
         Call call = calls.get(request.getCallCase());
         if (call == null) {
-            throw new PeerRefusal(Refusal.Reason.NOT_READY, "not serving " + request.getCallCase() + " yet");
+            throw new PeerRefusalException(Refusal.Reason.NOT_READY, "not serving " + request.getCallCase() + " yet");
         }
-        return call.answer(request);
+        return call.handle(request);
     }
 
     private static PeerResponse.Builder refusal(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         Refusal.Builder refusal = Refusal.newBuilder().setMessage(String.valueOf(cause.getMessage()));
-        if (cause instanceof PeerRefusal known) {
+        if (cause instanceof PeerRefusalException known) {
             refusal.setReason(known.reason());
         } else {
             THROTTLE.log(LOG::warn, "peer call failed: " + cause);

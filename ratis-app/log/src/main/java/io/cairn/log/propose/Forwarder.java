@@ -3,7 +3,7 @@ package io.cairn.log.propose;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.ProposeRequest;
 import io.cairn.log.proto.Refusal;
@@ -83,7 +83,8 @@ public final class Forwarder {
     /** Backs off longer if a leader on an older build cannot decode the batch: only a new leader can help. */
     private static Duration pause(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        boolean unreadable = cause instanceof PeerRefusal refusal && refusal.reason() == Refusal.Reason.INVALID;
+        boolean unreadable =
+                cause instanceof PeerRefusalException refusal && refusal.reason() == Refusal.Reason.INVALID;
         return unreadable ? ProposalLimits.POLL_INTERVAL : ProposalLimits.RETRY_AFTER;
     }
 

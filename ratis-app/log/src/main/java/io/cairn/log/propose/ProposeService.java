@@ -1,6 +1,6 @@
 package io.cairn.log.propose;
 
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
@@ -22,12 +22,12 @@ public final class ProposeService implements PeerService.Call {
     }
 
     @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         long term = request.getPropose().getTerm();
         byte[] bytes = request.getPropose().getBatch().toByteArray();
         return log.append(term, decode(bytes), bytes).handle((done, failure) -> {
             if (failure instanceof RefusedException refused) {
-                throw new PeerRefusal(reason(refused.reason()), refused.getMessage());
+                throw new PeerRefusalException(reason(refused.reason()), refused.getMessage());
             }
             CrashPoint.BATCH_TAKEN.reached();
             return PeerResponse.newBuilder()
@@ -39,7 +39,7 @@ public final class ProposeService implements PeerService.Call {
         try {
             return BatchCodec.decode(java.nio.ByteBuffer.wrap(bytes));
         } catch (Exception e) {
-            throw new PeerRefusal(Refusal.Reason.INVALID, "unreadable batch: " + e.getMessage());
+            throw new PeerRefusalException(Refusal.Reason.INVALID, "unreadable batch: " + e.getMessage());
         }
     }
 

@@ -14,7 +14,7 @@ final class ChangeFailures {
      * Failures that guarantee that nothing was appended. Loss of leadership is not one of them: it is reported the same
      * way whether or not the entry was replicated.
      */
-    private static final Set<Class<?>> SURELY = Set.of(
+    private static final Set<Class<?>> DEFINITE = Set.of(
             LeaderNotReadyException.class,
             ReconfigurationInProgressException.class,
             ReconfigurationTimeoutException.class,
@@ -22,13 +22,12 @@ final class ChangeFailures {
 
     private ChangeFailures() {}
 
-    /** Throws {@link RefusedException} if nothing was changed; otherwise rethrows the failure. */
-    static <T> T refused(Throwable failure) {
+    /** Returns a {@link RefusedException} if nothing was changed; otherwise the failure's cause. */
+    static Throwable classify(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        throw new CompletionException(
-                SURELY.contains(cause.getClass())
-                        ? new RefusedException(RefusedException.Reason.TOO_BUSY, cause)
-                        : cause);
+        return DEFINITE.contains(cause.getClass())
+                ? new RefusedException(RefusedException.Reason.TOO_BUSY, cause)
+                : cause;
     }
 }

@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -23,10 +22,15 @@ import org.jspecify.annotations.Nullable;
 final class FollowerMonitor implements QuorumWatchdog.Leadership {
     private final Division division;
     private final EntryPause pause;
-    private final Function<@Nullable Long, CompletableFuture<?>> transfer;
+    private final Transfer transfer;
 
-    /** @param transfer gives up leadership in favor of a successor, or of any peer if that is null */
-    FollowerMonitor(Division division, EntryPause pause, Function<@Nullable Long, CompletableFuture<?>> transfer) {
+    /** Gives up leadership. */
+    interface Transfer {
+        /** @param successor null for any peer */
+        CompletableFuture<?> to(@Nullable Long successor);
+    }
+
+    FollowerMonitor(Division division, EntryPause pause, Transfer transfer) {
         this.division = division;
         this.pause = pause;
         this.transfer = transfer;
@@ -34,12 +38,12 @@ final class FollowerMonitor implements QuorumWatchdog.Leadership {
 
     @Override
     public void stepDown() {
-        transfer.apply(null);
+        transfer.to(null);
     }
 
     @Override
     public void handOver() {
-        transfer.apply(mostRecentVoter()).whenComplete((done, failure) -> {
+        transfer.to(mostRecentVoter()).whenComplete((done, failure) -> {
             if (failure != null) {
                 stepDown();
             }

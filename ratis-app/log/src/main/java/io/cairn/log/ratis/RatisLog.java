@@ -287,7 +287,7 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgedLog {
         try {
             return succeeded(server().setConfigurationAsync(new SetConfigurationRequest(
                             clientId, server().getId(), groupId(), callId.incrementAndGet(), arguments)))
-                    .exceptionally(ChangeFailures::refused);
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ChangeFailures.classify(failure)));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -1,7 +1,7 @@
 package io.cairn.log.read;
 
 import io.cairn.log.UnavailableException;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.BarrierResponse;
 import io.cairn.log.proto.PeerRequest;
@@ -47,7 +47,7 @@ public final class ReadIndexService {
                 .exceptionally(failure -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     throw cause instanceof UnavailableException
-                            ? new PeerRefusal(Refusal.Reason.NOT_LEADER, cause.getMessage())
+                            ? new PeerRefusalException(Refusal.Reason.NOT_LEADER, cause.getMessage())
                             : new CompletionException(cause);
                 });
     }

@@ -1,7 +1,7 @@
 package io.cairn.log.snapshot;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -34,13 +34,13 @@ final class Blocking {
 
     /**
      * @param failure begins the exception's message
-     * @throws PeerRefusal if the future failed with one
+     * @throws PeerRefusalException if the future failed with one
      */
     static <T> T get(Future<T> future, Duration timeout, String failure) throws IOException {
         try {
             return future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof PeerRefusal refusal) {
+            if (e.getCause() instanceof PeerRefusalException refusal) {
                 throw refusal;
             }
             throw new IOException(failure + ": " + e.getCause(), e.getCause());

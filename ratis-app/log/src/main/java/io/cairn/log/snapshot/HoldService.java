@@ -1,6 +1,6 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.HoldRequest;
 import io.cairn.log.proto.HoldResponse;
@@ -23,7 +23,7 @@ record HoldService(LogState log, Blocking.Call<Long> firstIndex, OutgoingTransfe
         implements PeerService.Call {
 
     @Override
-    public CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         HoldRequest hold = request.getHold();
         TransferredSnapshot transferred = new TransferredSnapshot(
                 new Position(hold.getTerm(), hold.getIndex()), hold.getTotal(), hold.getSource());
@@ -39,15 +39,16 @@ record HoldService(LogState log, Blocking.Call<Long> firstIndex, OutgoingTransfe
     /** Rejects a snapshot that is not in this leader's history or that its log does not continue from. */
     private void checkContinues(Position lastIncluded) {
         if (!log.leadsReady()) {
-            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "not the leader");
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
         }
         if (lastIncluded.term() > log.term() || lastIncluded.index() > log.commit()) {
-            throw new PeerRefusal(Refusal.Reason.WRONG_TERM, lastIncluded + " is not known to be committed");
+            throw new PeerRefusalException(Refusal.Reason.WRONG_TERM, lastIncluded + " is not known to be committed");
         }
         long first = readFirstIndex();
         // Ratis needs the previous entry's term to replicate, so the snapshot's last entry must be in the log.
         if (first == 0 || first > lastIncluded.index()) {
-            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "the log begins at " + first + ", after " + lastIncluded);
+            throw new PeerRefusalException(
+                    Refusal.Reason.NOT_FOUND, "the log begins at " + first + ", after " + lastIncluded);
         }
     }
 
@@ -55,7 +56,7 @@ record HoldService(LogState log, Blocking.Call<Long> firstIndex, OutgoingTransfe
         try {
             return firstIndex.run();
         } catch (IOException e) {
-            throw new PeerRefusal(
+            throw new PeerRefusalException(
                     Refusal.Reason.NOT_READY, "cannot read the first index of the log: " + e.getMessage());
         }
     }

@@ -7,7 +7,7 @@ import io.cairn.log.apply.Applier.Installs;
 import io.cairn.log.apply.Applier.Installs.Fetched;
 import io.cairn.log.apply.ApplyProgress;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.raft.LogState;
@@ -158,7 +158,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
                 failure = source == request.leader ? null : failure;
             } catch (NoSpaceException | CancelledException e) {
                 throw e;
-            } catch (IOException | PeerRefusal e) {
+            } catch (IOException | PeerRefusalException e) {
                 LOG.info("no snapshot from {}: {}", Long.toHexString(source), e.toString());
                 failure = e;
             }

@@ -2,7 +2,7 @@ package io.cairn.log.snapshot;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.log.TransferStatus;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.proto.ChunkResponse;
 import io.cairn.log.proto.PeerRequest;
@@ -80,7 +80,7 @@ final class SnapshotReceiver {
         try {
             offer = call(sender, PeerRequest.newBuilder().setSnapshot(wanted(minIndex)))
                     .getSnapshot();
-        } catch (PeerRefusal refusal) {
+        } catch (PeerRefusalException refusal) {
             if (refusal.reason() == Refusal.Reason.NOT_FOUND) {
                 return null;
             }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.proto.ChunkResponse;
@@ -104,11 +104,11 @@ final class SnapshotService implements AutoCloseable {
         Snapshot offered = offered(wanted);
         if (offered == null || offered.lastIncluded().index() < wanted.getMinIndex()) {
             listener.wanted(wanted.getMinIndex());
-            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "no snapshot at the requested index yet");
+            throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "no snapshot at the requested index yet");
         }
         // Read the term after choosing the snapshot, so that nothing in it is from a later term.
         if (wanted.getRaftTerm() != 0 && wanted.getRaftTerm() < source.term().getAsLong()) {
-            throw new PeerRefusal(Refusal.Reason.WRONG_TERM, "in a later term than the receiver");
+            throw new PeerRefusalException(Refusal.Reason.WRONG_TERM, "in a later term than the receiver");
         }
         use(offered);
         outgoing.begun(
@@ -137,7 +137,7 @@ final class SnapshotService implements AutoCloseable {
         if (use == null) {
             Pin pin = source.snapshots().pin(snapshot);
             if (pin == null) {
-                throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "the snapshot is being deleted");
+                throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "the snapshot is being deleted");
             }
             use = new InUse(pin);
             inUse.put(snapshot.lastIncluded(), use);
@@ -150,7 +150,7 @@ final class SnapshotService implements AutoCloseable {
         ChunkRequest request = call.getChunk();
         InUse use = inUse.get(new Position(request.getTerm(), request.getIndex()));
         if (use == null) {
-            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "the snapshot is no longer available");
+            throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "the snapshot is no longer available");
         }
         use.lastUseNanos = clock.nanoTime();
         verify(use, request.getFile());

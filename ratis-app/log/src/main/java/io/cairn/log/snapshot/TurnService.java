@@ -2,7 +2,7 @@ package io.cairn.log.snapshot;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerRequest.CallCase;
@@ -67,7 +67,7 @@ public final class TurnService implements Turns {
         } else if (cluster.leads()) {
             granted = table.acquire(request.getSender(), voters(), clock.nanoTime());
         } else {
-            throw new PeerRefusal(Refusal.Reason.NOT_LEADER, "only the leader grants turns");
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "only the leader grants turns");
         }
         return PeerResponse.newBuilder().setTurn(TurnResponse.newBuilder().setGranted(granted));
     }

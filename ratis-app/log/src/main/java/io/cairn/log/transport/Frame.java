@@ -18,7 +18,8 @@ record Frame(int type, int id, byte[] body) {
     static final int KEEP_ALIVE = -3;
 
     static Frame failure(int id, Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return new Frame(FAILURE, id, String.valueOf(cause.getMessage()).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -24,7 +24,7 @@ final class FrameCodec extends ByteToMessageDecoder {
 
     private static final int HEADER_BYTES = 9;
 
-    private boolean greeted;
+    private boolean prefaceRead;
 
     /** Adds framing to a connection that is not yet active. */
     static void addTo(ChannelPipeline pipeline) {
@@ -55,7 +55,7 @@ final class FrameCodec extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        if (!greeted) {
+        if (!prefaceRead) {
             readPreface(in);
         } else if (in.readableBytes() >= HEADER_BYTES) {
             readFrame(in, out);
@@ -64,8 +64,8 @@ final class FrameCodec extends ByteToMessageDecoder {
 
     private void readPreface(ByteBuf in) {
         if (in.readableBytes() >= Long.BYTES) {
-            greeted = in.readLong() == PREFACE;
-            if (!greeted) {
+            prefaceRead = in.readLong() == PREFACE;
+            if (!prefaceRead) {
                 throw corrupt(
                         in, "the other side does not speak Cairn's peer protocol; check its port, TLS and version");
             }
@@ -88,9 +88,9 @@ final class FrameCodec extends ByteToMessageDecoder {
     }
 
     /** Discards the rest, which would otherwise be decoded when the connection closes. */
-    private static CorruptedFrameException corrupt(ByteBuf in, String why) {
+    private static CorruptedFrameException corrupt(ByteBuf in, String reason) {
         in.skipBytes(in.readableBytes());
-        return new CorruptedFrameException(why);
+        return new CorruptedFrameException(reason);
     }
 
     @Override

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** One outgoing connection and its unanswered requests. Once it has failed, it stays failed. Confined to its event loop. */
+/** One outgoing connection and its requests in flight. Once it has failed, it stays failed. Confined to its event loop. */
 final class PeerConnection {
     private record Pending(CompletableFuture<byte[]> response, Future<?> timeout) {}
 
@@ -51,7 +51,7 @@ final class PeerConnection {
                 .thenAcceptAsync(targets -> connect(targets.iterator()), loop)
                 .exceptionallyAsync(
                         unresolved -> {
-                            fail(unresolved.getCause());
+                            fail(Objects.requireNonNullElse(unresolved.getCause(), unresolved));
                             return null;
                         },
                         loop);
@@ -92,7 +92,7 @@ final class PeerConnection {
         if (failure != null) {
             response.completeExceptionally(failure);
         } else if (pending.size() >= TransportLimits.IN_FLIGHT_MAX || channel != null && !channel.isWritable()) {
-            response.completeExceptionally(new IOException(address + ": too many unanswered requests"));
+            response.completeExceptionally(new IOException(address + ": too many requests in flight"));
         } else {
             int id = ++lastId;
             Future<?> timer = loop.schedule(() -> expire(id, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -116,7 +116,7 @@ final class PeerConnection {
     }
 
     private CompletableFuture<byte[]> take(int id) {
-        Pending taken = pending.remove(id);
+        Pending taken = Objects.requireNonNull(pending.remove(id));
         taken.timeout().cancel(false);
         return taken.response();
     }
@@ -166,7 +166,8 @@ final class PeerConnection {
                 take(frame.id()).complete(frame.body());
             } else {
                 take(frame.id())
-                        .completeExceptionally(new RemoteFailure(new String(frame.body(), StandardCharsets.UTF_8)));
+                        .completeExceptionally(
+                                new RemoteFailureException(new String(frame.body(), StandardCharsets.UTF_8)));
             }
         }
 

@@ -142,7 +142,7 @@ public final class PeerPort implements AutoCloseable {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             if (cause instanceof DecoderException) {
-                handshakes.refused(ctx.channel(), Objects.requireNonNullElse(cause.getCause(), cause));
+                handshakes.rejected(ctx.channel(), Objects.requireNonNullElse(cause.getCause(), cause));
             }
             ctx.close();
         }

@@ -49,7 +49,7 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Sends a request to host:port, at most once. Fails with {@link RemoteFailure}, with
+     * Sends a request to host:port, at most once. Fails with {@link RemoteFailureException}, with
      * {@link java.net.SocketTimeoutException} at the timeout, or with another {@link IOException} if the connection
      * fails. A failed request may have been executed.
      */

@@ -4,13 +4,13 @@ import java.time.Duration;
 
 /** Limits and timeouts of connections between peers. */
 public final class TransportLimits {
-    /** Holds the largest log entry with room to spare. */
+    /** Holds the largest log entry with a margin. */
     public static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     /** Unsent bytes per connection. More than this means that the other side has stopped reading. */
     static final int UNSENT_BYTES_MAX = 2 * MESSAGE_BYTES_MAX;
 
-    /** Unanswered requests per connection. Callers batch, so a healthy connection has only a few. */
+    /** Requests in flight per connection. Callers batch, so a healthy connection has only a few. */
     static final int IN_FLIGHT_MAX = 1024;
 
     /** Allows one retransmission; TCP alone would keep retrying at growing intervals. */

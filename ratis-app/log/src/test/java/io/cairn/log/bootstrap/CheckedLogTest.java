@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A kill during a purge, which deletes its newest files first, leaves entries 1 and 2 and the log from 7 on. */
+/** A power loss during a purge leaves entries 1 and 2 and the log from 7 on. */
 class CheckedLogTest {
     private static final long CLUSTER = 5;
     private static final long GOES_ON_AT = 7;

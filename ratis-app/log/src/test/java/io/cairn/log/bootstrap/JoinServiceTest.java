@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.log.Requester;
 import io.cairn.log.apply.AppliedEntries;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.InitialMember;
 import io.cairn.log.proto.JoinRequest;
 import io.cairn.log.proto.JoinRequest.Step;
@@ -96,12 +96,12 @@ class JoinServiceTest {
     }
 
     private void join(Step step) {
-        service.answer(request("n3", NEW, "h:3", step)).join();
+        service.handle(request("n3", NEW, "h:3", step)).join();
     }
 
     private Refusal.Reason refusal(PeerRequest request) {
-        Refusal.Reason reason =
-                assertThrows(PeerRefusal.class, () -> service.answer(request)).reason();
+        Refusal.Reason reason = assertThrows(PeerRefusalException.class, () -> service.handle(request))
+                .reason();
         assertEquals(List.of(), log.reconfigured);
         return reason;
     }
@@ -130,21 +130,21 @@ class JoinServiceTest {
     void shouldGiveAnInvitedPeerItsPlaceAndAVote() {
         invite(false);
         assertEquals(Refusal.Reason.TAKEN, refusal(invited(7, "n4", Step.LISTEN)), "not claimed yet");
-        service.answer(invited(7, "n4", Step.CLAIM)).join();
-        service.answer(invited(7, "n4", Step.LISTEN)).join();
+        service.handle(invited(7, "n4", Step.CLAIM)).join();
+        service.handle(invited(7, "n4", Step.LISTEN)).join();
         changedTo(N1, N2, N3, new Participant(PLACE, "h:4", false));
         log.reconfigured.clear();
         log.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
-        assertFalse(service.answer(invited(7, "n4", Step.VOTE)).join().getJoin().getLearner());
+        assertFalse(service.handle(invited(7, "n4", Step.VOTE)).join().getJoin().getLearner());
         changedTo(N1, N2, N3, new Participant(PLACE, "h:4", true));
     }
 
     @Test
     void shouldKeepALearnerALearner() {
         invite(true);
-        service.answer(invited(7, "n4", Step.CLAIM)).join();
+        service.handle(invited(7, "n4", Step.CLAIM)).join();
         log.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
-        assertTrue(service.answer(invited(7, "n4", Step.VOTE)).join().getJoin().getLearner());
+        assertTrue(service.handle(invited(7, "n4", Step.VOTE)).join().getJoin().getLearner());
         assertEquals(List.of(), log.reconfigured);
     }
 
@@ -156,7 +156,7 @@ class JoinServiceTest {
         changedTo(N1, N2, joiner(false));
         log.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
         log.reconfigured.clear();
-        assertTrue(service.answer(request("n3", NEW, "h:3", Step.VOTE))
+        assertTrue(service.handle(request("n3", NEW, "h:3", Step.VOTE))
                 .join()
                 .getJoin()
                 .getLearner());
@@ -166,17 +166,17 @@ class JoinServiceTest {
     @Test
     void shouldLetNoSecondDirectoryAnswerForAPlace() {
         invite(false);
-        service.answer(invited(7, "n4", Step.CLAIM)).join();
+        service.handle(invited(7, "n4", Step.CLAIM)).join();
         entries.store()
                 .applyConfiguration(
                         entries.next(),
                         new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of()));
         CompletionException refused = assertThrows(
                 CompletionException.class,
-                () -> service.answer(invited(8, "n4", Step.CLAIM)).join());
-        assertEquals(Refusal.Reason.TAKEN, ((PeerRefusal) refused.getCause()).reason());
+                () -> service.handle(invited(8, "n4", Step.CLAIM)).join());
+        assertEquals(Refusal.Reason.TAKEN, ((PeerRefusalException) refused.getCause()).reason());
         assertEquals(Refusal.Reason.TAKEN, refusal(invited(8, "n4", Step.LISTEN)));
-        service.answer(invited(7, "n4", Step.CLAIM)).join();
+        service.handle(invited(7, "n4", Step.CLAIM)).join();
     }
 
     @Test
@@ -192,8 +192,8 @@ class JoinServiceTest {
         log.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
         CompletionException refused = assertThrows(
                 CompletionException.class,
-                () -> service.answer(invited(7, "n4", Step.VOTE)).join());
-        assertEquals(Refusal.Reason.NOT_FOUND, ((PeerRefusal) refused.getCause()).reason());
+                () -> service.handle(invited(7, "n4", Step.VOTE)).join());
+        assertEquals(Refusal.Reason.NOT_FOUND, ((PeerRefusalException) refused.getCause()).reason());
         changedTo(N1, N2, N3);
     }
 
@@ -253,7 +253,7 @@ class JoinServiceTest {
 
     @Test
     void shouldKnowALostMemberByItsAddressBeforeItToldItsName() {
-        service.answer(request("n3-renamed", NEW, "h:3", Step.LISTEN)).join();
+        service.handle(request("n3-renamed", NEW, "h:3", Step.LISTEN)).join();
         changedTo(N1, N2, N3, joiner(false));
     }
 
@@ -291,18 +291,18 @@ class JoinServiceTest {
         CompletableFuture<Object> change = new CompletableFuture<>();
         log.reconfiguration = change;
         PeerRequest request = request("n3", NEW, "h:3", Step.LISTEN);
-        CompletableFuture<?> first = service.answer(request);
-        CompletableFuture<?> again = service.answer(request);
+        CompletableFuture<?> first = service.handle(request);
+        CompletableFuture<?> again = service.handle(request);
         changedTo(N1, N2, N3, joiner(false));
         assertFalse(first.isDone() || again.isDone());
 
         log.term++;
-        service.answer(request);
+        service.handle(request);
         assertEquals(2, log.reconfigured.size(), "a leader of a later term knows nothing of it");
         change.complete(null);
         first.join();
         again.join();
-        service.answer(request).join();
+        service.handle(request).join();
         assertEquals(3, log.reconfigured.size(), "it is over");
     }
 
@@ -310,7 +310,7 @@ class JoinServiceTest {
     void shouldTellTheJoinerWhyNothingWasChanged() {
         log.reconfiguration = CompletableFuture.failedFuture(new IOException("already in progress"));
         CompletionException failure = assertThrows(CompletionException.class, () -> join(Step.LISTEN));
-        PeerRefusal refusal = assertInstanceOf(PeerRefusal.class, failure.getCause());
+        PeerRefusalException refusal = assertInstanceOf(PeerRefusalException.class, failure.getCause());
         assertEquals(Refusal.Reason.TOO_BUSY, refusal.reason());
         assertTrue(refusal.getMessage().contains("already in progress"), refusal::getMessage);
     }

@@ -12,7 +12,7 @@ import io.cairn.log.Requester;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.apply.AppliedEntries;
 import io.cairn.log.peer.PeerCalls;
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.Refusal;
@@ -193,7 +193,8 @@ class LeaderMembersTest {
                 assertThrows(UnavailableException.class, () -> leader.execute(new MemberChange.Remove(2)));
         assertEquals(UnavailableException.Reason.TIMED_OUT, unknown.reason());
         log.reconfiguration = CompletableFuture.failedFuture(new RefusedException(RefusedException.Reason.TOO_BUSY));
-        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(2)));
+        PeerRefusalException refused =
+                assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(2)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
         assertEquals(List.of(), notified, "removed is nobody");
     }
@@ -201,7 +202,7 @@ class LeaderMembersTest {
     @Test
     void shouldDistinguishUnsentProposalsFromUnknownOutcomes() {
         proposalsFail = UnavailableException.Reason.TOO_MANY_REQUESTS;
-        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(add(NEW, false)));
+        PeerRefusalException refused = assertThrows(PeerRefusalException.class, () -> leader.execute(add(NEW, false)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
         proposalsFail = UnavailableException.Reason.TIMED_OUT;
         UnavailableException unknown = assertThrows(UnavailableException.class, () -> leader.execute(add(NEW, false)));
@@ -211,7 +212,8 @@ class LeaderMembersTest {
     @Test
     void shouldReportNoEffectWhenTheLeadershipTransferFails() {
         log.transfer = CompletableFuture.failedFuture(new IOException("no"));
-        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(1)));
+        PeerRefusalException refused =
+                assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(1)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
     }
 
@@ -220,7 +222,8 @@ class LeaderMembersTest {
     void shouldNotRemoveAMemberThatIsJoining() {
         leader.execute(add(NEW, false));
         log.silentMillis.put(NEW, 0L);
-        PeerRefusal refused = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(NEW)));
+        PeerRefusalException refused =
+                assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(NEW)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
         assertEquals(4, members().size());
     }
@@ -244,7 +247,8 @@ class LeaderMembersTest {
 
     @Test
     void shouldTransferLeadershipBeforeRemovingTheLeader() {
-        PeerRefusal refusal = assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Remove(1)));
+        PeerRefusalException refusal =
+                assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(1)));
         assertEquals(Refusal.Reason.NOT_LEADER, refusal.reason());
         assertEquals(List.of(2L), log.transferred);
         assertEquals(List.of(), log.reconfigured);
@@ -304,7 +308,7 @@ class LeaderMembersTest {
         leader.execute(add(NEW, true));
         have(N1, N2, N3, LEARNER);
         publish(NEW);
-        assertThrows(PeerRefusal.class, () -> leader.execute(new MemberChange.Replace(1, NEW)));
+        assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Replace(1, NEW)));
         assertEquals(List.of(2L), log.transferred);
         assertEquals(List.of(), log.reconfigured);
     }
@@ -349,8 +353,8 @@ class LeaderMembersTest {
 
     @Test
     void shouldTransferLeadershipBeforeMovingTheLeader() {
-        PeerRefusal refused = assertThrows(
-                PeerRefusal.class, () -> leader.execute(new MemberChange.Update(1, List.of("http://x:1"))));
+        PeerRefusalException refused = assertThrows(
+                PeerRefusalException.class, () -> leader.execute(new MemberChange.Update(1, List.of("http://x:1"))));
         assertEquals(Refusal.Reason.NOT_LEADER, refused.reason(), "the next leader does it");
         assertEquals(List.of(2L), log.transferred);
         assertEquals(List.of(), log.reconfigured);
@@ -368,12 +372,12 @@ class LeaderMembersTest {
         log.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
         assertEquals(
                 Refusal.Reason.TOO_BUSY,
-                assertThrows(PeerRefusal.class, () -> leader.execute(add(NEW, true)))
+                assertThrows(PeerRefusalException.class, () -> leader.execute(add(NEW, true)))
                         .reason());
         log.ready = false;
         assertEquals(
                 Refusal.Reason.NOT_LEADER,
-                assertThrows(PeerRefusal.class, () -> leader.execute(add(NEW, true)))
+                assertThrows(PeerRefusalException.class, () -> leader.execute(add(NEW, true)))
                         .reason());
     }
 

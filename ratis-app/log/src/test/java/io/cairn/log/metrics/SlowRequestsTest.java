@@ -17,7 +17,7 @@ class SlowRequestsTest {
     private final SlowRequests slow = new SlowRequests(Duration.ofMillis(300), time, lines::add);
 
     @Test
-    void shouldSayNothingOfWhatIsQuick() {
+    void shouldNotLogFastRequests() {
         slow.took(SLOW - 1, () -> "quick");
         assertEquals(List.of(), lines);
         slow.took(SLOW, () -> "a write");
@@ -25,12 +25,12 @@ class SlowRequestsTest {
     }
 
     @Test
-    void shouldSaySoAtMostOnceASecondAndCountTheRest() {
+    void shouldLogAtMostOnceASecondAndCountTheRest() {
         for (int i = 0; i <= 10; i++) {
             slow.took(SLOW, () -> "a write");
             time.advance(Duration.ofMillis(100));
         }
 
-        assertEquals(List.of("slow: a write", "slow: a write; 9 such lines were left out before it"), lines);
+        assertEquals(List.of("slow: a write", "slow: a write; 9 similar lines suppressed"), lines);
     }
 }

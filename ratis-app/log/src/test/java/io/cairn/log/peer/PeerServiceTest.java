@@ -3,7 +3,7 @@ package io.cairn.log.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.peer.PeerCalls.PeerRefusal;
+import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.HelloRequest;
 import io.cairn.log.proto.HelloResponse;
 import io.cairn.log.proto.PeerRequest;
@@ -35,7 +35,7 @@ class PeerServiceTest {
                 CallCase.HELLO,
                 request -> answered(PeerResponse.newBuilder().setHello(HelloResponse.getDefaultInstance())));
         service.serve(CallCase.CHUNK, request -> {
-            throw new PeerRefusal(Refusal.Reason.NOT_FOUND, "gone");
+            throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "gone");
         });
         service.serve(CallCase.JOIN, request -> CompletableFuture.failedFuture(new IllegalStateException("surprise")));
     }
@@ -56,7 +56,7 @@ class PeerServiceTest {
 
     @ParameterizedTest
     @CsvSource({"1, 9, true", "2, 9, false", "0, 9, false", "1, 8, false", "1, 0, false"})
-    void shouldAnswerOnlyAsItselfAndForItsCluster(long target, long cluster, boolean served) throws Exception {
+    void shouldRejectCallsForAnotherIdentityOrCluster(long target, long cluster, boolean served) throws Exception {
         PeerResponse answer = call(to(target, cluster).setTerm(TermRequest.getDefaultInstance()));
         assertEquals(served, answer.hasTerm());
         assertEquals(served ? 1 : 0, asked.get());
@@ -68,7 +68,7 @@ class PeerServiceTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0, true", "1, 0, true", "0, 8, true", "2, 0, false"})
-    void shouldIntroduceItselfToAnyone(long target, long cluster, boolean served) throws Exception {
+    void shouldRespondToHelloFromAnyCluster(long target, long cluster, boolean served) throws Exception {
         assertEquals(
                 served,
                 call(to(target, cluster).setHello(HelloRequest.getDefaultInstance()))
@@ -76,14 +76,14 @@ class PeerServiceTest {
     }
 
     @Test
-    void shouldRefuseWhatItDoesNotServe() throws Exception {
+    void shouldRejectACallWithoutAHandler() throws Exception {
         assertEquals(Refusal.Reason.NOT_READY, call(to(1, 9)).getRefusal().getReason());
         PeerRequest.Builder barrier = to(1, 9).setBarrier(io.cairn.log.proto.BarrierRequest.getDefaultInstance());
         assertEquals(Refusal.Reason.NOT_READY, call(barrier).getRefusal().getReason());
     }
 
     @Test
-    void shouldPassOnRefusalsAndHideSurprises() throws Exception {
+    void shouldDistinguishRejectionsFromUnexpectedFailures() throws Exception {
         PeerRequest.Builder chunk = to(1, 9).setChunk(io.cairn.log.proto.ChunkRequest.getDefaultInstance());
         assertEquals(Refusal.Reason.NOT_FOUND, call(chunk).getRefusal().getReason());
         PeerRequest.Builder join = to(1, 9).setJoin(io.cairn.log.proto.JoinRequest.getDefaultInstance());
@@ -91,7 +91,7 @@ class PeerServiceTest {
     }
 
     @Test
-    void shouldRefuseBytesThatAreNoCall() throws Exception {
+    void shouldRejectAMalformedRequest() throws Exception {
         long seed = new Random().nextLong();
         Random random = new Random(seed);
         for (int i = 0; i < 1000; i++) {

@@ -101,7 +101,7 @@ class CandidateTest {
     }
 
     @Test
-    void shouldAskForVotesOnlyWhenItsOwnWouldSurviveAPowerLoss() throws Exception {
+    void shouldRequestVotesOnlyAfterItsOwnIsDurable() throws Exception {
         takePart();
         assertNull(asked.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS), "asked before its own vote was durable");
         disk.countDown();
@@ -120,7 +120,7 @@ class CandidateTest {
     }
 
     @Test
-    void shouldAskNobodyAndStopWhenItsVoteCannotBeMadeDurable() throws Exception {
+    void shouldRequestNoVotesAndStopWhenItsVoteCannotBeMadeDurable() throws Exception {
         broken = true;
         disk.countDown();
         takePart();

@@ -2,7 +2,6 @@ package io.cairn.log.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.log.raft.RefusedException;
 import java.io.IOException;
@@ -17,25 +16,23 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.junit.jupiter.api.Test;
 
 class ChangeFailuresTest {
-    private static Throwable said(Throwable failure) {
-        return assertThrows(CompletionException.class, () -> ChangeFailures.refused(failure))
-                .getCause();
-    }
 
     @Test
-    void shouldSayWhenNothingWasAppended() {
-        assertInstanceOf(RefusedException.class, said(new ReconfigurationInProgressException("another one")));
+    void shouldReportARejectionWhenNothingWasAppended() {
         assertInstanceOf(
-                RefusedException.class, said(new CompletionException(new ReconfigurationTimeoutException("no peer"))));
+                RefusedException.class, ChangeFailures.classify(new ReconfigurationInProgressException("another one")));
+        assertInstanceOf(
+                RefusedException.class,
+                ChangeFailures.classify(new CompletionException(new ReconfigurationTimeoutException("no peer"))));
     }
 
-    /** It fails so both before and after the change is in its log. */
+    /** Ratis reports this whether or not the change was appended. */
     @Test
-    void shouldNotSayItOfALeaderThatIsNoneAnyMore() {
+    void shouldLeaveTheOutcomeUnknownWhenLeadershipIsLost() {
         RaftGroupMemberId member = RaftGroupMemberId.valueOf(RaftPeerId.valueOf("1"), RaftGroupId.randomId());
         Throwable deposed = new NotLeaderException(member, null, List.of());
-        assertSame(deposed, said(deposed));
+        assertSame(deposed, ChangeFailures.classify(deposed));
         Throwable other = new IOException("any other");
-        assertSame(other, said(new CompletionException(other)));
+        assertSame(other, ChangeFailures.classify(new CompletionException(other)));
     }
 }

@@ -8,6 +8,7 @@ import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.DeadLeader;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class DeadLeaderTest {
     private final int port = Ports.free();
 
     @Test
-    void shouldStandForElectionAtOnceWhenTheLeadersPortIsClosed() throws Exception {
+    void shouldCampaignEarlyWhenTheLeadersPortIsClosed() throws Exception {
         Configuration both = new Configuration(
                 List.of(
                         new Participant(FOLLOWER, "127.0.0.1:" + port, true),
@@ -47,25 +47,22 @@ class DeadLeaderTest {
         try (server) {
             server.start(CLUSTER);
             server.acceptRaftCalls();
-            leadAndVanish();
-            long gone = System.nanoTime();
-            while (server.log().leader() != 0) {
-                long waited = System.nanoTime() - gone;
-                assertTrue(waited < ELECTION_TIMEOUT.toNanos(), "it still waits for its leader");
-                TimeUnit.MILLISECONDS.sleep(5);
-            }
+            leadAndDisconnect();
+            Await.until(
+                    "it drops its leader", ELECTION_TIMEOUT, () -> server.log().leader() == 0);
         }
     }
 
     /** One heartbeat, then the connection is gone, as when a process is killed. */
-    private void leadAndVanish() throws Exception {
+    private void leadAndDisconnect() throws Exception {
         assertTrue(new ForgedHeartbeat(CLUSTER, 1, LEADER, FOLLOWER, 0).heardAt(port));
     }
 
     private static final RaftPeerId PEER = RaftIds.peerId(LEADER);
 
     /** Answers in turn; the last answer again and again. */
-    private List<RaftPeerId> judged(Iterator<Boolean> refusals, Iterator<Boolean> taken) throws InterruptedException {
+    private List<RaftPeerId> probed(Iterator<Boolean> refusals, Iterator<Boolean> accepted)
+            throws InterruptedException {
         List<RaftPeerId> died = new ArrayList<>();
         DeadLeader.Followed followed = new DeadLeader.Followed() {
             @Override
@@ -76,29 +73,29 @@ class DeadLeaderTest {
             @Override
             public boolean died(RaftPeerId leader) {
                 died.add(leader);
-                return taken.next();
+                return accepted.next();
             }
         };
-        new DeadLeader(followed, Duration.ofSeconds(1), address -> refusals.next()).judge(PEER, "unused:1");
+        new DeadLeader(followed, Duration.ofSeconds(1), address -> refusals.next()).probe(PEER, "unused:1");
         return died;
     }
 
     /** As a firewall does while it loads its rules. */
     @Test
-    void shouldNotTakeALeaderForDeadThatWasOutOfReachForAMoment() throws InterruptedException {
+    void shouldIgnoreASingleRefusedConnection() throws InterruptedException {
         assertEquals(
-                List.of(), judged(List.of(true, false).iterator(), List.of(true).iterator()));
+                List.of(), probed(List.of(true, false).iterator(), List.of(true).iterator()));
     }
 
     @Test
-    void shouldSayItAgainOnceWhatTheLeaderSentIsWritten() throws InterruptedException {
+    void shouldRetryWhileAnAppendIsBeingWritten() throws InterruptedException {
         Iterator<Boolean> refused = Stream.generate(() -> true).iterator();
-        assertEquals(List.of(PEER, PEER), judged(refused, List.of(false, true).iterator()));
+        assertEquals(List.of(PEER, PEER), probed(refused, List.of(false, true).iterator()));
     }
 
     /** A connection may also end because the network broke it, or the leader began a new one. */
     @Test
-    void shouldTellAnOpenPortFromAClosedOne() throws Exception {
+    void shouldDistinguishAnOpenPortFromAClosedOne() throws Exception {
         String address;
         try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + open.getLocalPort();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class HighWaterMarkTest {
     /** A follower that becomes leader forgets which commits others told it of, and knows its own only: 88 became 87. */
     @Test
-    void shouldNotGoBackWithItsSource() {
+    void shouldNotDecreaseWithItsSource() {
         AtomicLong source = new AtomicLong(88);
         HighWaterMark highest = new HighWaterMark(source::get);
         assertEquals(88, highest.value());

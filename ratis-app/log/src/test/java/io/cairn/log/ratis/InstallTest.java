@@ -115,7 +115,7 @@ class InstallTest {
     }
 
     @Test
-    void shouldInstallWhatIsHereWhenTheLeaderAsksAgain() throws Exception {
+    void shouldInstallTheFetchedSnapshotAtTheNextRequest() throws Exception {
         begin().fetched().complete(CLAIM);
         assertEquals(InstallSnapshotResult.SNAPSHOT_INSTALLED, ask(2, 5, 510));
         assertEquals(CLAIM, receiver.installed.poll(60, TimeUnit.SECONDS));
@@ -125,7 +125,7 @@ class InstallTest {
     }
 
     @Test
-    void shouldSayThatTheLeaderHasNone() throws Exception {
+    void shouldReportThatNoSnapshotIsAvailable() throws Exception {
         begin().fetched().complete(null);
         assertEquals(InstallSnapshotResult.SNAPSHOT_UNAVAILABLE, ask(2, 5, 500));
         assertTrue(follows(2, 5));
@@ -140,14 +140,14 @@ class InstallTest {
     }
 
     @Test
-    void shouldFollowAnotherLeaderWhenAllIsHere() throws Exception {
+    void shouldFollowAnotherLeaderAfterTheFetchHasFinished() throws Exception {
         begin().fetched().complete(CLAIM);
         assertTrue(follows(3, 6), "stuck");
         assertEquals(List.of(), List.copyOf(receiver.failures));
     }
 
     @Test
-    void shouldFollowAnotherLeaderWhenTheFirstHadNone() throws Exception {
+    void shouldFollowAnotherLeaderWhenTheFirstHadNoSnapshot() throws Exception {
         begin().fetched().complete(null);
         assertTrue(follows(3, 6), "stuck");
     }

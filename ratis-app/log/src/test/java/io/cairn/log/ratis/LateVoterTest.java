@@ -45,7 +45,7 @@ class LateVoterTest {
     private final BlockingQueue<Long> asked = new LinkedBlockingQueue<>();
 
     @Test
-    void shouldLookForTheVoterAgainAndAgain() throws Exception {
+    void shouldRetryAnUnreachableVoter() throws Exception {
         int port = Ports.free();
         try (ServerSocket voter = new ServerSocket(0, ATTEMPTS, InetAddress.getLoopbackAddress())) {
             Configuration both = new Configuration(
@@ -67,7 +67,7 @@ class LateVoterTest {
 
     /** Its port is open, but what it promised before is not known yet. */
     @Test
-    void shouldAskAgainWhoTakesNoPartYet() throws Exception {
+    void shouldRetryAVoterThatHasNotJoinedYet() throws Exception {
         withRefusingVoter(PATIENT, server -> {
             server.acceptRaftCalls();
             long first = asked.take();
@@ -77,7 +77,7 @@ class LateVoterTest {
     }
 
     @Test
-    void shouldAskNobodyBeforeItTakesPartItself() throws Exception {
+    void shouldRequestNoVotesBeforeItHasJoined() throws Exception {
         withRefusingVoter(Duration.ofMillis(200), server -> {
             assertNull(asked.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS));
             server.acceptRaftCalls();

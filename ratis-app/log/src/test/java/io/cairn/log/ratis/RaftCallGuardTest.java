@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.RaftCallGuard;
 import io.cairn.log.ratis.storage.TermDurability;
-import io.cairn.log.transport.RemoteFailure;
+import io.cairn.log.transport.RemoteFailureException;
 import io.cairn.log.transport.RpcMethod;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
@@ -104,7 +104,7 @@ class RaftCallGuardTest {
 
     private void assertRefused(String why, RpcMethod method, long to, long term) {
         String message = assertThrows(
-                        RemoteFailure.class, () -> ScriptedPeer.send(port, method, request(method, to, term)))
+                        RemoteFailureException.class, () -> ScriptedPeer.send(port, method, request(method, to, term)))
                 .getMessage();
         assertTrue(message.contains(why), message);
     }
@@ -122,7 +122,7 @@ class RaftCallGuardTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"CALL", "QUICK_CALL"})
-    void shouldAdmitOnlyRequestsForThisIdentityOnceItTakesPart(RpcMethod method) {
+    void shouldAdmitOnlyRequestsForThisIdentityOnceItHasJoined(RpcMethod method) {
         assertRefused(RaftCallGuard.NOT_YET, method, OWN, TERM);
         send(RpcMethod.CALL);
         server.acceptRaftCalls();
@@ -139,7 +139,7 @@ class RaftCallGuardTest {
     }
 
     @Test
-    void shouldAdmitHeartbeatsButNoEntriesWhileThereIsNoRoom() {
+    void shouldAdmitHeartbeatsButNoEntriesWhileTheDiskIsFull() {
         server.acceptRaftCalls();
         delivered.paused = OWN;
         assertRefused("no room", RpcMethod.APPEND_ENTRIES, OWN, TERM);
@@ -203,7 +203,7 @@ class RaftCallGuardTest {
                 .request().toBuilder()
                         .setLastRaftConfigurationLogEntryProto(configuration(0, OWN, LEADER))
                         .build();
-        assertThrows(RemoteFailure.class, () -> ScriptedPeer.send(port, RpcMethod.INSTALL_SNAPSHOT, install));
+        assertThrows(RemoteFailureException.class, () -> ScriptedPeer.send(port, RpcMethod.INSTALL_SNAPSHOT, install));
         assertEquals(3, server.log().configuration().current().size(), "after a late install");
     }
 

@@ -32,7 +32,7 @@ class RaftSettingsTest {
     private final RaftProperties p = RaftSettings.properties(OPTIONS);
 
     @Test
-    void shouldFlushBeforeItAnswers() {
+    void shouldFlushBeforeItAcknowledges() {
         assertFalse(Log.unsafeFlushEnabled(p));
         assertFalse(Log.asyncFlushEnabled(p));
     }
@@ -40,7 +40,7 @@ class RaftSettingsTest {
     /** Ratis takes a value that it finds as a variable or a system property, but only where ours says so. */
     @ParameterizedTest
     @ValueSource(strings = {Log.UNSAFE_FLUSH_ENABLED_KEY, Log.ASYNC_FLUSH_ENABLED_KEY})
-    void shouldLeaveNobodyAWayToHaveItAnswerBeforeItFlushed(String key) {
+    void shouldNotLetUnsafeFlushingBeEnabled(String key) {
         assertEquals("false", p.getRaw(key), key);
         String before = System.setProperty(key, "true");
         try {
@@ -88,7 +88,7 @@ class RaftSettingsTest {
     }
 
     @Test
-    void shouldLeaveRoomForTheLargestBatch() {
+    void shouldSizeBuffersForTheLargestBatch() {
         long entry = Log.Appender.bufferByteLimit(p).getSize();
         assertTrue(RatisLog.ENTRY_BYTES_MAX + (1 << 20) <= entry, "entry limit " + entry);
         assertTrue(Log.writeBufferSize(p).getSize() > entry, "write buffer " + Log.writeBufferSize(p));

@@ -16,6 +16,7 @@ import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
 import io.cairn.statemachine.command.EntryCodec;
 import io.cairn.statemachine.command.Operation.Put;
+import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,10 +59,7 @@ class RatisLogTest {
                 alone);
         server.start(CLUSTER);
         server.acceptRaftCalls();
-        for (int i = 0; i < 6000 && !server.log().leadsReady(); i++) {
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
-        assertTrue(server.log().leadsReady());
+        Await.until("a ready leader", server.log()::leadsReady);
     }
 
     @AfterEach
@@ -204,7 +202,7 @@ class RatisLogTest {
 
     /** A leader that goes on without a log would lead for ever and commit nothing. */
     @Test
-    void shouldTellThatItsLogCannotBeWritten() throws Exception {
+    void shouldReportAFailedLogWrite() throws Exception {
         append(1);
         // Ratis finds no such file, and then cannot make it: the directory that the link leads to is not there.
         Path files = server.log().files().directory();
@@ -225,7 +223,7 @@ class RatisLogTest {
 
     /** What the vote guard counts on: Ratis writes the term where it is looked for. */
     @Test
-    void shouldFindTheTermThatRatisWroteDown() throws Exception {
+    void shouldReadTheTermThatRatisPersisted() throws Exception {
         assertEquals(server.log().term(), server.log().files().term());
         assertTrue(server.log().files().exists());
         assertEquals(1, server.log().extent().firstIndex());

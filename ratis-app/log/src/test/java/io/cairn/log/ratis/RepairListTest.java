@@ -23,7 +23,7 @@ class RepairListTest {
     private static final Pattern NAME = Pattern.compile("`(\\w+)`");
 
     @Test
-    void shouldNameOnlyClassesAndTestsThatThereAre() throws IOException {
+    void shouldNameOnlyExistingClassesAndTests() throws IOException {
         Set<String> sources = new HashSet<>();
         try (DirectoryStream<Path> modules = Files.newDirectoryStream(MODULES)) {
             for (Path module : modules) {

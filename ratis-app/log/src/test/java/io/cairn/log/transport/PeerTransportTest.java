@@ -77,7 +77,9 @@ class PeerTransportTest {
         received().complete(ONE);
         CompletableFuture<byte[]> third = call(Await.LONG);
         received().completeExceptionally(new IOException("no"));
-        assertEquals("no", assertInstanceOf(RemoteFailure.class, failure(third)).getMessage());
+        assertEquals(
+                "no",
+                assertInstanceOf(RemoteFailureException.class, failure(third)).getMessage());
         firstResponse.complete(new byte[] {2});
         assertArrayEquals(new byte[] {2}, first.join());
     }
@@ -103,7 +105,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void shouldBoundUnansweredRequestsAndFailThemOnClose() {
+    void shouldBoundRequestsInFlightAndFailThemOnClose() {
         List<CompletableFuture<byte[]>> calls = Stream.generate(() -> call(Await.LONG))
                 .limit(TransportLimits.IN_FLIGHT_MAX)
                 .toList();

@@ -99,7 +99,7 @@ final class TlsSettings {
             SettingValue key,
             SettingValue authorities,
             SettingValue revocations,
-            boolean namesUsers,
+            boolean clientCertAuth,
             AllowedCertificates allowed,
             @Nullable Path own)
             throws ConfigException {
@@ -117,10 +117,10 @@ final class TlsSettings {
                 own == null ? key.path() : own.resolve("port.key"),
                 authorities.optionalPath(),
                 revocations.optionalPath(),
-                namesUsers,
+                clientCertAuth,
                 allowed,
                 own != null);
-        if (!allowed.equals(AllowedCertificates.ANY) && !files.asksForCertificate()) {
+        if (!allowed.equals(AllowedCertificates.ANY) && !files.requiresCertificate()) {
             throw authorities.invalid(
                     "must be set: without it no certificate is requested, and every caller is accepted");
         }

@@ -136,7 +136,7 @@ final class EtcdStartTest {
 
         assertEquals(name, config.log().name());
         assertTrue(config.clientTls().automatic());
-        assertTrue(config.clientTls().namesUsers());
+        assertTrue(config.clientTls().clientCertAuth());
     }
 
     @Test

@@ -212,7 +212,7 @@ final class InstallersTest {
                 || config.log().address().listen().equals(config.log().address().advertised()));
         assertEquals(List.of("https://10.0.0.1:2379"), config.etcd().clients().advertisedUrls());
         assertTrue(config.etcd().clients().listen().stream().allMatch(HostPort::secure));
-        assertTrue(config.clientTls().namesUsers() && config.peerTls().namesUsers());
+        assertTrue(config.clientTls().clientCertAuth() && config.peerTls().clientCertAuth());
         if (installer != Installer.BITNAMI) {
             assertTrue(config.etcd().corruptionChecks().initial());
             assertEquals(Duration.ofSeconds(5), config.etcd().watchProgressInterval());

@@ -23,8 +23,8 @@ record AllowedHosts(Set<String> hosts) implements StricterTrust.Rule {
     @Override
     public void check(X509Certificate[] chain) throws CertificateException {
         if (!allow(chain[0])) {
-            throw new CertificateException("the certificate of " + chain[0].getSubjectX500Principal()
-                    + " is for no host that is allowed here");
+            throw new CertificateException(
+                    "the certificate of " + chain[0].getSubjectX500Principal() + " is not valid for any allowed host");
         }
     }
 

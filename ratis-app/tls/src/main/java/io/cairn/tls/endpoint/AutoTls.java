@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
 /** Generates a certificate for a client port that has none, and a CA that clients can trust. */
 public final class AutoTls {
     private static final String OWNER_ONLY = "rw-------";
-    private static final String FOR_ALL = "rw-r--r--";
+    private static final String WORLD_READABLE = "rw-r--r--";
 
     /** Same as etcd's default. */
-    private static final Duration VALID = Duration.ofDays(365);
+    private static final Duration VALIDITY = Duration.ofDays(365);
 
     /** A certificate that expires sooner than this is regenerated at startup. */
-    private static final Duration LEFT_MIN = Duration.ofDays(90);
+    private static final Duration RENEW_BEFORE = Duration.ofDays(90);
 
     private static final Logger LOG = LoggerFactory.getLogger(AutoTls.class);
 
@@ -41,21 +41,21 @@ public final class AutoTls {
      * @param hosts the hosts that clients use to reach the port
      */
     public static void provide(TlsFiles files, List<String> hosts) throws IOException {
-        if (isGood(files, hosts)) {
+        if (isUsable(files, hosts)) {
             return;
         }
         Path directory =
                 Files.createDirectories(files.certificate().toAbsolutePath().getParent());
-        Authority authority = Authority.create("Cairn --auto-tls", VALID);
-        Issued port = authority.issue(Profile.ofPeer("cairn", hosts, VALID));
+        Authority authority = Authority.create("Cairn --auto-tls", VALIDITY);
+        Issued port = authority.issue(Profile.ofPeer("cairn", hosts, VALIDITY));
         Path trusted = directory.resolve("ca.pem");
-        write(trusted, Pem.text(List.of(authority.own().certificate())), FOR_ALL);
+        write(trusted, Pem.text(List.of(authority.own().certificate())), WORLD_READABLE);
         write(files.key(), Pem.text(port.key()), OWNER_ONLY);
-        write(files.certificate(), Pem.text(List.of(port.certificate())), FOR_ALL);
-        LOG.info("made a certificate for the client port; clients can trust {}", trusted);
+        write(files.certificate(), Pem.text(List.of(port.certificate())), WORLD_READABLE);
+        LOG.info("generated a certificate for the client port; clients can trust {}", trusted);
     }
 
-    private static boolean isGood(TlsFiles files, List<String> hosts) {
+    private static boolean isUsable(TlsFiles files, List<String> hosts) {
         try {
             TlsFiles pair = new TlsFiles(files.certificate(), files.key(), null, null, false, AllowedCertificates.ANY);
             X509Certificate own = Credentials.of(TlsContents.of(pair), AllowedCertificates.ANY, null)
@@ -64,8 +64,8 @@ public final class AutoTls {
             for (String host : hosts) {
                 new AllowedHosts(Set.of(host)).check(new X509Certificate[] {own});
             }
-            return own.getNotAfter().toInstant().isAfter(Instant.now().plus(LEFT_MIN));
-        } catch (IOException | CertificateException notYet) {
+            return own.getNotAfter().toInstant().isAfter(Instant.now().plus(RENEW_BEFORE));
+        } catch (IOException | CertificateException unusable) {
             return false;
         }
     }

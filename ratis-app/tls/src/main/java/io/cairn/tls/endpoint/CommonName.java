@@ -17,7 +17,7 @@ public final class CommonName {
     public static String of(SSLSession session) {
         try {
             return of((X509Certificate) session.getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException showedNone) {
+        } catch (SSLPeerUnverifiedException noCertificate) {
             return "";
         }
     }

@@ -43,7 +43,7 @@ record Credentials(
         PublicKey publicKey = chain.get(0).getPublicKey();
         PrivateKey key = contents.key().read(pem -> Pem.privateKey(pem, publicKey.getAlgorithm()));
         try {
-            if (!fits(key, publicKey)) {
+            if (!matches(key, publicKey)) {
                 throw new IOException(contents.key().path() + ": private key does not match public key of "
                         + contents.certificate().path());
             }
@@ -59,19 +59,19 @@ record Credentials(
     }
 
     /** Whether the public key verifies the private key's signature. */
-    private static boolean fits(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
+    private static boolean matches(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
         String algorithm = switch (publicKey.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";
             default -> publicKey.getAlgorithm();
         };
-        byte[] anything = {1, 2, 3};
+        byte[] probe = {1, 2, 3};
         Signature signature = Signature.getInstance(algorithm);
         signature.initSign(key);
-        signature.update(anything);
+        signature.update(probe);
         byte[] signed = signature.sign();
         signature.initVerify(publicKey);
-        signature.update(anything);
+        signature.update(probe);
         return signature.verify(signed);
     }
 
@@ -126,7 +126,7 @@ record Credentials(
         public void check(X509Certificate[] chain) throws CertificateException {
             String name = CommonName.of(chain[0]);
             if (!names.contains(name)) {
-                throw new CertificateException("common name '" + name + "' is not allowed here");
+                throw new CertificateException("common name '" + name + "' is not allowed");
             }
         }
     }

@@ -53,7 +53,7 @@ public final class Handshakes {
     }
 
     /** Logs the rejected client and the reason, with a rate limit. */
-    public void refused(Channel connection, Throwable cause) {
+    public void rejected(Channel connection, Throwable cause) {
         if (cause instanceof ClosedChannelException) {
             // Typical of probes, which only check that the port is open.
             return;

@@ -1,6 +1,7 @@
 package io.cairn.tls.endpoint;
 
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -8,8 +9,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +23,7 @@ public final class LiveCredentials implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
     /** Tools renew certificates earlier than this, so an operator should investigate. */
-    private static final Duration WARN_BEFORE_END = Duration.ofDays(14);
+    private static final Duration WARN_BEFORE_EXPIRY = Duration.ofDays(14);
 
     private static final Duration WARN_INTERVAL = Duration.ofDays(1);
 
@@ -32,10 +31,10 @@ public final class LiveCredentials implements AutoCloseable {
 
     private final String port;
     private final TlsFiles files;
-    private final ScheduledExecutorService polls = DaemonThreads.scheduler("cairn-certificates");
+    private final Scheduler polls = new ThreadScheduler("cairn-certificates");
     private TlsContents seen;
     private volatile Credentials current;
-    private volatile String keptOld = "";
+    private volatile String reloadError = "";
     private Instant warned = Instant.MIN;
     private volatile Consumer<Credentials> changed = before -> {};
 
@@ -44,7 +43,7 @@ public final class LiveCredentials implements AutoCloseable {
         this.files = files;
         this.seen = TlsContents.of(files);
         this.current = Credentials.of(seen, files.allowed(), null);
-        warnOfEnd(Instant.now());
+        warnOfExpiry(Instant.now());
     }
 
     /**
@@ -56,8 +55,7 @@ public final class LiveCredentials implements AutoCloseable {
      */
     public static LiveCredentials open(String port, TlsFiles files) throws IOException {
         LiveCredentials opened = new LiveCredentials(port, files);
-        opened.polls.scheduleWithFixedDelay(
-                opened::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        opened.polls.every(POLL_INTERVAL, opened::poll);
         return opened;
     }
 
@@ -71,27 +69,27 @@ public final class LiveCredentials implements AutoCloseable {
     }
 
     /** Whether the common name of a client's certificate is its user. */
-    public boolean namesUsers() {
-        return files.namesUsers();
+    public boolean clientCertAuth() {
+        return files.clientCertAuth();
     }
 
     /** Whether the remote side must present a certificate. */
-    public boolean asksForCertificate() {
-        return files.asksForCertificate();
+    public boolean requiresCertificate() {
+        return files.requiresCertificate();
     }
 
     /** Why the current files could not be loaded; empty if they were. */
-    String keptOld() {
-        return keptOld;
+    String reloadError() {
+        return reloadError;
     }
 
     /** Days until the port's own certificate expires; negative once expired. */
     public double daysLeft() {
-        Duration left = Duration.between(Instant.now(), end());
+        Duration left = Duration.between(Instant.now(), expiry());
         return (double) left.toSeconds() / Duration.ofDays(1).toSeconds();
     }
 
-    private Instant end() {
+    private Instant expiry() {
         // An issuer may expire first, which invalidates the chain.
         return current.chain().stream()
                 .map(X509Certificate::getNotAfter)
@@ -105,9 +103,9 @@ public final class LiveCredentials implements AutoCloseable {
         TlsContents reread(TlsContents old) throws IOException;
     }
 
-    private void poll() {
+    synchronized void poll() {
         Credentials next = current;
-        List<String> faults = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         for (Part part : List.<Part>of(
                 TlsContents::rereadPair, TlsContents::rereadAuthorities, TlsContents::rereadRevocations)) {
             try {
@@ -117,43 +115,39 @@ public final class LiveCredentials implements AutoCloseable {
                     seen = found;
                 }
             } catch (IOException | RuntimeException e) {
-                faults.add(String.valueOf(e.getMessage()));
+                errors.add(String.valueOf(e.getMessage()));
             }
         }
-        if (next != current) {
+        if (!next.equals(current)) {
             use(next);
         }
-        stay(String.join("; ", faults));
-        warnOfEnd(Instant.now());
+        setReloadError(String.join("; ", errors));
+        warnOfExpiry(Instant.now());
     }
 
     private void use(Credentials next) {
         Credentials before = current;
         current = next;
         warned = Instant.MIN;
-        LOG.info("the {} port has new certificates; its own is good until {}", port, end());
-        try {
-            changed.accept(before);
-        } catch (RuntimeException e) {
-            // An exception would end the polling for good.
-            LOG.error("cannot check the open connections of the {} port", port, e);
-        }
+        LOG.info("reloaded the TLS files of the {} port; its certificate expires at {}", port, expiry());
+        changed.accept(before);
     }
 
-    /** Logs the fault once rather than on every poll. */
-    private void stay(String fault) {
-        if (!fault.isEmpty() && !fault.equals(keptOld)) {
-            LOG.warn("the {} port keeps the old contents of a file: {}", port, fault);
+    /** Logs the error once rather than on every poll. */
+    private void setReloadError(String error) {
+        if (!error.isEmpty() && !error.equals(reloadError)) {
+            LOG.warn("cannot reload a TLS file of the {} port, keeping its previous contents: {}", port, error);
         }
-        keptOld = fault;
+        reloadError = error;
     }
 
-    private void warnOfEnd(Instant now) {
+    private void warnOfExpiry(Instant now) {
         if (!warned.isBefore(now.minus(WARN_INTERVAL))) {
             return;
         }
-        if (end().isBefore(now.plus(WARN_BEFORE_END))) {
-            LOG.warn("the certificate of the {} port, {}, ends on {}: renew it", port, files.certificate(), end());
+        if (expiry().isBefore(now.plus(WARN_BEFORE_EXPIRY))) {
+            LOG.warn(
+                    "the certificate of the {} port, {}, expires at {}: renew it", port, files.certificate(), expiry());
             warned = now;
         }
         Revocations revocations = current.revocations();
@@ -173,6 +167,6 @@ public final class LiveCredentials implements AutoCloseable {
 
     @Override
     public void close() {
-        polls.shutdownNow();
+        polls.close();
     }
 }

@@ -47,7 +47,7 @@ record Revocations(List<X509CRL> lists, boolean verified) implements StricterTru
             throw new IOException("malformed revocation list", e);
         }
         if (lists.isEmpty()) {
-            throw new IOException("no revocation list is in it");
+            throw new IOException("no revocation list found");
         }
         Predicate<X509CRL> trusted = list -> authorities.stream().anyMatch(authority -> signed(list, authority));
         boolean verified = lists.stream().anyMatch(trusted);
@@ -58,7 +58,7 @@ record Revocations(List<X509CRL> lists, boolean verified) implements StricterTru
     }
 
     /** The chain that the remote side presented; throws if there is none. */
-    static X509Certificate[] shown(SSLSession session) throws SSLPeerUnverifiedException {
+    static X509Certificate[] peerChain(SSLSession session) throws SSLPeerUnverifiedException {
         return Stream.of(session.getPeerCertificates())
                 .map(X509Certificate.class::cast)
                 .toArray(X509Certificate[]::new);
@@ -71,7 +71,7 @@ record Revocations(List<X509CRL> lists, boolean verified) implements StricterTru
         try {
             list.verify(authority.getPublicKey());
             return true;
-        } catch (GeneralSecurityException notItsOwn) {
+        } catch (GeneralSecurityException otherSigner) {
             return false;
         }
     }

@@ -58,7 +58,7 @@ public final class TlsEndpoint {
     private static final int P_384_BITS = 384;
 
     /** The TLS 1.2 suites that BoringSSL is sure to support. Given others, it would silently offer none. */
-    private static final Pattern USUAL_SUITE = Pattern.compile("TLS_ECDHE_.*_(GCM|POLY1305)_.*");
+    private static final Pattern BORINGSSL_SUITE = Pattern.compile("TLS_ECDHE_.*_(GCM|POLY1305)_.*");
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsEndpoint.class);
     private static final LogThrottle THROTTLE = new LogThrottle();
@@ -71,7 +71,7 @@ public final class TlsEndpoint {
     private final Context client = new Context(this::clientSide);
 
     /** TLS sessions resume only within one context, so a new context revalidates all clients. */
-    private record Made(Credentials of, SslContext context) {}
+    private record Cached(Credentials of, SslContext context) {}
 
     /** The other side of an open connection. */
     private record Remote(X509Certificate[] chain, boolean isServer) {}
@@ -94,8 +94,8 @@ public final class TlsEndpoint {
     }
 
     /** Whether the common name of a client's certificate is its user. */
-    public boolean namesUsers() {
-        return credentials.namesUsers();
+    public boolean clientCertAuth() {
+        return credentials.clientCertAuth();
     }
 
     /** Creates the handler for an accepted connection. */
@@ -127,8 +127,8 @@ public final class TlsEndpoint {
     public void connected(Channel connection, SSLEngine engine) {
         Remote remote;
         try {
-            remote = new Remote(Revocations.shown(engine.getSession()), engine.getUseClientMode());
-        } catch (SSLPeerUnverifiedException showedNone) {
+            remote = new Remote(Revocations.peerChain(engine.getSession()), engine.getUseClientMode());
+        } catch (SSLPeerUnverifiedException noCertificate) {
             return;
         }
         remotes.put(connection, remote);
@@ -173,7 +173,7 @@ public final class TlsEndpoint {
     /** One side's context, rebuilt when the credentials change. */
     private final class Context {
         private final Function<Credentials, SslContextBuilder> side;
-        private volatile @Nullable Made made;
+        private volatile @Nullable Cached cached;
 
         Context(Function<Credentials, SslContextBuilder> side) {
             this.side = side;
@@ -181,10 +181,10 @@ public final class TlsEndpoint {
 
         SslContext current() throws SSLException {
             Credentials current = credentials.current();
-            Made last = made;
-            if (last == null || last.of() != current) {
-                last = new Made(current, build(current));
-                made = last;
+            Cached last = cached;
+            if (last == null || !last.of().equals(current)) {
+                last = new Cached(current, build(current));
+                cached = last;
             }
             return last.context();
         }
@@ -202,7 +202,7 @@ public final class TlsEndpoint {
 
     private SslContextBuilder serverSide(Credentials current) {
         return SslContextBuilder.forServer(current.keys())
-                .clientAuth(credentials.asksForCertificate() ? ClientAuth.REQUIRE : ClientAuth.NONE)
+                .clientAuth(credentials.requiresCertificate() ? ClientAuth.REQUIRE : ClientAuth.NONE)
                 .applicationProtocolConfig(APPLICATIONS);
     }
 
@@ -212,18 +212,18 @@ public final class TlsEndpoint {
 
     /** BoringSSL is faster, especially after startup, but supports less than Go's TLS and the JDK's. */
     private SslProvider provider(Credentials current) {
-        Stream<X509Certificate> certificates = credentials.asksForCertificate()
+        Stream<X509Certificate> certificates = credentials.requiresCertificate()
                 ? Stream.concat(
                         current.chain().stream(), Stream.of(current.trust().getAcceptedIssuers()))
                 : current.chain().stream();
-        boolean fits = OpenSsl.isAvailable()
-                && protocols.cipherSuites().stream().allMatch(USUAL_SUITE.asMatchPredicate())
-                && certificates.map(Certificate::getPublicKey).allMatch(TlsEndpoint::isUsual);
-        return fits ? SslProvider.OPENSSL : SslProvider.JDK;
+        boolean supported = OpenSsl.isAvailable()
+                && protocols.cipherSuites().stream().allMatch(BORINGSSL_SUITE.asMatchPredicate())
+                && certificates.map(Certificate::getPublicKey).allMatch(TlsEndpoint::isSupported);
+        return supported ? SslProvider.OPENSSL : SslProvider.JDK;
     }
 
     /** Whether BoringSSL accepts signatures by such a key: RSA, P-256 or P-384. */
-    private static boolean isUsual(PublicKey key) {
+    private static boolean isSupported(PublicKey key) {
         return key instanceof RSAPublicKey
                 || key instanceof ECPublicKey curve
                         && curve.getParams().getCurve().getField().getFieldSize() <= P_384_BITS;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificate the certificate and its chain
  * @param authorities CAs that must have issued remote certificates; null for the system trust store
  * @param revocations certificate revocation lists; null if none
- * @param namesUsers whether certificates are required; on the client port, the common name is then the user
+ * @param clientCertAuth whether certificates are required; on the client port, the common name is then the user
  * @param allowed restrictions on remote certificates
  * @param automatic whether the peer generates the certificate and key if they are missing
  */
@@ -19,7 +19,7 @@ public record TlsFiles(
         Path key,
         @Nullable Path authorities,
         @Nullable Path revocations,
-        boolean namesUsers,
+        boolean clientCertAuth,
         AllowedCertificates allowed,
         boolean automatic) {
     /** For files supplied by the operator. */
@@ -28,14 +28,14 @@ public record TlsFiles(
             Path key,
             @Nullable Path authorities,
             @Nullable Path revocations,
-            boolean namesUsers,
+            boolean clientCertAuth,
             AllowedCertificates allowed) {
-        this(certificate, key, authorities, revocations, namesUsers, allowed, false);
+        this(certificate, key, authorities, revocations, clientCertAuth, allowed, false);
     }
 
     /** Whether the remote side must present a certificate. As in etcd, configuring a CA implies this. */
-    public boolean asksForCertificate() {
-        return namesUsers || authorities != null;
+    public boolean requiresCertificate() {
+        return clientCertAuth || authorities != null;
     }
 
     /**

@@ -40,7 +40,7 @@ class AllowedHostsTest {
         "10.0.0.7, 10.0.0.7",
         "2001:db8::7, 2001:db8:0:0:0:0:0:7",
     })
-    void shouldLetInWhoStandsForAnAllowedHost(String allowed, String host) {
+    void shouldAcceptACertificateForAnAllowedHost(String allowed, String host) {
         assertDoesNotThrow(() -> check(allowed, "unrelated", host));
     }
 

@@ -43,18 +43,18 @@ final class AutoTlsTest {
     }
 
     @Test
-    void shouldKeepWhatIsGood() throws IOException {
+    void shouldKeepAValidCertificate() throws IOException {
         assertArrayEquals(first, certificateFor(HOSTS));
     }
 
     @Test
-    void shouldReplaceWhatAPowerCutLeftEmpty() throws IOException {
+    void shouldReplaceFilesLeftEmptyByAPowerLoss() throws IOException {
         Files.write(files.key(), new byte[0]);
         assertFalse(Arrays.equals(first, certificateFor(HOSTS)));
     }
 
     @Test
-    void shouldMakeAnotherOneForAnotherHost() throws IOException {
+    void shouldRegenerateTheCertificateForANewHost() throws IOException {
         assertFalse(Arrays.equals(first, certificateFor(List.of("127.0.0.1", "n2.example"))));
     }
 }

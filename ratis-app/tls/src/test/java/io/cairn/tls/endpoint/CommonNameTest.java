@@ -27,7 +27,7 @@ class CommonNameTest {
                 "CN=alice+OU=people,O=x | alice",
                 "O=nobody | ''",
             })
-    void shouldTakeTheLastOfTheCertificate(String subject, String name) {
+    void shouldUseTheLastCommonName(String subject, String name) {
         Instant now = Instant.now();
         Profile profile = new Profile(subject, List.of(), Set.of(Use.CLIENT), now, now.plusSeconds(60));
         assertEquals(name, CommonName.of(AUTHORITY.issue(profile).certificate()));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class HandshakesTest {
     @Test
-    void shouldLetTheOldestGiveWay() {
+    void shouldCloseTheOldestHandshakeAtTheLimit() {
         Handshakes handshakes = new Handshakes("client");
         List<EmbeddedChannel> connections = new ArrayList<>();
         for (int i = 0; i < Handshakes.MAX + 2; i++) {

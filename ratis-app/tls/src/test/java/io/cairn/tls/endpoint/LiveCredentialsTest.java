@@ -14,14 +14,11 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LiveCredentialsTest {
-    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     @TempDir
     Path directory;
@@ -34,19 +31,23 @@ class LiveCredentialsTest {
     }
 
     @Test
-    void shouldTakeANewPairOnceItIsWhole() throws Exception {
+    void shouldReloadOnlyAMatchingCertificateAndKey() throws Exception {
         try (LiveCredentials live = LiveCredentials.open("client", certificates.withClientCertificates(false))) {
             X509Certificate old = live.current().chain().get(0);
             assertEquals(30, live.daysLeft(), 0.1);
             Issued next = certificates.client("next");
             certificates.replace("port.pem", Pem.text(List.of(next.certificate())));
-            await(() -> live.keptOld().contains("private key does not match public key"));
+            live.poll();
+            assertTrue(live.reloadError().contains("private key does not match public key"));
             assertEquals(old, live.current().chain().get(0));
             certificates.replace("port.key", Pem.text(next.key()));
-            await(() -> live.current().chain().get(0).equals(next.certificate()));
-            await(() -> live.keptOld().isEmpty());
+            live.poll();
+            assertTrue(live.current().chain().get(0).equals(next.certificate()));
+            live.poll();
+            assertTrue(live.reloadError().isEmpty());
             Files.delete(directory.resolve("ca.pem"));
-            await(() -> live.keptOld().endsWith("ca.pem: no such file"));
+            live.poll();
+            assertTrue(live.reloadError().endsWith("ca.pem: no such file"));
             assertEquals(next.certificate(), live.current().chain().get(0));
         }
     }
@@ -61,7 +62,8 @@ class LiveCredentialsTest {
             certificates.replace(
                     "crl.pem", Pem.text(Authority.create("test", day).revoke(List.of(), day)));
 
-            await(() -> !live.current().revocations().verified());
+            live.poll();
+            assertTrue(!live.current().revocations().verified());
             X509Certificate[] chain = {lost.certificate()};
             assertThrows(
                     CertificateException.class, () -> live.current().trust().checkClientTrusted(chain, "EC"));
@@ -69,31 +71,23 @@ class LiveCredentialsTest {
     }
 
     @Test
-    void shouldSayWhatKeepsItFromStarting() throws IOException {
+    void shouldNameTheInvalidFileAtStart() throws IOException {
         TlsFiles files = certificates.withClientCertificates(true);
         certificates.replace("port.key", Pem.text(certificates.client("other").key()));
-        assertMistake(files, "port.key: private key does not match public key of " + files.certificate());
+        assertRejected(files, "port.key: private key does not match public key of " + files.certificate());
         certificates.replace("port.key", "");
-        assertMistake(files, "port.key: no private key in PEM is in it");
+        assertRejected(files, "port.key: no PEM private key found");
         certificates.renew();
         certificates.replace("ca.pem", "nothing");
-        assertMistake(files, "ca.pem: no certificate in PEM is in it");
+        assertRejected(files, "ca.pem: no PEM certificate found");
         Files.delete(directory.resolve("port.pem"));
-        assertMistake(files, "port.pem: no such file");
+        assertRejected(files, "port.pem: no such file");
     }
 
-    private void assertMistake(TlsFiles files, String message) {
+    private void assertRejected(TlsFiles files, String message) {
         assertEquals(
                 directory + "/" + message,
                 assertThrows(IOException.class, () -> LiveCredentials.open("client", files))
                         .getMessage());
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + WAIT_NANOS;
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, "waited too long");
-            Thread.sleep(20);
-        }
     }
 }

@@ -76,13 +76,13 @@ public final class TestCertificates {
                 AllowedCertificates.ANY);
     }
 
-    public TlsFiles withClientCertificates(boolean namesUsers) {
+    public TlsFiles withClientCertificates(boolean clientCertAuth) {
         return new TlsFiles(
                 directory.resolve("port.pem"),
                 directory.resolve("port.key"),
                 directory.resolve("ca.pem"),
                 null,
-                namesUsers,
+                clientCertAuth,
                 AllowedCertificates.ANY);
     }
 

@@ -59,7 +59,7 @@ public final class CandidateOrder {
      *
      * @param own this peer's pre-vote request, which was just granted
      */
-    void giveWay(RequestVoteRequestProto own) throws InterruptedException {
+    void awaitTurn(RequestVoteRequestProto own) throws InterruptedException {
         while (!isOver(own) && isBehind(own)) {
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
         }

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeadLeader {
     /** An exiting process closes its sockets one by one; the listening socket may be last. */
-    private static final Duration CLOSES_TIMEOUT = Duration.ofMillis(250);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(250);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     /** A refused connection is rechecked after the election timeout divided by this value. */
-    private static final int CONFIRMED_AFTER_PART = 10;
+    private static final int RECHECK_DIVISOR = 10;
 
     private final Followed followed;
     private final Predicate<String> refuses;
@@ -64,7 +64,7 @@ public final class DeadLeader {
 
     private void poll(RaftPeerId leader, String address) {
         try {
-            judge(leader, address);
+            probe(leader, address);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -76,15 +76,15 @@ public final class DeadLeader {
      * Blocks for up to an election timeout. One refusal proves nothing: a firewall that is being reloaded refuses for a
      * moment as well.
      */
-    public void judge(RaftPeerId leader, String address) throws InterruptedException {
+    public void probe(RaftPeerId leader, String address) throws InterruptedException {
         long since = System.nanoTime();
         while (!refuses.test(address)) {
-            if (System.nanoTime() - since > CLOSES_TIMEOUT.toNanos()) {
+            if (System.nanoTime() - since > CLOSE_TIMEOUT.toNanos()) {
                 return;
             }
             TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
-        TimeUnit.NANOSECONDS.sleep(electionTimeout.toNanos() / CONFIRMED_AFTER_PART);
+        TimeUnit.NANOSECONDS.sleep(electionTimeout.toNanos() / RECHECK_DIVISOR);
         while (refuses.test(address)
                 && !followed.died(leader)
                 && System.nanoTime() - since < electionTimeout.toNanos()) {
@@ -109,7 +109,7 @@ public final class DeadLeader {
 
     private static boolean refusesConnections(InetSocketAddress address) {
         try (Socket socket = new Socket()) {
-            socket.connect(address, (int) CLOSES_TIMEOUT.toMillis());
+            socket.connect(address, (int) CLOSE_TIMEOUT.toMillis());
             return false;
         } catch (ConnectException refused) {
             return true;

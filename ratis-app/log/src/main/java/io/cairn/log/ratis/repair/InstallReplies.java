@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Controls when Ratis sees the result of a snapshot fetch. After the first install request, Ratis rejects entries
  * from any leader until it consumes the result on a later request, from a leader whose log starts no earlier. A new
- * leader may never send one, or may have a longer log. So the result is released only when the same leader asks again
+ * leader may never send one, or may have a longer log. So the result is released only when the same leader repeats its request
  * in the same term. Any leadership change abandons the fetch, which makes Ratis start over.
  */
 public final class InstallReplies {

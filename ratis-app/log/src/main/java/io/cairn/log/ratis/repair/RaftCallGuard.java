@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * is durable. Thread-safe; methods may wait for the disk and throw {@link IOException} to reject a request.
  */
 public final class RaftCallGuard {
-    /** The error for calls that arrive too early; a retry may succeed. */
+    /** The error for calls that arrive too early; a retry may succeed. Other peers compare the text, so it must not change. */
     public static final String NOT_YET = "this peer takes no part in a cluster yet";
 
     private final Supplier<@Nullable Division> division;
@@ -42,7 +42,7 @@ public final class RaftCallGuard {
 
     private volatile @Nullable LongPredicate cutOff;
 
-    /** @param paused whether this peer has no room for entries */
+    /** @param paused whether this peer has no disk space for entries */
     public RaftCallGuard(
             Supplier<@Nullable Division> division,
             TermDurability durability,
@@ -141,7 +141,7 @@ public final class RaftCallGuard {
     private CompletableFuture<AppendEntriesReplyProto> append(RaftServer server, AppendEntriesRequestProto request)
             throws IOException {
         if (paused.getAsBoolean()) {
-            throw new IOException("no room for entries");
+            throw new IOException("not enough disk space for entries");
         }
         if (!promotion.isReadyFor(request)) {
             throw new IOException("not ready to become a voter");

@@ -2,7 +2,7 @@ package io.cairn.log.ratis.repair;
 
 import io.cairn.log.raft.LogConsumer;
 import io.cairn.log.ratis.storage.TermDurability;
-import io.cairn.log.transport.RemoteFailure;
+import io.cairn.log.transport.RemoteFailureException;
 import io.cairn.statemachine.CrashPoint;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -16,9 +16,9 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
  */
 public final class VoteRequests {
     /** Covers most of an election at the default timeout; the next election sends its own requests. */
-    private static final Duration ASK_TIMEOUT = Duration.ofMillis(800);
+    private static final Duration TIMEOUT = Duration.ofMillis(800);
 
-    private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(50);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
     /** Sends the request once and blocks for the reply. */
     public interface Attempt {
@@ -38,19 +38,19 @@ public final class VoteRequests {
     /** Blocks until the reply may be counted. */
     public RequestVoteReplyProto send(RequestVoteRequestProto request, Attempt attempt) throws IOException {
         try {
-            long end = System.nanoTime() + ASK_TIMEOUT.toNanos();
-            awaitOpen(end);
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
+            awaitOpen(deadline);
             if (!request.getPreVote()) {
                 durability.ensure(request.getCandidateTerm());
                 CrashPoint.CAMPAIGN_READY.reached();
             }
-            RequestVoteReplyProto reply = ask(request, attempt, end);
+            RequestVoteReplyProto reply = sendWithRetries(request, attempt, deadline);
             if (reply.getShouldShutdown()) {
                 // A leader sends this to a peer outside its committed configuration. Ratis would close silently.
                 consumer.removed();
             }
             if (request.getPreVote() && reply.getServerReply().getSuccess()) {
-                order.giveWay(request);
+                order.awaitTurn(request);
             }
             return reply;
         } catch (InterruptedException decidedByOthers) {
@@ -60,12 +60,12 @@ public final class VoteRequests {
     }
 
     /** Ratis may stand for election while the rest of this peer is still starting. */
-    private void awaitOpen(long end) throws IOException, InterruptedException {
+    private void awaitOpen(long deadline) throws IOException, InterruptedException {
         while (!durability.isOpen()) {
-            if (System.nanoTime() - end >= 0) {
+            if (System.nanoTime() - deadline >= 0) {
                 throw new IOException(RaftCallGuard.NOT_YET);
             }
-            Thread.sleep(ASK_AGAIN_AFTER.toMillis());
+            Thread.sleep(RETRY_INTERVAL.toMillis());
         }
     }
 
@@ -73,17 +73,17 @@ public final class VoteRequests {
      * Retries, because peers that start together may not be listening or accepting votes yet. Otherwise the election
      * would have to be repeated a second or more later.
      */
-    private RequestVoteReplyProto ask(RequestVoteRequestProto request, Attempt attempt, long end)
+    private RequestVoteReplyProto sendWithRetries(RequestVoteRequestProto request, Attempt attempt, long deadline)
             throws IOException, InterruptedException {
         while (true) {
             try {
                 return attempt.send();
             } catch (IOException e) {
-                boolean refused = e instanceof RemoteFailure && !RaftCallGuard.NOT_YET.equals(e.getMessage());
-                if (refused || order.isOver(request) || System.nanoTime() - end >= 0) {
+                boolean rejected = e instanceof RemoteFailureException && !RaftCallGuard.NOT_YET.equals(e.getMessage());
+                if (rejected || order.isOver(request) || System.nanoTime() - deadline >= 0) {
                     throw e;
                 }
-                Thread.sleep(ASK_AGAIN_AFTER.toMillis());
+                Thread.sleep(RETRY_INTERVAL.toMillis());
             }
         }
     }

@@ -35,7 +35,7 @@ public final class ConfigurationDurability {
                 new ConfigurationFile(current).written();
             }
         } catch (IOException e) {
-            LOG.warn("no checksum of {}: {}", ConfigurationFile.NAME, e.toString());
+            LOG.warn("cannot write the checksum of {}: {}", ConfigurationFile.NAME, e.toString());
         }
     }
 

@@ -28,13 +28,13 @@ final class ConfigurationFile {
 
     private final Path directory;
     private final Path file;
-    private final Path sum;
+    private final Path checksumFile;
 
     /** @param directory Ratis' "current" directory of the group */
     ConfigurationFile(Path directory) {
         this.directory = directory;
         this.file = directory.resolve(NAME);
-        this.sum = directory.resolve(NAME + ".sum");
+        this.checksumFile = directory.resolve(NAME + ".sum");
     }
 
     /** Reads the entry in the file without validating it. */
@@ -45,7 +45,7 @@ final class ConfigurationFile {
     /** Called after Ratis writes its file. A power loss may revert either file to its previous version. */
     void written() throws IOException {
         if (Files.exists(file)) {
-            replace(sum, checksum().getBytes(StandardCharsets.US_ASCII));
+            replace(checksumFile, checksum().getBytes(StandardCharsets.US_ASCII));
         }
     }
 
@@ -61,13 +61,13 @@ final class ConfigurationFile {
      * @param applied the store's configuration; empty if the store has none for this peer to start from
      * @param index index of the last entry in the store
      */
-    void settle(Configuration applied, long index) throws IOException {
+    void repair(Configuration applied, long index) throws IOException {
         boolean exists = Files.exists(file);
         // Without the file, Ratis starts with the peers passed to it and loses half of a joint configuration.
-        if (exists ? isRight(applied, index) : applied.isStable()) {
+        if (exists ? isValid(applied, index) : applied.isStable()) {
             return;
         }
-        LOG.warn("{} is not what was written: put right by what the store says of entry {}", file, index);
+        LOG.warn("{} is missing or corrupt: restoring it from the store at index {}", file, index);
         if (applied.current().isEmpty()) {
             Files.delete(file);
         } else {
@@ -77,27 +77,27 @@ final class ConfigurationFile {
         DurableFiles.sync(directory);
     }
 
-    private boolean isRight(Configuration applied, long index) throws IOException {
-        if (Files.exists(sum)) {
-            return Files.readString(sum, StandardCharsets.ISO_8859_1).equals(checksum());
+    private boolean isValid(Configuration applied, long index) throws IOException {
+        if (Files.exists(checksumFile)) {
+            return Files.readString(checksumFile, StandardCharsets.ISO_8859_1).equals(checksum());
         }
         try {
             LogEntryProto entry = read();
-            boolean right = entry.getIndex() >= index || says(entry.getConfigurationEntry(), applied);
-            if (right) {
+            boolean valid = entry.getIndex() >= index || matches(entry.getConfigurationEntry(), applied);
+            if (valid) {
                 written();
             }
-            return right;
+            return valid;
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             LOG.debug("{} cannot be read", file, e);
             return false;
         }
     }
 
-    private static boolean says(RaftConfigurationProto configuration, Configuration applied) {
-        Configuration said = RaftIds.configuration(configuration);
-        return Set.copyOf(said.current()).equals(Set.copyOf(applied.current()))
-                && Set.copyOf(said.previous()).equals(Set.copyOf(applied.previous()));
+    private static boolean matches(RaftConfigurationProto configuration, Configuration applied) {
+        Configuration stored = RaftIds.configuration(configuration);
+        return Set.copyOf(stored.current()).equals(Set.copyOf(applied.current()))
+                && Set.copyOf(stored.previous()).equals(Set.copyOf(applied.previous()));
     }
 
     private static LogEntryProto entry(Configuration applied, long index) {

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 public final class HardStateFile {
     static final String RATIS = "raft-meta";
     static final String COPY = "raft-meta.copy";
-    private static final Pattern COPIED =
+    private static final Pattern COPY_FORMAT =
             Pattern.compile("term=(-?\\d{1,19})\nvotedFor=(.*)\nchecksum=([0-9a-f]{8})\n");
 
     private final Path directory;
@@ -34,7 +34,7 @@ public final class HardStateFile {
         return directory;
     }
 
-    /** Reads Ratis' file; {@link Promise#NONE} if it does not exist. */
+    /** Reads Ratis' file; {@link HardState#NONE} if it does not exist. */
     HardState written() throws IOException {
         Path file = directory.resolve(RATIS);
         if (!Files.exists(file)) {
@@ -46,11 +46,11 @@ public final class HardStateFile {
             String term = properties.getProperty("term");
             String vote = properties.getProperty("votedFor");
             if (term == null || vote == null) {
-                throw new DamagedPromiseException(file + " is damaged: it names no term or no vote");
+                throw new CorruptHardStateException(file + " is damaged: term or vote is missing");
             }
             return new HardState(Long.parseLong(term), vote);
         } catch (IllegalArgumentException | CharacterCodingException e) {
-            throw new DamagedPromiseException(file + " is damaged: " + e.getMessage(), e);
+            throw new CorruptHardStateException(file + " is damaged: " + e.getMessage(), e);
         }
     }
 
@@ -61,30 +61,30 @@ public final class HardStateFile {
             return Optional.empty();
         }
         // ISO-8859-1 decodes any byte; the checksum catches corruption.
-        Matcher text = COPIED.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+        Matcher text = COPY_FORMAT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
         if (!text.matches()) {
-            throw new DamagedPromiseException(file + " is damaged");
+            throw new CorruptHardStateException(file + " is damaged");
         }
-        String promise = promise(text.group(1), text.group(2));
-        if (!checksum(promise).equals(text.group(3))) {
-            throw new DamagedPromiseException(file + " is damaged: its checksum is wrong");
+        String body = format(text.group(1), text.group(2));
+        if (!checksum(body).equals(text.group(3))) {
+            throw new CorruptHardStateException(file + " is damaged: its checksum is wrong");
         }
         return Optional.of(new HardState(Long.parseLong(text.group(1)), text.group(2)));
     }
 
     /** Replaces the copy. Not durable until the directory is fsynced. */
-    void copy(HardState promise) throws IOException {
-        String text = promise(Long.toString(promise.term()), promise.vote());
+    void copy(HardState state) throws IOException {
+        String text = format(Long.toString(state.term()), state.vote());
         replace(COPY, text + "checksum=" + checksum(text) + "\n");
     }
 
     /** Replaces Ratis' file. Durable on return. Ratis must not be running. */
-    public void write(HardState promise) throws IOException {
-        replace(RATIS, promise(Long.toString(promise.term()), promise.vote()));
+    public void write(HardState state) throws IOException {
+        replace(RATIS, format(Long.toString(state.term()), state.vote()));
         DurableFiles.sync(directory);
     }
 
-    private static String promise(String term, String vote) {
+    private static String format(String term, String vote) {
         return "term=" + term + "\nvotedFor=" + vote + "\n";
     }
 
@@ -109,14 +109,14 @@ public final class HardStateFile {
     }
 
     /** A term and vote file is unreadable or corrupt. */
-    static final class DamagedPromiseException extends IOException {
+    static final class CorruptHardStateException extends IOException {
         private static final long serialVersionUID = 1;
 
-        DamagedPromiseException(String message, Throwable cause) {
+        CorruptHardStateException(String message, Throwable cause) {
             super(message, cause);
         }
 
-        DamagedPromiseException(String message) {
+        CorruptHardStateException(String message) {
             super(message);
         }
     }

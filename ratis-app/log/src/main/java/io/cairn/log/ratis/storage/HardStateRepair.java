@@ -1,7 +1,7 @@
 package io.cairn.log.ratis.storage;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.log.ratis.storage.HardStateFile.DamagedPromiseException;
+import io.cairn.log.ratis.storage.HardStateFile.CorruptHardStateException;
 import io.cairn.log.ratis.storage.HardStateFile.HardState;
 import java.io.IOException;
 import java.util.Optional;
@@ -28,21 +28,21 @@ final class HardStateRepair {
 
     /**
      * @param storeTerm term of the last entry in the store
-     * @throws DamagedPromiseException if neither file is readable, so the term and vote are unknown
+     * @throws CorruptHardStateException if neither file is readable, so the term and vote are unknown
      */
     void repair(long storeTerm) throws IOException {
         HardState written = null;
-        DamagedPromiseException damage = null;
+        CorruptHardStateException damage = null;
         try {
             written = files.written();
-        } catch (DamagedPromiseException e) {
+        } catch (CorruptHardStateException e) {
             damage = e;
         }
         Optional<HardState> copied = Optional.empty();
         try {
             copied = files.copied();
-        } catch (DamagedPromiseException e) {
-            LOG.warn("{}; written anew", e.getMessage());
+        } catch (CorruptHardStateException e) {
+            LOG.warn("{}; rewriting it", e.getMessage());
         }
         if (copied.isPresent()) {
             restore(copied.get(), written, storeTerm);
@@ -59,15 +59,14 @@ final class HardStateRepair {
             return;
         }
         long seen = Math.max(storeTerm, log.read(Long.MAX_VALUE, null).last().term());
-        HardState promised = seen > copied.term() ? new HardState(seen, "") : copied;
-        if (!promised.equals(written)) {
+        HardState restored = seen > copied.term() ? new HardState(seen, "") : copied;
+        if (!restored.equals(written)) {
             LOG.warn(
-                    "{} says {}, but what this peer promised is {}: a bit is wrong there, or nobody was told of it;"
-                            + " put right",
+                    "{} holds {}, which is corrupt or was never sent to another peer: restoring {}",
                     files.directory().resolve(HardStateFile.RATIS),
-                    written == null ? "nothing that can be read" : written,
-                    promised);
-            files.write(promised);
+                    written == null ? "unreadable data" : written,
+                    restored);
+            files.write(restored);
         }
     }
 }

@@ -115,8 +115,8 @@ public final class LogFiles {
     }
 
     /**
-     * Completes a purge interrupted by a crash. Ratis deletes the newest files first, which leaves a gap that prevents
-     * it from starting. Durable on return. Ratis must not be running.
+     * Completes a purge interrupted by a power loss. Ratis does not sync its deletions, so older files may return and
+     * leave a gap that prevents it from starting. Durable on return. Ratis must not be running.
      *
      * @param covered last index covered by this peer's state
      */
@@ -127,7 +127,7 @@ public final class LogFiles {
             return;
         }
         for (Segment segment : left) {
-            LOG.info("{} is left of a purge and removed", file(segment));
+            LOG.info("deleting {}, left by an interrupted purge", file(segment));
             Files.delete(file(segment));
         }
         DurableFiles.sync(directory);
@@ -148,7 +148,7 @@ public final class LogFiles {
     /** Truncates a torn, unacknowledged entry left by a power loss. Durable on return. */
     public void cut(LogDamage tail) throws IOException {
         if (!tail.torn()) {
-            throw new IllegalArgumentException("that may have been acknowledged: " + tail);
+            throw new IllegalArgumentException("cannot truncate what may have been acknowledged: " + tail);
         }
         DurableFiles.truncate(tail.file(), tail.offset());
     }
@@ -157,14 +157,14 @@ public final class LogFiles {
      * Deletes a log that ends before a snapshot, e.g. after a crash right after an install. Ratis would see a gap and
      * permanently reject further entries. Durable on return. Ratis must not be running.
      *
-     * @param claimed index of the snapshot, which covers the whole log
+     * @param lastIncluded index of the snapshot, which covers the whole log
      */
-    public void discard(long claimed) throws IOException {
+    public void discard(long lastIncluded) throws IOException {
         List<Segment> segments = segments(0);
         if (segments.isEmpty()) {
             return;
         }
-        LOG.warn("the log in {} ends before the snapshot at {} and is removed", directory, claimed);
+        LOG.warn("deleting the log in {}: it ends before the snapshot at index {}", directory, lastIncluded);
         for (Segment segment : segments) {
             Files.delete(file(segment));
         }
@@ -187,21 +187,21 @@ public final class LogFiles {
      * @param term term of the last entry in the store
      * @throws IOException if the term and vote cannot be recovered
      */
-    public void mendPromise(long term) throws IOException {
+    public void repairHardState(long term) throws IOException {
         if (exists()) {
             new HardStateRepair(new HardStateFile(directory), this).repair(term);
         }
     }
 
     /**
-     * Like {@link #mendPromise}, for the configuration.
+     * Like {@link #repairHardState}, for the configuration.
      *
      * @param applied the store's configuration; empty if the store has none for this peer to start from
      * @param index index of the last entry in the store
      */
-    public void mendConfiguration(Configuration applied, long index) throws IOException {
+    public void repairConfiguration(Configuration applied, long index) throws IOException {
         if (exists()) {
-            new ConfigurationFile(directory).settle(applied, index);
+            new ConfigurationFile(directory).repair(applied, index);
         }
     }
 }

@@ -46,7 +46,7 @@ final class LogReader {
             Path file = files.file(segment);
             long begin = segment.extent().firstIndex();
             if (first != 0 && begin != last.index() + 1) {
-                damage = new LogDamage(file, 0, last.index() + 1, "the log goes on at entry " + begin, false);
+                damage = new LogDamage(file, 0, last.index() + 1, "the log continues at entry " + begin, false);
             } else {
                 damage = read(file, segment, i == segments.size() - 1);
             }
@@ -67,10 +67,10 @@ final class LogReader {
         }
         while (segment.open() ? !isRestZero(file, at) : next <= extent.lastIndex()) {
             LogRecord frame = LogRecord.at(file, at);
-            String wrong = wrong(frame, file, next);
-            if (frame == null || wrong != null) {
+            String defect = defect(frame, file, next);
+            if (frame == null || defect != null) {
                 boolean torn = mayBeTorn && new TornTail(file, last.term(), next).at(at);
-                return new LogDamage(path, at, next, wrong == null ? "there is no entry" : wrong, torn);
+                return new LogDamage(path, at, next, defect == null ? "there is no entry" : defect, torn);
             }
             deliver(frame.entry(file), new Position(frame.term(), next));
             at = frame.end();
@@ -79,11 +79,11 @@ final class LogReader {
         return null;
     }
 
-    private @Nullable String wrong(@Nullable LogRecord frame, byte[] file, long expected) {
+    private @Nullable String defect(@Nullable LogRecord frame, byte[] file, long expected) {
         if (frame == null) {
             return "there is no entry";
         }
-        if (!frame.isWhole(file)) {
+        if (!frame.isIntact(file)) {
             return "its checksum is wrong";
         }
         if (frame.index() != expected || frame.term() < last.term()) {

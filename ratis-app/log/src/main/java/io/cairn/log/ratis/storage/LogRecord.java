@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param complete whether the term, index and type were readable and consistent with the length
  */
 record LogRecord(int begin, int entryBegin, int entryEnd, long term, long index, boolean complete) {
-    static final int SUM_BYTES = Integer.BYTES;
+    static final int CHECKSUM_BYTES = Integer.BYTES;
 
     private static final int TERM = LogEntryProto.TERM_FIELD_NUMBER;
     private static final int INDEX = LogEntryProto.INDEX_FIELD_NUMBER;
@@ -63,11 +63,11 @@ record LogRecord(int begin, int entryBegin, int entryEnd, long term, long index,
     }
 
     int end() {
-        return entryEnd + SUM_BYTES;
+        return entryEnd + CHECKSUM_BYTES;
     }
 
     /** Whether the entire frame is present and its checksum matches. */
-    boolean isWhole(byte[] file) {
+    boolean isIntact(byte[] file) {
         if (end() > file.length) {
             return false;
         }

@@ -32,7 +32,7 @@ final class TornTail {
     /** @param begin offset of the first invalid entry in the log's last, open segment */
     boolean at(int begin) {
         int dataEnd = dataEnd();
-        if (followsWholeEntry(begin, dataEnd)) {
+        if (precedesIntactEntry(begin, dataEnd)) {
             return false;
         }
         if (file[begin] == 0) {
@@ -63,18 +63,18 @@ final class TornTail {
         int sum = frame.sum(file);
         int written = Math.min(file.length, sectorEnd) - frame.entryEnd();
         for (int i = 0; i < written; i++) {
-            if (file[frame.entryEnd() + i] != (byte) (sum >>> Byte.SIZE * (LogRecord.SUM_BYTES - 1 - i))) {
+            if (file[frame.entryEnd() + i] != (byte) (sum >>> Byte.SIZE * (LogRecord.CHECKSUM_BYTES - 1 - i))) {
                 return false;
             }
         }
-        return written + missing == LogRecord.SUM_BYTES && Integer.bitCount(sum << Byte.SIZE * written) > 1;
+        return written + missing == LogRecord.CHECKSUM_BYTES && Integer.bitCount(sum << Byte.SIZE * written) > 1;
     }
 
     /** Whether a valid entry follows, in which case everything before it may have been fsynced. */
-    private boolean followsWholeEntry(int begin, int dataEnd) {
+    private boolean precedesIntactEntry(int begin, int dataEnd) {
         for (int at = begin + 1; at < dataEnd; at++) {
             LogRecord frame = file[at] == 0 ? null : LogRecord.at(file, at);
-            if (frame != null && frame.complete() && frame.index() > index && frame.isWhole(file)) {
+            if (frame != null && frame.complete() && frame.index() > index && frame.isIntact(file)) {
                 return true;
             }
         }

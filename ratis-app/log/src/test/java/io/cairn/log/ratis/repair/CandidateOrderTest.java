@@ -34,36 +34,36 @@ class CandidateOrderTest {
                 .build();
     }
 
-    private CompletableFuture<Void> giveWay() {
+    private CompletableFuture<Void> awaitTurn() {
         return CompletableFuture.runAsync(() -> {
             try {
-                order.giveWay(request(2, LAST));
+                order.awaitTurn(request(2, LAST));
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
         });
     }
 
-    private void assertGoesOn() {
-        assertTimeoutPreemptively(SOON, () -> giveWay().join());
+    private void assertProceeds() {
+        assertTimeoutPreemptively(SOON, () -> awaitTurn().join());
     }
 
     private void assertWaitsUntilAskedForItsVote() throws Exception {
-        CompletableFuture<Void> waiting = giveWay();
+        CompletableFuture<Void> waiting = awaitTurn();
         assertThrows(TimeoutException.class, () -> waiting.get(200, TimeUnit.MILLISECONDS));
         currentTerm++;
         waiting.get(SOON.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
-    void shouldGoOnWhenNobodyElseStands() {
-        assertGoesOn();
+    void shouldProceedWithoutARival() {
+        assertProceeds();
     }
 
     @Test
     void shouldLetTheLowerIdGoFirst() throws Exception {
         order.rival(request(3, LAST));
-        assertGoesOn();
+        assertProceeds();
         order.rival(request(1, LAST));
         order.rival(request(3, LAST));
         assertWaitsUntilAskedForItsVote();
@@ -72,7 +72,7 @@ class CandidateOrderTest {
     @Test
     void shouldLetTheLongerLogGoFirst() throws Exception {
         order.rival(request(1, LAST - 1));
-        assertGoesOn();
+        assertProceeds();
         order.rival(request(3, LAST + 1));
         assertWaitsUntilAskedForItsVote();
     }
@@ -81,8 +81,8 @@ class CandidateOrderTest {
     void shouldNotWaitTwiceForACandidateThatCannotWin() {
         order.rival(request(1, LAST));
         now = ELECTION_TIMEOUT.toNanos() / 2;
-        assertGoesOn();
+        assertProceeds();
         order.rival(request(1, LAST));
-        assertGoesOn();
+        assertProceeds();
     }
 }

@@ -40,7 +40,7 @@ class ConfigurationFileTest {
     private byte[] write(long entry) throws IOException {
         // The one way to make one: put right where there is none and the change is a joint one.
         Files.deleteIfExists(path);
-        file.settle(MEMBERS, entry);
+        file.repair(MEMBERS, entry);
         return Files.readAllBytes(path);
     }
 
@@ -50,7 +50,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void shouldBeginWithTheRightConfigurationWhateverBitIsWrong() throws IOException {
+    void shouldRestoreTheConfigurationAfterAnyFlippedBit() throws IOException {
         for (String name : new String[] {ConfigurationFile.NAME, ConfigurationFile.NAME + ".sum"}) {
             byte[] written = write(12);
             Path wrongFile = directory.resolve(name);
@@ -61,7 +61,7 @@ class ConfigurationFileTest {
                 Files.write(path, written);
                 file.written();
                 Files.write(wrongFile, wrong);
-                file.settle(MEMBERS, STORED);
+                file.repair(MEMBERS, STORED);
                 assertEquals(MEMBERS, read(), "bit " + bit + " of " + name);
             }
         }
@@ -69,43 +69,43 @@ class ConfigurationFileTest {
 
     /** The store lost what it had not flushed; the log still has the entry. */
     @Test
-    void shouldKeepALaterOneThatIsWhole() throws IOException {
+    void shouldKeepAnIntactLaterConfiguration() throws IOException {
         byte[] written = write(40);
-        file.settle(new Configuration(MEMBERS.previous(), List.of()), STORED);
+        file.repair(new Configuration(MEMBERS.previous(), List.of()), STORED);
         assertArrayEquals(written, Files.readAllBytes(path));
     }
 
     @Test
-    void shouldReplaceALaterOneThatIsNot() throws IOException {
+    void shouldReplaceACorruptLaterConfiguration() throws IOException {
         byte[] written = write(40);
         written[written.length - 1] ^= 1;
         Files.write(path, written);
-        file.settle(MEMBERS, STORED);
+        file.repair(MEMBERS, STORED);
         assertEquals(MEMBERS, read());
         assertEquals(STORED - 1, file.read().getIndex());
     }
 
     @Test
-    void shouldTrustOneOfAnEarlierBuildWithoutAChecksum() throws IOException {
+    void shouldAcceptAFileOfAnEarlierBuildWithoutAChecksum() throws IOException {
         byte[] written = write(12);
         Files.delete(directory.resolve(ConfigurationFile.NAME + ".sum"));
-        file.settle(MEMBERS, STORED);
+        file.repair(MEMBERS, STORED);
         assertArrayEquals(written, Files.readAllBytes(path));
     }
 
     /** All of the log is going to be replayed, or this peer was just asked to take part. */
     @Test
-    void shouldTakeAwayAWrongOneWhenTheStoreKnowsNobody() throws IOException {
+    void shouldDeleteACorruptFileWhenTheStoreHasNoConfiguration() throws IOException {
         byte[] written = write(12);
         written[3] ^= 1;
         Files.write(path, written);
-        file.settle(Configuration.EMPTY, 0);
+        file.repair(Configuration.EMPTY, 0);
         assertFalse(Files.exists(path));
     }
 
     @Test
-    void shouldMakeNoneWhereRatisBeginsWithTheSameAnyway() throws IOException {
-        file.settle(new Configuration(MEMBERS.current(), List.of()), STORED);
+    void shouldNotCreateAFileForAStableConfiguration() throws IOException {
+        file.repair(new Configuration(MEMBERS.current(), List.of()), STORED);
         assertFalse(Files.exists(path));
     }
 }

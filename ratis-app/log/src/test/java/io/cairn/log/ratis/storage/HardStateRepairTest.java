@@ -63,14 +63,14 @@ class HardStateRepairTest {
 
     /** What Ratis begins with. */
     private RaftStorageMetadata started(long storeTerm) throws IOException {
-        log.files().mendPromise(storeTerm);
+        log.files().repairHardState(storeTerm);
         try (RaftStorage storage = ratis()) {
             return storage.getMetadataFile().getMetadata();
         }
     }
 
     @Test
-    void shouldForgetNothingWhateverBitIsWrongInOneOfTheFiles() throws IOException {
+    void shouldRestoreTermAndVoteAfterAnyFlippedBit() throws IOException {
         for (String name : new String[] {HardStateFile.RATIS, HardStateFile.COPY}) {
             Path file = log.directory().resolve(name);
             byte[] right = Files.readAllBytes(file);
@@ -87,7 +87,7 @@ class HardStateRepairTest {
 
     /** Ratis wrote a vote, and the process ended before the copy was made: nobody was told. */
     @Test
-    void shouldTakeBackWhatNobodyWasTold() throws IOException {
+    void shouldRevertAStateThatWasNeverSent() throws IOException {
         persist(RaftStorageMetadata.valueOf(8, RaftPeerId.valueOf("c")));
         assertEquals(PROMISED, started(7));
     }
@@ -111,7 +111,7 @@ class HardStateRepairTest {
 
     /** A power loss can bring Ratis' file of before back, and leave the copy. */
     @Test
-    void shouldTakeTheCopyWhereThatIsAhead() throws IOException {
+    void shouldUseTheCopyWhenItIsAhead() throws IOException {
         persist(RaftStorageMetadata.valueOf(6, RaftPeerId.valueOf("a")));
         assertEquals(PROMISED, started(5));
         persist(RaftStorageMetadata.valueOf(7, NOBODY));
@@ -130,14 +130,14 @@ class HardStateRepairTest {
         Path file = log.directory().resolve(HardStateFile.RATIS);
         Files.writeString(file, "tern=7\n");
         Files.writeString(log.directory().resolve(HardStateFile.COPY), "x", StandardCharsets.US_ASCII);
-        IOException refused = assertThrows(IOException.class, () -> log.files().mendPromise(3));
+        IOException refused = assertThrows(IOException.class, () -> log.files().repairHardState(3));
         assertTrue(refused.getMessage().contains(file.toString()), refused.getMessage());
     }
 
     @Test
     void shouldLeaveADirectoryAloneThatRatisHasNotSeen() throws IOException {
         WrittenLog empty = new WrittenLog(directory, 10);
-        empty.files().mendPromise(0);
+        empty.files().repairHardState(0);
         assertFalse(Files.exists(empty.directory().resolve(HardStateFile.COPY)));
     }
 }

@@ -35,13 +35,13 @@ class LogFilesTest {
     }
 
     @Test
-    void shouldSayThatAnEmptyOpenFileEndsBeforeItBegins() throws IOException {
+    void shouldReportAnEmptyExtentForAnEmptyOpenSegment() throws IOException {
         file("log_inprogress_25", 300);
         assertEquals(List.of(new Segment(new LogExtent(26, 25, 300), true)), new LogFiles(directory).segments(25));
     }
 
     @Test
-    void shouldLeaveOutWhatIsNoLog() throws IOException {
+    void shouldIgnoreOtherFiles() throws IOException {
         file("raft-meta", 10);
         file("raft-meta.conf", 10);
         file("log_0-9.corrupt", 10);
@@ -54,7 +54,7 @@ class LogFilesTest {
     }
 
     @Test
-    void shouldReadTheTermThatWasWrittenDown() throws IOException {
+    void shouldReadThePersistedTerm() throws IOException {
         LogFiles files = new LogFiles(directory);
         assertFalse(files.exists());
         assertEquals(-1, files.term());

@@ -106,7 +106,7 @@ class LogReaderTest {
         byte[] whole = Files.readAllBytes(open);
         int end = whole.length - ZEROS;
         int begin = end - lengthOfLast();
-        for (int kept = 1; kept <= lengthOfLast() - LogRecord.SUM_BYTES; kept++) {
+        for (int kept = 1; kept <= lengthOfLast() - LogRecord.CHECKSUM_BYTES; kept++) {
             byte[] zeroed = whole.clone();
             Arrays.fill(zeroed, begin + kept, end, (byte) 0);
             for (byte[] torn : List.of(zeroed, Arrays.copyOf(whole, begin + kept))) {
@@ -133,15 +133,15 @@ class LogReaderTest {
             log.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(length));
             byte[] whole = Files.readAllBytes(log.open(ZEROS));
             int end = whole.length - ZEROS;
-            for (int kept = 1; kept < LogRecord.SUM_BYTES; kept++) {
-                int tornAt = end - LogRecord.SUM_BYTES + kept;
+            for (int kept = 1; kept < LogRecord.CHECKSUM_BYTES; kept++) {
+                int tornAt = end - LogRecord.CHECKSUM_BYTES + kept;
                 byte[] torn = whole.clone();
                 Arrays.fill(torn, tornAt, end, (byte) 0);
                 if (Arrays.equals(torn, whole)) {
                     continue;
                 }
                 boolean atSectorEnd = tornAt % 512 == 0 && flippedBits(torn, whole) > 1;
-                boolean nothingOfTheSum = isZero(torn, end - LogRecord.SUM_BYTES);
+                boolean nothingOfTheSum = isZero(torn, end - LogRecord.CHECKSUM_BYTES);
                 Files.write(open, torn);
                 assertEquals(
                         atSectorEnd || nothingOfTheSum,
@@ -182,10 +182,10 @@ class LogReaderTest {
             log.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(length));
             byte[] whole = Files.readAllBytes(log.open(ZEROS));
             int end = whole.length - ZEROS;
-            if (end / 512 == (end - LogRecord.SUM_BYTES) / 512 || end % 512 == 0) {
+            if (end / 512 == (end - LogRecord.CHECKSUM_BYTES) / 512 || end % 512 == 0) {
                 continue;
             }
-            for (int bit = (end - LogRecord.SUM_BYTES) * Byte.SIZE; bit < end * Byte.SIZE; bit++) {
+            for (int bit = (end - LogRecord.CHECKSUM_BYTES) * Byte.SIZE; bit < end * Byte.SIZE; bit++) {
                 byte[] flipped = whole.clone();
                 flipped[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
                 Files.write(open, flipped);
@@ -233,7 +233,7 @@ class LogReaderTest {
     }
 
     @Test
-    void shouldNoticeWhatRatisWouldDropWithoutAWord() throws IOException {
+    void shouldDetectWhatRatisWouldDropSilently() throws IOException {
         byte[] bytes = Files.readAllBytes(closed);
         Files.write(closed, Arrays.copyOf(bytes, bytes.length - 1));
         assertFalse(damage("a closed file that is cut short").torn());

@@ -7,12 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.FaultException;
+import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,8 +37,10 @@ class TermDurabilityTest {
     void shouldHoldBackATermUntilItIsWritten() throws Exception {
         durability.open();
         write(4);
-        CompletableFuture<Void> ensured = CompletableFuture.runAsync(() -> durability.ensure(5));
-        TimeUnit.MILLISECONDS.sleep(100);
+        FutureTask<Void> ensured = new FutureTask<>(() -> durability.ensure(5), null);
+        Thread thread = new Thread(ensured);
+        thread.start();
+        Await.until("it polls the file", () -> thread.getState() == Thread.State.TIMED_WAITING || ensured.isDone());
         assertFalse(ensured.isDone(), "term 5 is not on disk");
         assertEquals(List.of(), synced);
         write(5);
@@ -99,7 +102,7 @@ class TermDurabilityTest {
     }
 
     @Test
-    void shouldLetNothingOutBeforeThePeerTakesPart() throws IOException {
+    void shouldBlockMessagesBeforeThePeerHasJoined() throws IOException {
         write(5);
         assertThrows(IllegalStateException.class, () -> durability.ensure(5));
         assertThrows(IllegalStateException.class, () -> durability.ensureVote(5));

@@ -3,10 +3,10 @@ package io.cairn.log.transport;
 import java.io.IOException;
 
 /** The other peer received the request and responded with this error. */
-public final class RemoteFailure extends IOException {
+public final class RemoteFailureException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    RemoteFailure(String message) {
+    RemoteFailureException(String message) {
         super(message);
     }
 }
