@@ -92,7 +92,7 @@ mkdir -p "$shared"/{n1,tls,cluster}
 touch "$shared"/{n1/thesis,tls/ca.pem,cluster/notes}
 expect_failure "a foreign n1" 'n1 was kept' env CAIRN_DATA="$shared" "$SCRIPTS/stop-cluster.sh" --purge
 mv "$shared/n1" "$shared/elsewhere"
-expect "foreign certificates" 'tls stays' env CAIRN_DATA="$shared" "$SCRIPTS/stop-cluster.sh" --purge
+expect "foreign certificates" 'tls was kept' env CAIRN_DATA="$shared" "$SCRIPTS/stop-cluster.sh" --purge
 ls "$shared"/{elsewhere/thesis,tls/ca.pem,cluster/notes} >/dev/null
 
 step "three peers start, and starting them again changes nothing"
