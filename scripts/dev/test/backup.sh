@@ -227,7 +227,7 @@ restored=$(cairn hash -w json)
 step "the new cluster is backed up at once, and the backups of the old one stay until they are deleted"
 output=$(cairn backup schedule "$TARGET" --once --keep-hourly=1 --keep-daily=0 --keep-weekly=0)
 [[ $output == *"saved $TARGET/"* && $output != *"deleted $TARGET/"* ]] || die "the schedule printed: $output"
-read -r -a advice < <(sed -n 's/.*any more: cairn //p' <<<"$output")
+read -r -a advice < <(sed -n 's/.*To delete them: cairn //p' <<<"$output")
 expect "the advice" "^deleted $TARGET/" cairn "${advice[@]}"
 [[ $(cairn backup list "$TARGET" | grep -cE '^[0-9]{19}_') == 1 ]] || die "one backup should be left: $(cairn backup list "$TARGET")"
 expect "the backup that shared their files" ' is intact' cairn backup verify "$TARGET"

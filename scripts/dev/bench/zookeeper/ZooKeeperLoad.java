@@ -72,17 +72,17 @@ final class ZooKeeperLoad {
     private void send(ZooKeeper connection) {
         String key = "/" + ThreadLocalRandom.current().nextInt(KEYS);
         if (workload.equals("put")) {
-            connection.setData(key, value, -1, (code, path, context, stat) -> answered(code, connection), null);
+            connection.setData(key, value, -1, (code, path, context, stat) -> onResponse(code, connection), null);
             return;
         }
         if (workload.equals("get")) {
             // The closest that ZooKeeper has to a linearizable read; the leader does not check that it still leads.
             connection.sync(key, (code, path, context) -> {}, null);
         }
-        connection.getData(key, false, (code, path, context, data, stat) -> answered(code, connection), null);
+        connection.getData(key, false, (code, path, context, data, stat) -> onResponse(code, connection), null);
     }
 
-    private void answered(int code, ZooKeeper connection) {
+    private void onResponse(int code, ZooKeeper connection) {
         if (code != Code.OK.intValue()) {
             System.err.println("a request failed: " + Code.get(code));
             System.exit(1);

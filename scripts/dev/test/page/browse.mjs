@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { open, says, startChrome, tabTo } from "./chrome.mjs";
-import { lookAHundredTimes } from "./hundred.mjs";
+import { pollFromAHundredPages } from "./hundred.mjs";
 
 const [playwright, ...peers] = process.argv.slice(2);
 const ports = new Map(peers.map((peer) => peer.split("=")));
@@ -14,9 +14,9 @@ const base64 = (text) => Buffer.from(text).toString("base64");
 
 /** As any client of the JSON API. */
 async function call(path, request, token) {
-  const answer = await fetch(`${address("n1")}v3/${path}`, { method: "POST", body: JSON.stringify(request), headers: token ? { Authorization: token } : {} });
-  const text = await answer.text();
-  assert.equal(answer.status, 200, `${path}: ${text}`);
+  const response = await fetch(`${address("n1")}v3/${path}`, { method: "POST", body: JSON.stringify(request), headers: token ? { Authorization: token } : {} });
+  const text = await response.text();
+  assert.equal(response.status, 200, `${path}: ${text}`);
   return JSON.parse(text);
 }
 
@@ -65,20 +65,20 @@ async function showsWhatNeedsAttention(chrome) {
   await page.close();
 }
 
-async function asksNothingWhileItIsHidden(page, meanwhile) {
+async function sendsNothingWhileHidden(page, meanwhile) {
   const hide = (hidden) =>
     page.evaluate((value) => {
       Object.defineProperty(document, "hidden", { value, configurable: true });
       document.dispatchEvent(new Event("visibilitychange"));
     }, hidden);
-  const looks = () => page.waitForRequest(/cluster$/);
-  await Promise.all([looks(), page.locator("nav a").first().click()]);
+  const polled = () => page.waitForRequest(/cluster$/);
+  await Promise.all([polled(), page.locator("nav a").first().click()]);
   await hide(true);
   let asked = 0;
   page.on("request", () => asked++);
   await meanwhile();
   assert.equal(asked, 0);
-  await Promise.all([looks(), hide(false)]);
+  await Promise.all([polled(), hide(false)]);
 }
 
 async function findsAKeyWithTheKeyboard(page) {
@@ -159,8 +159,8 @@ try {
   step("keys, without a mouse");
   await findsAKeyWithTheKeyboard(first);
 
-  step("a hundred pages cost the peers as much as one, and one that nobody sees nothing");
-  await asksNothingWhileItIsHidden(first, () => lookAHundredTimes(address(leader)));
+  step("a hundred pages cost the peers as much as one, and a hidden page costs nothing");
+  await sendsNothingWhileHidden(first, () => pollFromAHundredPages(address(leader)));
   assert.deepEqual(first.complaints, []);
   await first.close();
 
@@ -172,7 +172,7 @@ try {
   const [next, last] = [...ports.keys()].filter((name) => name !== leader);
   await seesOnlyWhatAliceMay(chrome, last);
 
-  step("the leader is killed, and the page says who leads now");
+  step("the leader is killed, and the page shows the new leader");
   const page = await open(chrome, address(last));
   await says(page, "#verdict", `${leader} leads`);
   kill(leader);
@@ -180,7 +180,7 @@ try {
   await says(page, "#outlook", "2 of 3 peers answer. Writes stop when one more peer fails.");
   await says(page, "#findings", `${leader} does not answer`);
 
-  step("a page that is opened while nobody leads says so");
+  step("a page that is opened without a leader reports that");
   kill(next);
   await says(page, "#verdict", "Nobody leads: nothing can be written");
   const late = await open(chrome, address(last));
@@ -188,7 +188,7 @@ try {
   assert.deepEqual(late.complaints, []);
   assert.deepEqual(page.complaints, []);
 
-  step("the last peer is killed, and the page says that it hears nothing");
+  step("the last peer is killed, and the page reports the lost connection");
   kill(last);
   await says(late, "#verdict", "This peer does not answer");
 } finally {

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 
 /** Generous: machines that test may be busy. */
-const WITHIN_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
 /** Keeps Chromium from calling home, which it would do in the background. */
 const FLAGS = ["--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
@@ -14,10 +14,10 @@ export async function startChrome(playwright) {
   return chromium.launch({ executablePath: process.env.CHROME_BIN, args: FLAGS });
 }
 
-/** Opens a page of its own. What it complains of, and every request to somebody else, goes to its list `complaints`. */
+/** Opens a new page. Its errors, and its requests to other origins, are collected in `complaints`. */
 export async function open(chrome, address, options = {}) {
   const page = await chrome.newPage(options);
-  page.setDefaultTimeout(WITHIN_MS);
+  page.setDefaultTimeout(TIMEOUT_MS);
   page.complaints = [];
   page.on("pageerror", (error) => page.complaints.push(String(error)));
   page.on("console", (message) => message.type() === "error" && page.complaints.push(message.text()));
@@ -26,7 +26,7 @@ export async function open(chrome, address, options = {}) {
   return page;
 }
 
-/** Waits until an element that matches is there and says so. */
+/** Waits until an element that matches the selector has this text. */
 export async function says(page, selector, text) {
   try {
     await page.locator(selector).filter({ hasText: text }).first().waitFor();
@@ -35,7 +35,7 @@ export async function says(page, selector, text) {
   }
 }
 
-/** Moves the focus as somebody without a mouse does. */
+/** Moves the focus with the keyboard. */
 export async function tabTo(page, selector) {
   for (let i = 0; i < 40; i++) {
     await page.keyboard.press("Tab");

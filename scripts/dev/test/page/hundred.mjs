@@ -1,38 +1,38 @@
-// What a hundred open pages ask, by plain requests.
+// Sends the requests of a hundred open pages, without a browser.
 
 import assert from "node:assert/strict";
 import { Agent, get } from "node:http";
 
 const PAGES = 100;
-const LOOKS = 3;
-const EVERY_MS = 1000;
+const POLLS = 3;
+const POLL_INTERVAL_MS = 1000;
 
-function ask(agent, address) {
-  return new Promise((answered, failed) => {
-    get(`${address}cluster`, { agent, timeout: 10_000 }, async (answer) => {
-      const parts = await answer.toArray();
-      answered({ status: answer.statusCode, body: Buffer.concat(parts).toString() });
-    }).on("error", failed).on("timeout", () => failed(new Error("no answer in 10 s")));
+function request(agent, address) {
+  return new Promise((resolve, reject) => {
+    get(`${address}cluster`, { agent, timeout: 10_000 }, async (response) => {
+      const parts = await response.toArray();
+      resolve({ status: response.statusCode, body: Buffer.concat(parts).toString() });
+    }).on("error", reject).on("timeout", () => reject(new Error("no response in 10 s")));
   });
 }
 
-async function look(address) {
+async function poll(address) {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-  const answers = [];
-  for (let i = 0; i < LOOKS; i++) {
-    answers.push(await ask(agent, address));
-    await new Promise((passed) => setTimeout(passed, EVERY_MS));
+  const responses = [];
+  for (let i = 0; i < POLLS; i++) {
+    responses.push(await request(agent, address));
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
   agent.destroy();
-  return answers;
+  return responses;
 }
 
-/** All are answered, and the peers were asked once a second at most: whoever asked in the same second got the same. */
-export async function lookAHundredTimes(address) {
+/** All requests succeed, and the peers are queried at most once a second: requests in the same second share a response. */
+export async function pollFromAHundredPages(address) {
   const began = performance.now();
-  const answers = (await Promise.all(Array.from({ length: PAGES }, () => look(address)))).flat();
+  const responses = (await Promise.all(Array.from({ length: PAGES }, () => poll(address)))).flat();
   const seconds = (performance.now() - began) / 1000;
-  assert.deepEqual([...new Set(answers.map((answer) => answer.status))], [200]);
-  const rounds = new Set(answers.map((answer) => answer.body)).size;
+  assert.deepEqual([...new Set(responses.map((response) => response.status))], [200]);
+  const rounds = new Set(responses.map((response) => response.body)).size;
   assert.ok(rounds <= seconds + 1, `${rounds} rounds in ${seconds} s`);
 }

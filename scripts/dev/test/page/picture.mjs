@@ -8,7 +8,7 @@ const chrome = await startChrome(playwright);
 try {
   const page = await open(chrome, address, { colorScheme, viewport: { width: Number(width), height: 400 } });
   await says(page, "#verdict", /leads$/);
-  await new Promise((passed) => setTimeout(passed, 1000 * Number(seconds)));
+  await new Promise((resolve) => setTimeout(resolve, 1000 * Number(seconds)));
   await page.screenshot({ path, fullPage: true });
 } finally {
   await chrome.close();
