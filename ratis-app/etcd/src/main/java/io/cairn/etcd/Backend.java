@@ -30,7 +30,12 @@ record Backend(
         log.store().listen(watches);
         watches.start();
         Housekeeping housekeeping = resources.push(new Housekeeping(
-                log, leases.proposals(), options.quotaBytes(), options.autoCompaction(), watches::told, failStop));
+                log,
+                leases.proposals(),
+                options.quotaBytes(),
+                options.autoCompaction(),
+                watches::deliveredRevision,
+                failStop));
         HashService hashes = resources.push(new HashService(log::local, replica.appliedIndex(), failStop));
         replica.network().service().serve(CallCase.HISTORY_HASH, hashes);
         CorruptionCheck corruption = resources.push(new CorruptionCheck(

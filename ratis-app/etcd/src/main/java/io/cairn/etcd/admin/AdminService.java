@@ -74,7 +74,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         this.backups = new BackupSender(backups, () -> peer.status().getName(), replies);
     }
 
-    /** Also answers while the peer has no state to read from yet: then the revisions are 0. */
+    /** Also responds while the peer has no state to read from yet: then the revisions are 0. */
     @Override
     public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> call) {
         replies.respond(call, this::status);

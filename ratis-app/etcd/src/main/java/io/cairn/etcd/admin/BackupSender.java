@@ -9,7 +9,7 @@ import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.Streaming;
 import io.cairn.etcd.snapshotfile.BackupSource;
-import io.cairn.etcd.snapshotfile.BackupSource.Kept;
+import io.cairn.etcd.snapshotfile.BackupSource.PinnedFiles;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.backup.BackupState;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
@@ -38,13 +38,13 @@ final class BackupSender implements Streaming {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSender.class);
 
     /** Large enough to keep per-message overhead low, small enough to detect a slow reader. */
-    private static final int PIECE_BYTES = 256 << 10;
+    private static final int CHUNK_BYTES = 256 << 10;
 
     /** Each pins a snapshot and a view; operators take one backup at a time. */
     private static final int STREAMS_MAX = 2;
 
     /** A caller that reads nothing for this long is dropped, because its snapshot holds disk space. */
-    private static final Duration READS_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Status TOO_MANY = Status.RESOURCE_EXHAUSTED.withDescription(
             "cairn: " + STREAMS_MAX + " backups are being saved from this peer");
@@ -69,15 +69,15 @@ final class BackupSender implements Streaming {
         Semaphore ready = new Semaphore(0);
         call.setOnReadyHandler(ready::release);
         call.setOnCancelHandler(ready::release);
-        backups.keep().whenComplete((kept, error) -> {
+        backups.pinFiles().whenComplete((files, error) -> {
             if (error != null) {
                 replies.fail(call, error);
                 return;
             }
             try {
-                threads.execute(() -> send(kept, new HashSet<>(have), call, ready));
+                threads.execute(() -> send(files, new HashSet<>(have), call, ready));
             } catch (RejectedExecutionException e) {
-                kept.close();
+                files.close();
                 replies.fail(
                         call, threads.isShutdown() ? STOPPING.asRuntimeException() : TOO_MANY.asRuntimeException());
             }
@@ -85,22 +85,25 @@ final class BackupSender implements Streaming {
     }
 
     private void send(
-            Kept kept, Set<BackupFile> have, ServerCallStreamObserver<SaveBackupResponse> call, Semaphore ready) {
-        try (kept) {
+            PinnedFiles files,
+            Set<BackupFile> have,
+            ServerCallStreamObserver<SaveBackupResponse> call,
+            Semaphore ready) {
+        try (files) {
             CrashPoint.BACKUP_PINNED.reached();
-            call.onNext(SaveBackupResponse.newBuilder().setHead(head(kept)).build());
-            for (FileSum file : kept.manifest().files()) {
-                if (!have.contains(message(file)) && !send(kept, file, call, ready)) {
+            call.onNext(SaveBackupResponse.newBuilder().setHead(head(files)).build());
+            for (FileSum file : files.manifest().files()) {
+                if (!have.contains(message(file)) && !send(files, file, call, ready)) {
                     return;
                 }
             }
-            call.onNext(SaveBackupResponse.newBuilder().setProof(proof(kept)).build());
+            call.onNext(SaveBackupResponse.newBuilder().setProof(proof(files)).build());
             call.onCompleted();
         } catch (ClosedByInterruptException | InterruptedException e) {
             Thread.currentThread().interrupt();
             replies.fail(call, STOPPING.asRuntimeException());
         } catch (IOException e) {
-            LOG.error("a backup ends early: {}", e.getMessage());
+            LOG.error("backup aborted: {}", e.getMessage());
             replies.fail(
                     call,
                     Status.DATA_LOSS.withDescription("cairn: " + e.getMessage()).asRuntimeException());
@@ -114,12 +117,12 @@ final class BackupSender implements Streaming {
         threads.shutdownNow();
     }
 
-    private BackupHead head(Kept kept) {
+    private BackupHead head(PinnedFiles files) {
         BackupHead.Builder head = BackupHead.newBuilder()
-                .setManifest(UnsafeByteOperations.unsafeWrap(kept.manifest().encode()))
-                .setRevision(kept.state().revision())
+                .setManifest(UnsafeByteOperations.unsafeWrap(files.manifest().encode()))
+                .setRevision(files.state().revision())
                 .setPeer(peerName.get());
-        kept.manifest().files().forEach(file -> head.addFiles(message(file)));
+        files.manifest().files().forEach(file -> head.addFiles(message(file)));
         return head.build();
     }
 
@@ -131,18 +134,19 @@ final class BackupSender implements Streaming {
                 .build();
     }
 
-    /** False when the caller is gone. */
-    private boolean send(Kept kept, FileSum file, ServerCallStreamObserver<SaveBackupResponse> call, Semaphore ready)
+    /** False when the caller has disconnected. */
+    private boolean send(
+            PinnedFiles files, FileSum file, ServerCallStreamObserver<SaveBackupResponse> call, Semaphore ready)
             throws IOException, InterruptedException {
         CRC32C sum = new CRC32C();
-        for (long at = 0; at < file.size(); at += PIECE_BYTES) {
-            byte[] piece = kept.read(file.name(), at, (int) Math.min(PIECE_BYTES, file.size() - at));
-            sum.update(piece);
+        for (long at = 0; at < file.size(); at += CHUNK_BYTES) {
+            byte[] chunk = files.read(file.name(), at, (int) Math.min(CHUNK_BYTES, file.size() - at));
+            sum.update(chunk);
             if (!awaitReady(call, ready)) {
                 return false;
             }
             call.onNext(SaveBackupResponse.newBuilder()
-                    .setData(UnsafeByteOperations.unsafeWrap(piece))
+                    .setData(UnsafeByteOperations.unsafeWrap(chunk))
                     .build());
             CrashPoint.BACKUP_PART_SENT.reached();
         }
@@ -152,10 +156,10 @@ final class BackupSender implements Streaming {
         return true;
     }
 
-    private ByteString proof(Kept kept) {
-        StoredState state = kept.state();
+    private ByteString proof(PinnedFiles files) {
+        StoredState state = files.state();
         BackupState proof = new BackupState(
-                peerName.get(), state.revision(), state.compactedRevision(), kept.hash(), kept.lineage());
+                peerName.get(), state.revision(), state.compactedRevision(), files.hash(), files.lineage());
         return UnsafeByteOperations.unsafeWrap(proof.encode());
     }
 
@@ -164,12 +168,12 @@ final class BackupSender implements Streaming {
             throw new InterruptedException();
         }
         while (!call.isCancelled() && !call.isReady()) {
-            if (!ready.tryAcquire(READS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("the caller of a backup read nothing for {}", READS_TIMEOUT);
+            if (!ready.tryAcquire(STALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("backup aborted: its client read nothing for {}", STALL_TIMEOUT);
                 replies.fail(
                         call,
                         Status.DEADLINE_EXCEEDED
-                                .withDescription("cairn: the caller read nothing for " + READS_TIMEOUT)
+                                .withDescription("cairn: the caller read nothing for " + STALL_TIMEOUT)
                                 .asRuntimeException());
                 return false;
             }

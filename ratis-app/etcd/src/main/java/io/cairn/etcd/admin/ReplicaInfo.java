@@ -50,7 +50,7 @@ public record ReplicaInfo(Replica replica, LogOptions options, BooleanSupplier s
         LogStatus status = replica.status();
         SnapshotMetadata snapshot = status.snapshot();
         String reason = status.notReady().isEmpty() && !serves.getAsBoolean()
-                ? "does not serve clients yet, or no longer"
+                ? "the client port is not open"
                 : status.notReady();
         return PeerStatusResponse.newBuilder()
                 .setName(options.name())

@@ -123,8 +123,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         CompletableFuture<PasswordLogin.Granted> login = logins.authenticate(
                         Caller.ofCall().requester(), request.getName(), request.getPassword())
                 .whenComplete((granted, failure) -> {
-                    if (PasswordLogin.isRefusal(failure)) {
-                        audit.refusedLogin(request.getName());
+                    if (PasswordLogin.isRejection(failure)) {
+                        audit.rejectedLogin(request.getName());
                     }
                 });
         replies.later(
@@ -141,7 +141,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         Function<ResponseHeader, AuthUserAddResponse> response =
                 header -> AuthUserAddResponse.newBuilder().setHeader(header).build();
         boolean noPassword = request.getOptions().getNoPassword();
-        if (refused(call, AuthValidation.checkUser(request.getName()), request)) {
+        if (rejectIfInvalid(call, AuthValidation.checkUser(request.getName()), request)) {
             return;
         }
         if (noPassword) {
@@ -154,13 +154,13 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void userChangePassword(
             AuthUserChangePasswordRequest request, StreamObserver<AuthUserChangePasswordResponse> call) {
-        if (refused(call, null, request)) {
+        if (rejectIfInvalid(call, null, request)) {
             return;
         }
         Function<ResponseHeader, AuthUserChangePasswordResponse> response = header ->
                 AuthUserChangePasswordResponse.newBuilder().setHeader(header).build();
         if (request.getPassword().isEmpty()) {
-            // As in etcd: from now on nobody can log in as this user.
+            // As in etcd: from now on this user cannot log in.
             write(new ChangePassword(request.getName(), PasswordHash.NONE), call, response);
         } else {
             hashed(request.getPassword(), hash -> new ChangePassword(request.getName(), hash), call, response);
@@ -169,7 +169,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userDelete(AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> call) {
-        if (!refused(call, null, request)) {
+        if (!rejectIfInvalid(call, null, request)) {
             write(
                     new DeleteUser(request.getName()),
                     call,
@@ -181,7 +181,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userGrantRole(AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> call) {
-        if (!refused(call, null, request)) {
+        if (!rejectIfInvalid(call, null, request)) {
             write(
                     new GrantRole(request.getUser(), request.getRole()),
                     call,
@@ -193,7 +193,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userRevokeRole(AuthUserRevokeRoleRequest request, StreamObserver<AuthUserRevokeRoleResponse> call) {
-        if (!refused(call, null, request)) {
+        if (!rejectIfInvalid(call, null, request)) {
             write(
                     new RevokeRole(request.getName(), request.getRole()),
                     call,
@@ -232,7 +232,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> call) {
-        if (!refused(call, AuthValidation.checkRole(request.getName()), request)) {
+        if (!rejectIfInvalid(call, AuthValidation.checkRole(request.getName()), request)) {
             write(
                     new AddRole(request.getName()),
                     call,
@@ -242,7 +242,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void roleDelete(AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> call) {
-        if (!refused(call, null, request)) {
+        if (!rejectIfInvalid(call, null, request)) {
             write(
                     new DeleteRole(request.getRole()),
                     call,
@@ -255,7 +255,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void roleGrantPermission(
             AuthRoleGrantPermissionRequest request, StreamObserver<AuthRoleGrantPermissionResponse> call) {
-        if (!refused(call, AuthValidation.check(request), request)) {
+        if (!rejectIfInvalid(call, AuthValidation.check(request), request)) {
             write(
                     new GrantPermission(request.getName(), AuthRoles.fromWirePermission(request.getPerm())),
                     call,
@@ -268,7 +268,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void roleRevokePermission(
             AuthRoleRevokePermissionRequest request, StreamObserver<AuthRoleRevokePermissionResponse> call) {
-        if (!refused(call, null, request)) {
+        if (!rejectIfInvalid(call, null, request)) {
             write(
                     new RevokePermission(
                             request.getRole(), fromWire(request.getKey()), fromWire(request.getRangeEnd())),
@@ -302,12 +302,12 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                         .build());
     }
 
-    private boolean refused(StreamObserver<?> call, @Nullable EtcdError error, MessageLite request) {
-        EtcdError refusal = error != null ? error : context.limits().checkSize(request);
-        if (refusal != null) {
-            call.onError(refusal.exception());
+    private boolean rejectIfInvalid(StreamObserver<?> call, @Nullable EtcdError error, MessageLite request) {
+        EtcdError rejection = error != null ? error : context.limits().checkSize(request);
+        if (rejection != null) {
+            call.onError(rejection.exception());
         }
-        return refusal != null;
+        return rejection != null;
     }
 
     private <R> void write(AuthCommand command, StreamObserver<R> call, Function<ResponseHeader, R> response) {
@@ -323,12 +323,13 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     private <R> void write(
-            CompletableFuture<AuthCommand> made, StreamObserver<R> call, Function<ResponseHeader, R> response) {
+            CompletableFuture<AuthCommand> pending, StreamObserver<R> call, Function<ResponseHeader, R> response) {
         Caller caller = Caller.ofCall();
         Audit audit = Audit.ofCall();
-        CompletableFuture<Outcome> outcome = made.thenCompose(command -> caller.propose(context.proposals(), command));
+        CompletableFuture<Outcome> outcome =
+                pending.thenCompose(command -> caller.propose(context.proposals(), command));
         replies.write(outcome, call, done -> {
-            audit.changed(made.join());
+            audit.changed(pending.join());
             return response.apply(headers.at(done.revision()));
         });
     }

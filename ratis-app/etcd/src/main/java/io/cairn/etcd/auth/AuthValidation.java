@@ -20,7 +20,7 @@ final class AuthValidation {
         return name.isEmpty() ? EtcdError.ROLE_NAME_EMPTY : null;
     }
 
-    /** etcd would keep a permission of an unknown type, which then permits nothing; here it is refused. */
+    /** etcd would keep a permission of an unknown type, which then permits nothing; here it is rejected. */
     static @Nullable EtcdError check(AuthRoleGrantPermissionRequest request) {
         if (!request.hasPerm()) {
             return EtcdError.PERMISSION_NOT_GIVEN;

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passwords that wait to be hashed. Whoever logs in is not known yet and can open any number of connections, so turns by
+ * Passwords that wait to be hashed. A client that logs in is not known yet and can open any number of connections, so turns by
  * client are not enough. They are taken on three levels, least recently served first: between logins and new passwords,
  * then between addresses, then between the connections and the user names of one address.
  *
@@ -42,7 +42,7 @@ final class HashQueue<T> {
         }
     }
 
-    /** An item waits if either its connection or its user name had a turn: a guesser varies the other one. */
+    /** An item waits if either its connection or its user name had a turn: an attacker varies the other one. */
     private static final Comparator<Entry<?>> BY_TURN = Comparator.<Entry<?>>comparingLong(e -> e.kind().lastTurn)
             .thenComparingLong(e -> e.address().lastTurn)
             .thenComparingLong(e -> Math.max(e.connection().lastTurn, e.user().lastTurn))
@@ -111,7 +111,7 @@ final class HashQueue<T> {
     }
 
     private T remove(Entry<T> entry) {
-        entries.removeIf(other -> other == entry);
+        entries.removeIf(other -> other.arrival() == entry.arrival());
         return leave(entry);
     }
 

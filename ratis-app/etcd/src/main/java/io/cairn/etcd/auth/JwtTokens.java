@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Key;
 import java.security.KeyPair;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
@@ -140,7 +141,8 @@ final class JwtTokens implements Tokens {
         }
 
         private static JwtKeys secret(JwtOptions options) throws IOException {
-            Key secret = new HmacKey(content(options.privateKey()));
+            Key secret = new HmacKey(
+                    content(Objects.requireNonNull(options.privateKey(), "a shared secret is a private key")));
             return new JwtKeys(secret, secret);
         }
 
@@ -149,7 +151,7 @@ final class JwtTokens implements Tokens {
                     ? null
                     : Pem.publicKey(content(options.publicKey()), options.keyAlgorithm());
             if (options.privateKey() == null) {
-                return new JwtKeys(null, given);
+                return new JwtKeys(null, Objects.requireNonNull(given, "the options name at least one key"));
             }
             KeyPair pair = Pem.keyPair(content(options.privateKey()), options.keyAlgorithm());
             if (given != null && !given.equals(pair.getPublic())) {

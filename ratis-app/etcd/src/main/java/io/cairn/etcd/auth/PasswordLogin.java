@@ -23,8 +23,8 @@ final class PasswordLogin {
     private static final Status NO_PASSWORD_USER =
             Status.UNKNOWN.withDescription("auth: authentication failed, password was given for no password user");
 
-    /** Not final, unlike etcd's refusal: the password may be newer than this state, so clients try another peer. */
-    private static final Status UNCONFIRMED_REFUSAL = Status.UNAVAILABLE.withDescription(
+    /** Not final, unlike etcd's rejection: the password may be newer than this state, so clients try another peer. */
+    private static final Status UNCONFIRMED_REJECTION = Status.UNAVAILABLE.withDescription(
             "cairn: no leader, and the user ID or password is invalid in this peer's last state");
 
     private final PeerInfo peer;
@@ -45,7 +45,7 @@ final class PasswordLogin {
     record Granted(String token, long revision) {}
 
     /** @param password null if there is no such user */
-    private record Known(TokenKey key, @Nullable PasswordHash password, long authRevision, long revision) {}
+    private record Credentials(TokenKey key, @Nullable PasswordHash password, long authRevision, long revision) {}
 
     /**
      * Fails with the client-facing error. Sees every earlier password change, made through any peer, unless this peer has
@@ -53,30 +53,26 @@ final class PasswordLogin {
      * accepted only against a state in which that password was current, and never to change keys, users or members.
      */
     CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
-        Function<View, Known> question = view -> poll(view, user);
+        Function<View, Credentials> query = view -> credentials(view, user);
         if (peer.leaderId() != 0) {
-            return check(replies.query(reads.linearizable(), question), requester, user, password);
+            return check(replies.query(reads.linearizable(), query), requester, user, password);
         }
         // Waits briefly for the barrier, in case this is only an election.
-        return check(replies.query(reads.fresh(Duration.ZERO), question), requester, user, password)
+        return check(replies.query(reads.fresh(Duration.ZERO), query), requester, user, password)
                 .exceptionallyCompose(failure -> cause(failure) instanceof Reads.TooStaleException
-                        ? checkLocally(question, requester, user, password)
+                        ? checkLocally(query, requester, user, password)
                         : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<Granted> checkLocally(
-            Function<View, Known> question, Requester requester, String user, String password) {
-        return check(
-                        replies.query(CompletableFuture.completedFuture(reads.local()), question),
-                        requester,
-                        user,
-                        password)
+            Function<View, Credentials> query, Requester requester, String user, String password) {
+        return check(replies.query(CompletableFuture.completedFuture(reads.local()), query), requester, user, password)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        isRefusal(failure) ? UNCONFIRMED_REFUSAL.asRuntimeException() : failure));
+                        isRejection(failure) ? UNCONFIRMED_REJECTION.asRuntimeException() : failure));
     }
 
     private CompletableFuture<Granted> check(
-            CompletableFuture<Known> found, Requester requester, String user, String password) {
+            CompletableFuture<Credentials> found, Requester requester, String user, String password) {
         return found.thenCompose(known -> passwords
                 .matches(requester, user, password, known.password())
                 .thenApply(matches -> {
@@ -89,9 +85,9 @@ final class PasswordLogin {
     }
 
     /** Whether a login failed because of the credentials rather than the state of the cluster. */
-    static boolean isRefusal(@Nullable Throwable failure) {
+    static boolean isRejection(@Nullable Throwable failure) {
         return cause(failure) instanceof StatusRuntimeException status
-                && List.of(NO_PASSWORD_USER, UNCONFIRMED_REFUSAL, EtcdError.AUTH_FAILED.status())
+                && List.of(NO_PASSWORD_USER, UNCONFIRMED_REJECTION, EtcdError.AUTH_FAILED.status())
                         .contains(status.getStatus());
     }
 
@@ -99,7 +95,7 @@ final class PasswordLogin {
         return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
-    private static Known poll(View view, String user) {
+    private static Credentials credentials(View view, String user) {
         TokenKey key = view.auth().tokenKey();
         if (key == null) {
             throw EtcdError.AUTH_NOT_ENABLED.exception();
@@ -107,6 +103,6 @@ final class PasswordLogin {
         if (view.auth().isWithoutPassword(user)) {
             throw NO_PASSWORD_USER.asRuntimeException();
         }
-        return new Known(key, view.auth().passwordOf(user), view.auth().revision(), view.revision());
+        return new Credentials(key, view.auth().passwordOf(user), view.auth().revision(), view.revision());
     }
 }

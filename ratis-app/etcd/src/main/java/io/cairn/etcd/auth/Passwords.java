@@ -32,9 +32,6 @@ public final class Passwords implements AutoCloseable {
     /** At most half the cores: guessing passwords or adding users must not slow down other clients. */
     private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
-    /** A hash that matches no user's password, with a placeholder for the cost. */
-    private static final String DECOY = "$2a$%02d$abcdefghijklmnopqrstuuAbcdefghijklmnopqrstuvwxyz01234";
-
     private final int cost;
     private final PasswordHash decoy;
 
@@ -64,7 +61,9 @@ public final class Passwords implements AutoCloseable {
     /** @param cost the bcrypt cost; 10 takes about 50 to 100 ms of one core, and each step doubles that */
     public Passwords(int cost) {
         this.cost = cost;
-        this.decoy = new PasswordHash(Bytes.utf8(String.format(Locale.ROOT, DECOY, cost)));
+        // A well-formed hash that matches no user's password.
+        this.decoy = new PasswordHash(Bytes.utf8(
+                String.format(Locale.ROOT, "$2a$%02d$abcdefghijklmnopqrstuuAbcdefghijklmnopqrstuvwxyz01234", cost)));
     }
 
     /** Fails with etcd's error for a password that is too long, and with "too many requests" if the queue is full. */
@@ -87,8 +86,8 @@ public final class Passwords implements AutoCloseable {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         boolean possible = hash != null && !hash.equals(PasswordHash.NONE) && bytes.length <= MAX_BYTES;
         byte[] checked = possible ? bytes : new byte[0];
-        return submit(
-                HashQueue.Kind.LOGIN, requester, user, () -> verify(checked, possible ? hash : decoy) && possible);
+        PasswordHash against = hash != null && possible ? hash : decoy;
+        return submit(HashQueue.Kind.LOGIN, requester, user, () -> verify(checked, against) && possible);
     }
 
     private static boolean verify(byte[] password, PasswordHash hash) {
@@ -99,13 +98,13 @@ public final class Passwords implements AutoCloseable {
 
     private <T> CompletableFuture<T> submit(HashQueue.Kind kind, Requester requester, String user, Supplier<T> work) {
         Job<T> job = new Job<>(requester, work, new CompletableFuture<>());
-        Job<?> refused;
+        Job<?> rejected;
         synchronized (queue) {
             queue.add(kind, requester.client(), user, job);
-            refused = queue.size() > WAITING_MAX ? queue.pollLongest() : null;
+            rejected = queue.size() > WAITING_MAX ? queue.pollLongest() : null;
         }
-        if (refused != null) {
-            refused.fail(EtcdError.TOO_MANY_REQUESTS);
+        if (rejected != null) {
+            rejected.fail(EtcdError.TOO_MANY_REQUESTS);
         }
         threads.execute(this::drain);
         return job.result();
@@ -118,7 +117,7 @@ public final class Passwords implements AutoCloseable {
         }
     }
 
-    /** Drops all jobs that nobody waits for, so that they cost neither a hash nor a place. */
+    /** Drops all jobs whose requester has cancelled, so that they cost neither a hash nor a place. */
     private @Nullable Job<?> next() {
         List<Job<?>> cancelled;
         Job<?> next;
@@ -131,7 +130,7 @@ public final class Passwords implements AutoCloseable {
     }
 
     private PasswordHash hash(byte[] password) {
-        // The length was checked above; the library's own strategies would cut or refuse the 72nd byte.
+        // The length was checked above; the library's own strategies would cut or reject the 72nd byte.
         BCrypt.Hasher hasher = BCrypt.with(LongPasswordStrategies.none());
         return new PasswordHash(Bytes.unsafeWrap(hasher.hash(cost, password)));
     }

@@ -96,12 +96,14 @@ public final class SimpleTokens implements Tokens {
         }
         String user = new String(claims, Long.BYTES, claims.length - Long.BYTES, StandardCharsets.UTF_8);
         PasswordHash password = auth.passwordOf(user);
-        boolean good = password != null
-                && !password.equals(PasswordHash.NONE)
-                && MessageDigest.isEqual(signature, signature(key, claims, password));
+        if (password == null
+                || password.equals(PasswordHash.NONE)
+                || !MessageDigest.isEqual(signature, signature(key, claims, password))) {
+            return null;
+        }
         long age = clock.currentTimeMillis() - ByteBuffer.wrap(claims).getLong();
         // The issuing peer's clock may be ahead.
-        return good && Math.abs(age) <= lifetime.toMillis() ? new Principal(user, password.id()) : null;
+        return Math.abs(age) <= lifetime.toMillis() ? new Principal(user, password.id()) : null;
     }
 
     private static byte @Nullable [] decoded(String token, int from, int to) {

@@ -50,7 +50,7 @@ public final class Budget {
         return used;
     }
 
-    /** How often bytes were asked for and not available at once. */
+    /** How often bytes were requested and not available at once. */
     public synchronized long shortages() {
         return shortages;
     }
@@ -65,7 +65,7 @@ public final class Budget {
         return false;
     }
 
-    /** Takes the bytes if they are available and nobody is waiting. */
+    /** Takes the bytes if they are available and no claim is waiting. */
     public synchronized boolean tryAcquire(long bytes) {
         boolean available = hasAvailable(bytes);
         if (available) {
@@ -120,7 +120,7 @@ public final class Budget {
         return granted;
     }
 
-    /** Whether somebody is short of bytes, or was a moment ago. */
+    /** Whether there is a shortage, or was one a moment ago. */
     public synchronized boolean isContended() {
         return !claims.isEmpty()
                 || used > Math.max(0, limit())

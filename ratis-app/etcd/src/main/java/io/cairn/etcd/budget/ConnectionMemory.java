@@ -22,7 +22,7 @@ public final class ConnectionMemory {
     /** A healthy client sends a request, or reads some of a response, much sooner. */
     public static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** For a request that has arrived whole. Longer than any read or write may take, so that an election closes nothing. */
+    /** For a request that is complete. Longer than any read or write may take, so that an election closes nothing. */
     private static final Duration HANDLING_TIMEOUT = Duration.ofSeconds(15);
 
     /** Less than this is no progress: a client could otherwise hold a budget with a byte now and then. */
@@ -99,7 +99,8 @@ public final class ConnectionMemory {
         }
     }
 
-    /** Charges the state of a call. If it returns false, the call must be refused. */
+    /** Charges the state of a call. If it returns false, the call must be rejected. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
     public boolean beginCall(long bytes) {
         boolean admitted = calls < CALLS_ALLOWED && bytes <= ALLOWED_CALL_BYTES ? allow(bytes) : acquireState(bytes);
         calls += admitted ? 1 : 0;
@@ -107,6 +108,7 @@ public final class ConnectionMemory {
     }
 
     /** @param bytes as passed to {@link #beginCall} */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
     public void endCall(long bytes) {
         state.release(bytes);
         idleSince = System.nanoTime();
@@ -179,7 +181,7 @@ public final class ConnectionMemory {
         CLOSINGS.log(
                 LOG::warn,
                 "closing the connection of " + ClientAddress.of(channel) + " to the " + budgets.port() + " port: it "
-                        + why + ", and the " + budget.name() + " budget is used up");
+                        + why + ", and the " + budget.name() + " budget is exhausted");
         state.close();
         channel.eventLoop().execute(() -> {
             ChannelHandlerContext first = channel.pipeline().firstContext();
@@ -203,12 +205,12 @@ public final class ConnectionMemory {
             this.budget = budget;
         }
 
-        /** Starts the time anew. */
+        /** Restarts the timeout. */
         public void progress() {
             allow(STALL_TIMEOUT);
         }
 
-        /** Starts the time anew once enough bytes have moved. */
+        /** Restarts the timeout once enough bytes have moved. */
         public void moved(long bytes) {
             movedBytes += bytes;
             if (movedBytes >= PROGRESS_BYTES) {

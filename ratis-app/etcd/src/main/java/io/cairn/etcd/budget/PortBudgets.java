@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Everything that the clients of one port can make a peer hold. Ports share nothing, so that the callers of one cannot
- * use up another's memory. docs/operations.md says what happens when each budget is used up. Thread-safe.
+ * use up another's memory. docs/operations.md says what happens when each budget is exhausted. Thread-safe.
  */
 public final class PortBudgets {
     /** The state of a connection in Netty and gRPC. */
@@ -35,7 +35,7 @@ public final class PortBudgets {
      * The most that may be held, in bytes.
      *
      * @param connections for the state of connections and calls
-     * @param requests for requests, from their first byte until they are answered
+     * @param requests for requests, from their first byte until their response is sent
      * @param responses for responses that clients have not read yet
      */
     public record Sizes(long connections, long requests, long responses) {}
@@ -80,7 +80,7 @@ public final class PortBudgets {
         return buffers;
     }
 
-    /** Lease renewals that streams have under way. */
+    /** Lease renewals that streams have in progress. */
     public Budget renewals() {
         return renewals;
     }
@@ -99,7 +99,7 @@ public final class PortBudgets {
     }
 
     /**
-     * Charges a new connection, which {@link ConnectionMemory#of} finds from then on. Closes it if the budget is used up
+     * Charges a new connection, which {@link ConnectionMemory#of} finds from then on. Closes it if the budget is exhausted
      * by connections that are all busy. Call it on the connection's event loop.
      */
     public void admit(Channel channel, boolean tls) {
@@ -110,9 +110,9 @@ public final class PortBudgets {
     }
 
     /** Closes the connection that has had no call for longest; false if all but the given one have calls. */
-    boolean evictIdleOtherThan(ConnectionMemory asking) {
+    boolean evictIdleOtherThan(ConnectionMemory requester) {
         Optional<ConnectionMemory> idle = open.stream()
-                .filter(other -> other != asking && other.isIdle())
+                .filter(other -> other != requester && other.isIdle())
                 .min(Comparator.comparingLong(ConnectionMemory::idleSince));
         idle.filter(open::remove).ifPresent(evicted -> evicted.abort("was idle", connections));
         return idle.isPresent();

@@ -132,7 +132,7 @@ public final class Spool extends OutputStream {
         while (!spools.disk().tryAcquire(more)) {
             if (!awaitSpace.getAsBoolean()) {
                 throw new SpoolException(
-                        "cairn: the response fits neither in memory nor on this peer's disk; ask for fewer keys", null);
+                        "cairn: the response fits neither in memory nor on this peer's disk; request fewer keys", null);
             }
         }
         diskCharged += more;

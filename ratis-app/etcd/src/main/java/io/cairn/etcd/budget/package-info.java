@@ -1,4 +1,4 @@
-/** How a peer's memory is divided, and how clients take turns at what is scarce. */
+/** Memory and disk budgets for client connections, and fair queueing when they are exhausted. */
 @NullMarked
 package io.cairn.etcd.budget;
 

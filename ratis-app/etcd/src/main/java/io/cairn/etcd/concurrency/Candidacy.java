@@ -48,9 +48,9 @@ final class Candidacy {
     }
 
     /** Returns the given lease, or grants a new one if it is 0. */
-    CompletableFuture<Long> lease(long asked) {
-        if (asked != 0) {
-            return CompletableFuture.completedFuture(asked);
+    CompletableFuture<Long> lease(long requested) {
+        if (requested != 0) {
+            return CompletableFuture.completedFuture(requested);
         }
         long ttl = Math.max(OWN_LEASE_SECONDS, leases.minTtlSeconds());
         return execute(new LeaseGrant(IDS.next(), ttl))
@@ -62,7 +62,7 @@ final class Candidacy {
         return caller.propose(context.proposals(), command).thenApply(Replies::accepted);
     }
 
-    /** Like {@link #execute}, but goes on if the caller leaves: others wait for the key that the command deletes. */
+    /** Like {@link #execute}, but continues if the caller leaves: others wait for the key that the command deletes. */
     CompletableFuture<Outcome> release(Command command) {
         return caller.detached().propose(context.proposals(), command).thenApply(Replies::accepted);
     }
@@ -86,14 +86,14 @@ final class Candidacy {
     /**
      * A candidate's position at one revision.
      *
-     * @param there whether its key still exists; the key is deleted with the lease
-     * @param before the newest older candidate, or null if it is this candidate's turn
+     * @param exists whether its key still exists; the key is deleted with the lease
+     * @param predecessor the newest older candidate, or null if it is this candidate's turn
      */
-    private record Standing(
-            long revision, boolean there, @Nullable KeyValue before) {
-        static Standing in(View view, Candidates candidates, Bytes key, long created) {
+    private record QueuePosition(
+            long revision, boolean exists, @Nullable KeyValue predecessor) {
+        static QueuePosition in(View view, Candidates candidates, Bytes key, long created) {
             KeyValue own = Candidates.in(view, Range.of(KeyRange.single(key))).kv();
-            return new Standing(
+            return new QueuePosition(
                     view.revision(),
                     own != null && own.createRevision() == created,
                     Candidates.in(view, candidates.newest(created - 1)).kv());
@@ -105,25 +105,25 @@ final class Candidacy {
      * each deletion wakes one waiter.
      *
      * @param created create revision of the candidate's key
-     * @param lapsed error message to fail with if that key has been deleted
-     * @param gone completes when the client leaves, which fails the result
+     * @param expiredMessage error message to fail with if that key has been deleted
+     * @param cancelled completes when the client leaves, which fails the result
      */
-    CompletableFuture<Long> turn(
-            Candidates candidates, Bytes key, long created, String lapsed, CompletableFuture<Void> gone) {
-        return query(view -> standing(view, candidates, key, created)).thenCompose(now -> {
-            KeyValue before = now.before();
-            if (gone.isDone()) {
-                return CompletableFuture.failedFuture(new CancellationException("the client has gone"));
+    CompletableFuture<Long> awaitTurn(
+            Candidates candidates, Bytes key, long created, String expiredMessage, CompletableFuture<Void> cancelled) {
+        return query(view -> position(view, candidates, key, created)).thenCompose(now -> {
+            KeyValue predecessor = now.predecessor();
+            if (cancelled.isDone()) {
+                return CompletableFuture.failedFuture(new CancellationException("the client disconnected"));
             }
-            if (!now.there()) {
+            if (!now.exists()) {
                 return CompletableFuture.failedFuture(
-                        Status.UNKNOWN.withDescription(lapsed).asRuntimeException());
+                        Status.UNKNOWN.withDescription(expiredMessage).asRuntimeException());
             }
-            if (before == null) {
+            if (predecessor == null) {
                 return CompletableFuture.completedFuture(now.revision());
             }
-            return deleted(before.key(), now.revision() + 1, gone)
-                    .thenCompose(again -> turn(candidates, key, created, lapsed, gone));
+            return deleted(predecessor.key(), now.revision() + 1, cancelled)
+                    .thenCompose(again -> awaitTurn(candidates, key, created, expiredMessage, cancelled));
         });
     }
 
@@ -131,15 +131,15 @@ final class Candidacy {
         return context.replies().query(context.reads().linearizable(), query);
     }
 
-    private Standing standing(View view, Candidates candidates, Bytes key, long created) {
+    private QueuePosition position(View view, Candidates candidates, Bytes key, long created) {
         caller.check(view, new RequiredPermission.Execute(candidates.newest(created - 1)));
-        return Standing.in(view, candidates, key, created);
+        return QueuePosition.in(view, candidates, key, created);
     }
 
-    private CompletableFuture<Void> deleted(Bytes key, long from, CompletableFuture<Void> gone) {
+    private CompletableFuture<Void> deleted(Bytes key, long from, CompletableFuture<Void> cancelled) {
         KeyWatch.Open watch =
                 KeyWatch.open(pump, caller, KeyRange.single(key), from, event -> event.deleted(), () -> true);
-        gone.thenRun(watch::end);
-        return watch.over();
+        cancelled.thenRun(watch::end);
+        return watch.done();
     }
 }

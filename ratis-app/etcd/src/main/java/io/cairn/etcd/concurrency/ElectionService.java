@@ -52,12 +52,12 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
             replies.fail(new UntypedCall<>(call), error.exception());
             return;
         }
-        CompletableFuture<Void> gone = new CompletableFuture<>();
-        ((ServerCallStreamObserver<CampaignResponse>) call).setOnCancelHandler(() -> gone.complete(null));
+        CompletableFuture<Void> cancelled = new CompletableFuture<>();
+        ((ServerCallStreamObserver<CampaignResponse>) call).setOnCancelHandler(() -> cancelled.complete(null));
         Bytes name = fromWire(request.getName());
         Bytes value = fromWire(request.getValue());
         replies.later(
-                elections().campaign(name, request.getLease(), value, gone),
+                elections().campaign(name, request.getLease(), value, cancelled),
                 new UntypedCall<>(call),
                 elected -> CampaignResponse.newBuilder()
                         .setHeader(headers.at(elected.revision()))
@@ -71,7 +71,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> call) {
-        if (isRefused(request.hasLeader(), request.getLeader(), call)) {
+        if (rejectIfInvalid(request.hasLeader(), request.getLeader(), call)) {
             return;
         }
         EtcdError error = context.limits().checkSize(request);
@@ -92,7 +92,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void resign(ResignRequest request, StreamObserver<ResignResponse> call) {
-        if (isRefused(request.hasLeader(), request.getLeader(), call)) {
+        if (rejectIfInvalid(request.hasLeader(), request.getLeader(), call)) {
             return;
         }
         LeaderKey leader = request.getLeader();
@@ -105,7 +105,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                         .build());
     }
 
-    private boolean isRefused(boolean named, LeaderKey leader, StreamObserver<?> call) {
+    private boolean rejectIfInvalid(boolean named, LeaderKey leader, StreamObserver<?> call) {
         if (!named) {
             replies.fail(new UntypedCall<>(call), unknown("\"leader\" field must be provided"));
         } else if (leader.getKey().isEmpty()) {

@@ -41,24 +41,24 @@ final class Elections {
     record Elected(Candidate candidate, long revision) {}
 
     /** Completes when the client is elected; fails if its lease ends first. Deletes the key if the client leaves. */
-    CompletableFuture<Elected> campaign(Bytes name, long lease, Bytes value, CompletableFuture<Void> gone) {
+    CompletableFuture<Elected> campaign(Bytes name, long lease, Bytes value, CompletableFuture<Void> cancelled) {
         Candidates candidates = Candidates.of(name);
         return candidacy
                 .lease(lease)
                 .thenCompose(own -> enter(candidates, own, value))
                 .thenCompose(entered -> candidacy
-                        .turn(
+                        .awaitTurn(
                                 candidates,
                                 entered.candidate().key(),
                                 entered.candidate().created(),
                                 NOT_LEADER,
-                                gone)
-                        .whenComplete((alone, failure) -> {
-                            if (gone.isDone()) {
+                                cancelled)
+                        .whenComplete((turn, failure) -> {
+                            if (cancelled.isDone()) {
                                 resign(entered.candidate());
                             }
                         })
-                        .thenApply(alone -> entered));
+                        .thenApply(turn -> entered));
     }
 
     private CompletableFuture<Elected> enter(Candidates candidates, long lease, Bytes value) {
@@ -78,7 +78,7 @@ final class Elections {
             Elected again = new Elected(new Candidate(key, lease, own.createRevision()), revision);
             return own.value().equals(value)
                     ? done(again)
-                    : proclaim(again.candidate(), value).thenApply(told -> again);
+                    : proclaim(again.candidate(), value).thenApply(proclaimed -> again);
         });
     }
 

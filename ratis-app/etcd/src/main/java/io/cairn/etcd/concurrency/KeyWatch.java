@@ -2,8 +2,8 @@ package io.cairn.etcd.concurrency;
 
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.watch.Receiver;
-import io.cairn.etcd.watch.Receiver.Refusal;
+import io.cairn.etcd.watch.WatchListener;
+import io.cairn.etcd.watch.WatchListener.Rejection;
 import io.cairn.etcd.watch.WatchMessages;
 import io.cairn.etcd.watch.WatchPump;
 import io.cairn.etcd.watch.WatchSpec;
@@ -19,10 +19,10 @@ import java.util.function.Predicate;
  * An internal watch that runs until an awaited event. Completes on the pump thread, also if the events were compacted,
  * since the waiter re-reads the keys anyway. Fails with {@link UnavailableException}.
  */
-final class KeyWatch implements Receiver {
+final class KeyWatch implements WatchListener {
     private final Predicate<Event> last;
     private final BooleanSupplier ready;
-    private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
 
     private KeyWatch(Predicate<Event> last, BooleanSupplier ready) {
         this.last = last;
@@ -30,10 +30,10 @@ final class KeyWatch implements Receiver {
     }
 
     /** An open watch. */
-    record Open(WatchStream stream, CompletableFuture<Void> over) {
+    record Open(WatchStream stream, CompletableFuture<Void> done) {
         /** Ends the watch as if the awaited event had arrived. Thread-safe. */
         void end() {
-            over.complete(null);
+            done.complete(null);
         }
     }
 
@@ -48,8 +48,8 @@ final class KeyWatch implements Receiver {
         KeyWatch watch = new KeyWatch(last, ready);
         WatchStream stream = pump.open(watch, caller.principal());
         stream.create(new WatchSpec(0, range, from, true, true, false, false, false), () -> {});
-        watch.over.whenComplete((done, failure) -> stream.close(() -> {}));
-        return new Open(stream, watch.over);
+        watch.done.whenComplete((ended, failure) -> stream.close(() -> {}));
+        return new Open(stream, watch.done);
     }
 
     @Override
@@ -60,39 +60,39 @@ final class KeyWatch implements Receiver {
     @Override
     public Response events(long id, long revision, WatchSpec spec) {
         return event -> {
-            if (!over.isDone() && last.test(event.event())) {
-                over.complete(null);
+            if (!done.isDone() && last.test(event.event())) {
+                done.complete(null);
             }
         };
     }
 
     @Override
     public void compacted(long id, long compactedRevision) {
-        over.complete(null);
+        done.complete(null);
     }
 
     @Override
-    public void refused(Refusal why, long revision) {
+    public void rejected(Rejection why, long revision) {
         EtcdError denied = WatchMessages.denied(why);
-        over.completeExceptionally(
+        done.completeExceptionally(
                 denied == null
                         ? new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)
                         : denied.exception());
     }
 
     @Override
-    public void ended(long id, Refusal why, long revision) {
-        refused(why, revision);
+    public void ended(long id, Rejection why, long revision) {
+        rejected(why, revision);
     }
 
     @Override
     public void stopped() {
-        over.completeExceptionally(new UnavailableException(UnavailableException.Reason.STOPPED));
+        done.completeExceptionally(new UnavailableException(UnavailableException.Reason.STOPPED));
     }
 
     @Override
     public void failed(RuntimeException why) {
-        over.completeExceptionally(why);
+        done.completeExceptionally(why);
     }
 
     @Override

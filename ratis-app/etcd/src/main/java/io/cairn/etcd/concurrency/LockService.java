@@ -56,12 +56,12 @@ public final class LockService extends LockGrpc.LockImplBase {
             replies.fail(new UntypedCall<>(call), error.exception());
             return;
         }
-        CompletableFuture<Void> gone = new CompletableFuture<>();
-        ((ServerCallStreamObserver<LockResponse>) call).setOnCancelHandler(() -> gone.complete(null));
+        CompletableFuture<Void> cancelled = new CompletableFuture<>();
+        ((ServerCallStreamObserver<LockResponse>) call).setOnCancelHandler(() -> cancelled.complete(null));
         Candidates candidates = Candidates.of(fromWire(request.getName()));
         Candidacy own = new Candidacy(context, leases, pump);
         CompletableFuture<Locked> locked =
-                own.lease(request.getLease()).thenCompose(lease -> lock(own, candidates, lease, gone));
+                own.lease(request.getLease()).thenCompose(lease -> lock(own, candidates, lease, cancelled));
         replies.later(
                 locked,
                 new UntypedCall<>(call),
@@ -72,7 +72,7 @@ public final class LockService extends LockGrpc.LockImplBase {
     }
 
     private CompletableFuture<Locked> lock(
-            Candidacy own, Candidates candidates, long lease, CompletableFuture<Void> gone) {
+            Candidacy own, Candidates candidates, long lease, CompletableFuture<Void> cancelled) {
         Bytes key = candidates.key(lease);
         Range ownKey = Range.of(KeyRange.single(key));
         Put put = new Put(key, Bytes.EMPTY, lease, false, false, false);
@@ -90,10 +90,10 @@ public final class LockService extends LockGrpc.LockImplBase {
             if (oldest == null || oldest.createRevision() == created) {
                 return CompletableFuture.completedFuture(new Locked(key, entered.revision()));
             }
-            return own.turn(candidates, key, created, EXPIRED, gone)
+            return own.awaitTurn(candidates, key, created, EXPIRED, cancelled)
                     .whenComplete((revision, failure) -> {
                         // A client that left during the read will never release the lock it now holds.
-                        if (failure != null || gone.isDone()) {
+                        if (failure != null || cancelled.isDone()) {
                             own.withdraw(key, created);
                         }
                     })

@@ -90,7 +90,7 @@ final class Observation {
         watch.set(open);
         // The call may have become ready after the watch stalled but before the ready handler could reach the watch.
         open.stream().ready(() -> {});
-        open.over().whenComplete((over, failure) -> {
+        open.done().whenComplete((done, failure) -> {
             if (failure != null) {
                 fail(failure);
             } else if (!ended) {

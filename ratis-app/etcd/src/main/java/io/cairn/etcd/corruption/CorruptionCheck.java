@@ -38,7 +38,7 @@ public final class CorruptionCheck implements AutoCloseable {
 
     private final CorruptionChecks settings;
     private final Supplier<View> views;
-    private final PeerNetwork neighbours;
+    private final PeerNetwork network;
     private final BooleanSupplier leads;
     private final Proposals proposals;
     private final FailStop failStop;
@@ -50,13 +50,13 @@ public final class CorruptionCheck implements AutoCloseable {
     public CorruptionCheck(
             CorruptionChecks settings,
             Supplier<View> views,
-            PeerNetwork neighbours,
+            PeerNetwork network,
             BooleanSupplier leads,
             Proposals proposals,
             FailStop failStop) {
         this.settings = settings;
         this.views = views;
-        this.neighbours = neighbours;
+        this.network = network;
         this.leads = leads;
         this.proposals = proposals;
         this.failStop = failStop;
@@ -71,7 +71,7 @@ public final class CorruptionCheck implements AutoCloseable {
         if (settings.initial()) {
             HashComparison comparison = compare();
             List<Long> corrupt = comparison.corrupt();
-            if (corrupt.contains(neighbours.ownId()) || corrupt.contains(HashComparison.UNKNOWN_MEMBER)) {
+            if (corrupt.contains(network.ownId()) || corrupt.contains(HashComparison.UNKNOWN_MEMBER)) {
                 throw new StartRefusedException(
                         "the initial corruption check failed: at revision " + comparison.revision()
                                 + " another member has other data than this peer, and no majority confirms this peer's. Start the other members and run `cairn doctor` against them; if they agree, run `cairn member reset` on this peer's data directory");
@@ -127,7 +127,7 @@ public final class CorruptionCheck implements AutoCloseable {
     }
 
     private HashComparison compare() {
-        List<Participant> members = neighbours.configuration().get().current();
+        List<Participant> members = network.configuration().get().current();
         if (members.size() < 2) {
             return new HashComparison(0, Map.of(), members.size());
         }
@@ -145,21 +145,21 @@ public final class CorruptionCheck implements AutoCloseable {
                     .build();
         }
         Map<Long, HistoryHashResponse> hashes =
-                ask(members, request, BASE_TIMEOUT.plusNanos(SLOWER_MAX * (System.nanoTime() - began)));
+                requestHashes(members, request, BASE_TIMEOUT.plusNanos(SLOWER_MAX * (System.nanoTime() - began)));
         hashes.values().removeIf(other -> other.getCompactedRevision() != own.getCompactedRevision());
-        hashes.put(neighbours.ownId(), own);
+        hashes.put(network.ownId(), own);
         LOG.info("compared revision {} on {} of {} members", request.getRevision(), hashes.size(), members.size());
         return new HashComparison(request.getRevision(), hashes, members.size());
     }
 
     /** Leaves out members that do not respond. */
-    private Map<Long, HistoryHashResponse> ask(
+    private Map<Long, HistoryHashResponse> requestHashes(
             List<Participant> members, HistoryHashRequest request, Duration timeout) {
         Map<Long, CompletableFuture<PeerResponse>> calls = new HashMap<>();
         for (Participant member : members) {
-            if (member.id() != neighbours.ownId()) {
+            if (member.id() != network.ownId()) {
                 PeerRequest.Builder call = PeerRequest.newBuilder().setHistoryHash(request);
-                calls.put(member.id(), neighbours.calls().call(member.id(), call, timeout));
+                calls.put(member.id(), network.calls().call(member.id(), call, timeout));
             }
         }
         Map<Long, HistoryHashResponse> hashes = new HashMap<>();

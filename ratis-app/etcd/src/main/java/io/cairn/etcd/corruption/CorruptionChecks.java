@@ -7,6 +7,6 @@ import java.time.Duration;
  *
  * @param initial whether it does so before it serves clients
  * @param interval time between the leader's checks
- * @param compactionInterval how often the leader looks for a new compaction, after which it checks
+ * @param compactionInterval how often the leader polls for a new compaction, after which it checks
  */
 public record CorruptionChecks(boolean initial, Duration interval, Duration compactionInterval) {}

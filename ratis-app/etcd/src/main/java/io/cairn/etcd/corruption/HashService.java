@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /** Hashes this peer's history for the {@link CorruptionCheck} of another, one request at a time. Thread-safe. */
 public final class HashService implements PeerService.Call, AutoCloseable {
-    /** Each member asks at most once at a time. */
+    /** Each member has at most one request in flight. */
     private static final int WAITING_MAX = 8;
 
     /** A peer that lags by more is left out of this check. */
@@ -39,12 +39,13 @@ public final class HashService implements PeerService.Call, AutoCloseable {
 
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
-        HistoryHashRequest asked = request.getHistoryHash();
+        HistoryHashRequest wanted = request.getHistoryHash();
         // Reads share that future, so only a copy may time out.
-        return applied.reach(asked.getIndex())
+        return applied.reach(wanted.getIndex())
                 .copy()
                 .orTimeout(CATCH_UP_SECONDS, TimeUnit.SECONDS)
-                .thenApplyAsync(reached -> PeerResponse.newBuilder().setHistoryHash(hash(asked.getRevision())), thread);
+                .thenApplyAsync(
+                        reached -> PeerResponse.newBuilder().setHistoryHash(hash(wanted.getRevision())), thread);
     }
 
     private HistoryHashResponse.Builder hash(long revision) {

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * ignores that name, so a client relying on it would act as another user, or anonymously.
  */
 public final class CommonNameFilter implements HttpHandler {
-    private static final byte[] REFUSAL =
+    private static final byte[] REJECTION =
             "CommonName of client sending a request against gateway will be ignored and not used as expected\n"
                     .getBytes(StandardCharsets.US_ASCII);
 
@@ -25,7 +25,7 @@ public final class CommonNameFilter implements HttpHandler {
     @Override
     public void handle(Exchange exchange) {
         if (reads.tokenKey() != null && !exchange.commonName().isEmpty()) {
-            exchange.send(400, "text/plain; charset=utf-8", REFUSAL);
+            exchange.send(400, "text/plain; charset=utf-8", REJECTION);
         } else {
             api.handle(exchange);
         }

@@ -55,24 +55,24 @@ public final class Gateway implements HttpHandler, AutoCloseable {
     public void handle(Exchange exchange) {
         Route route = routes.find(exchange.request().path());
         if (route == null) {
-            refuse(exchange, 404, Status.NOT_FOUND.withDescription("Not Found"));
+            reject(exchange, 404, Status.NOT_FOUND.withDescription("Not Found"));
             return;
         }
         if (!exchange.request().method().equals("POST")) {
-            refuse(exchange, 501, Status.UNIMPLEMENTED.withDescription("Method Not Allowed"));
+            reject(exchange, 501, Status.UNIMPLEMENTED.withDescription("Method Not Allowed"));
             return;
         }
         ClientId client = new ClientId.Connection(exchange.client());
         GatewayCall call =
                 new GatewayCall(exchange, route, task -> largeResponses.execute(client, task), calls::remove);
         if (!calls.add(call)) {
-            refuse(exchange, 429, Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
+            reject(exchange, 429, Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
             return;
         }
         // The charge for the body ends with the connection, so the queue must not keep it any longer.
         AtomicReference<@Nullable GatewayCall> queued = new AtomicReference<>(call);
-        exchange.whenGone(() -> {
-            call.cancel("the client has gone");
+        exchange.whenDisconnected(() -> {
+            call.cancel("the client disconnected");
             if (queued.getAndSet(null) != null) {
                 calls.remove(call);
             }
@@ -86,11 +86,11 @@ public final class Gateway implements HttpHandler, AutoCloseable {
             }
         } catch (RejectedExecutionException stopping) {
             calls.remove(call);
-            refuse(exchange, 503, Status.UNAVAILABLE.withDescription(STOPPING));
+            reject(exchange, 503, Status.UNAVAILABLE.withDescription(STOPPING));
         }
     }
 
-    private static void refuse(Exchange exchange, int httpStatus, Status status) {
+    private static void reject(Exchange exchange, int httpStatus, Status status) {
         exchange.send(httpStatus, GatewayCall.JSON, ProtoJson.error(status).getBytes(StandardCharsets.UTF_8));
     }
 

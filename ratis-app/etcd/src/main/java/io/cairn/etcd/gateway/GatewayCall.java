@@ -58,7 +58,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     private final Context.CancellableContext context = Context.ROOT.withCancellation();
 
     private @Nullable ClientCall<Message, Response> call;
-    private @Nullable Response answer;
+    private @Nullable Response unaryResponse;
 
     /** The steps that write the response, in order. */
     private CompletableFuture<?> output = CompletableFuture.completedFuture(null);
@@ -77,7 +77,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     }
 
     boolean isStream() {
-        return route.answersMany();
+        return route.streamsResponses();
     }
 
     boolean waits() {
@@ -88,8 +88,8 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         List<Message> requests;
         try {
             requests = ProtoJson.requests(route, body());
-        } catch (StatusRuntimeException refused) {
-            end(refused.getStatus());
+        } catch (StatusRuntimeException rejected) {
+            end(rejected.getStatus());
             return;
         }
         context.run(() -> call(channel, requests));
@@ -103,7 +103,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         if (route.endsWithBody()) {
             started.halfClose();
         }
-        started.request(route.answersMany() ? 1 : UNARY_MESSAGES);
+        started.request(route.streamsResponses() ? 1 : UNARY_MESSAGES);
     }
 
     private Metadata headers() {
@@ -129,7 +129,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     }
 
     private CallOptions options() {
-        if (route.answersMany()) {
+        if (route.streamsResponses()) {
             return CallOptions.DEFAULT;
         }
         long nanos = RequestHeaders.timeout(exchange.request().headers()).toNanos();
@@ -138,10 +138,10 @@ final class GatewayCall extends ClientCall.Listener<Response> {
 
     @Override
     public void onMessage(Response message) {
-        if (route.answersMany()) {
+        if (route.streamsResponses()) {
             then(message, () -> writeLine(message));
         } else {
-            answer = message;
+            unaryResponse = message;
         }
     }
 
@@ -169,12 +169,12 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         }
         ClientCall<Message, Response> running = call;
         if (running != null) {
-            exchange.whenTaken(() -> running.request(1));
+            exchange.whenConsumed(() -> running.request(1));
         }
     }
 
     private void end(Status status) {
-        Response last = answer;
+        Response last = unaryResponse;
         then(last, () -> {
             try (last) {
                 writeEnd(status, last);
@@ -200,7 +200,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     private void writeError(Status status) {
         String error = ProtoJson.error(status);
         try {
-            write(status, out -> out.append(route.answersMany() ? "{\"error\":" + error + "}\n" : error));
+            write(status, out -> out.append(route.streamsResponses() ? "{\"error\":" + error + "}\n" : error));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -216,8 +216,8 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     /** Nothing is sent unless all of it could be printed. */
     private void write(Status status, Printer printer) throws IOException {
         try (Spool spool = exchange.spool()) {
-            Writer out =
-                    new BufferedWriter(new OutputStreamWriter(untilGone(spool), StandardCharsets.UTF_8), TEXT_CHARS);
+            Writer out = new BufferedWriter(
+                    new OutputStreamWriter(untilCancelled(spool), StandardCharsets.UTF_8), TEXT_CHARS);
             printer.print(out);
             out.flush();
             Spool.Reader text = spool.open();
@@ -230,7 +230,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     }
 
     /** Gives up a long response whose client has left. */
-    private OutputStream untilGone(Spool spool) {
+    private OutputStream untilCancelled(Spool spool) {
         return new FilterOutputStream(spool) {
             @Override
             public void write(byte[] bytes, int offset, int length) {

@@ -20,7 +20,7 @@ final class JsonTranscoder {
     private static final int SMALL_BYTES = 16 << 10;
 
     /** A multiple of three, so that the pieces need no padding in base64. */
-    private static final int PIECE_BYTES = 12 << 10;
+    private static final int CHUNK_BYTES = 12 << 10;
 
     private final CodedInputStream in;
     private final Appendable out;
@@ -106,8 +106,8 @@ final class JsonTranscoder {
 
     private void base64() throws IOException {
         out.append('"');
-        for (int left = in.readRawVarint32(); left > 0; left -= PIECE_BYTES) {
-            byte[] text = Base64.getEncoder().encode(in.readRawBytes(Math.min(left, PIECE_BYTES)));
+        for (int left = in.readRawVarint32(); left > 0; left -= CHUNK_BYTES) {
+            byte[] text = Base64.getEncoder().encode(in.readRawBytes(Math.min(left, CHUNK_BYTES)));
             out.append(new String(text, StandardCharsets.US_ASCII));
         }
         out.append('"');

@@ -45,7 +45,7 @@ final class ProtoJson {
         try {
             for (String json = values.next(); json != null; json = values.next()) {
                 requests.add(parse(json, route.request()));
-                if (!route.takesMany()) {
+                if (!route.streamsRequests()) {
                     return requests;
                 }
                 if (requests.size() > MESSAGES_MAX) {
@@ -53,10 +53,10 @@ final class ProtoJson {
                 }
             }
         } catch (InvalidProtocolBufferException malformed) {
-            throw malformed(malformed.getMessage());
+            throw malformed(String.valueOf(malformed.getMessage()));
         }
         // etcd treats an empty body as an empty message.
-        return requests.isEmpty() && !route.takesMany() ? List.of(route.request()) : requests;
+        return requests.isEmpty() && !route.streamsRequests() ? List.of(route.request()) : requests;
     }
 
     static RuntimeException malformed(String why) {

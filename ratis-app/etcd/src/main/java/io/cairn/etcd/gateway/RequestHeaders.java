@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps HTTP headers to the metadata and timeout of the gRPC call. */
 final class RequestHeaders {
-    /** The default and maximum deadline: no call may hold its slot forever after its client has gone. */
+    /** The default and maximum deadline: no call may hold its slot forever after its client has disconnected. */
     private static final Duration LONGEST_CALL = Duration.ofMinutes(10);
 
     private static final String METADATA_PREFIX = "grpc-metadata-";

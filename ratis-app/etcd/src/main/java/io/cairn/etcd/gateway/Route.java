@@ -30,12 +30,12 @@ record Route(MethodDescriptor<Message, Message> method, boolean endsWithBody, bo
     }
 
     /** Whether the client may send many messages. */
-    boolean takesMany() {
+    boolean streamsRequests() {
         return !method.getType().clientSendsOneMessage();
     }
 
     /** Whether the response is a stream of lines, each with one message. */
-    boolean answersMany() {
+    boolean streamsResponses() {
         return !method.getType().serverSendsOneMessage();
     }
 

@@ -63,7 +63,7 @@ final class BrowserFile implements HttpHandler {
 
     @Override
     public void handle(Exchange exchange) {
-        if (Page.refuses(exchange)) {
+        if (Page.rejectsMethod(exchange)) {
             return;
         }
         exchange.headers()
@@ -72,8 +72,8 @@ final class BrowserFile implements HttpHandler {
                 .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, POLICY)
                 .set("X-Content-Type-Options", "nosniff")
                 .set("Referrer-Policy", "no-referrer");
-        boolean kept = tag.equals(exchange.request().headers().get(HttpHeaderNames.IF_NONE_MATCH));
+        boolean cached = tag.equals(exchange.request().headers().get(HttpHeaderNames.IF_NONE_MATCH));
         // Netty leaves the body out of a 304, and only the body.
-        exchange.send(kept ? 304 : 200, type, contents);
+        exchange.send(cached ? 304 : 200, type, contents);
     }
 }

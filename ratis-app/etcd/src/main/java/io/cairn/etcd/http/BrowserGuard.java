@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * Keeps foreign web pages away from the client port, which a browser can reach even on loopback. A page may send a POST
- * to any origin without asking first, so withholding the CORS headers is not enough: the request is refused. A page may
+ * to any origin without a preflight request, so withholding the CORS headers is not enough: the request is rejected. A page may
  * also make its own host name resolve to this peer (DNS rebinding), so a page counts as this peer's own only under a
  * name that the peer knows. Thread-safe.
  */
@@ -38,7 +38,7 @@ public final class BrowserGuard {
         return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Passes the request on with the CORS headers set, unless it is refused or is a preflight request. */
+    /** Passes the request on with the CORS headers set, unless it is rejected or is a preflight request. */
     void handle(Exchange exchange, HttpHandler next) {
         String authority = header(exchange, HttpHeaderNames.HOST);
         String origin = header(exchange, HttpHeaderNames.ORIGIN);
@@ -46,9 +46,9 @@ public final class BrowserGuard {
         boolean unlistedPage = !origin.isEmpty() && !listed;
         // With TLS, the browser has checked the name against the certificate.
         if (!exchange.secure() && !acceptsHost(host(authority), unlistedPage, exchange.request())) {
-            refuse(exchange, MISDIRECTED, "unknown Host header: add this host name to --host-whitelist, or use TLS");
+            reject(exchange, MISDIRECTED, "unknown Host header: add this host name to --host-whitelist, or use TLS");
         } else if (unlistedPage && !origin.equals("http://" + authority) && !origin.equals("https://" + authority)) {
-            refuse(exchange, FORBIDDEN, "cross-origin request refused: add the origin of this page to --cors");
+            reject(exchange, FORBIDDEN, "cross-origin request refused: add the origin of this page to --cors");
         } else {
             setCorsHeaders(exchange, listed ? origin : "");
             if (exchange.request().method().equals("OPTIONS")) {
@@ -98,7 +98,7 @@ public final class BrowserGuard {
         return exchange.request().headers().get(name, "").toLowerCase(Locale.ROOT);
     }
 
-    private static void refuse(Exchange exchange, int status, String reason) {
-        new Page.Answer(status, Page.TEXT, reason + "\n").send(exchange);
+    private static void reject(Exchange exchange, int status, String reason) {
+        new Page.Response(status, Page.TEXT, reason + "\n").send(exchange);
     }
 }

@@ -32,7 +32,7 @@ public final class Exchange {
     private final Spools spools;
     private final Runnable ended;
     private ChannelFuture written;
-    private Runnable gone = () -> {};
+    private Runnable disconnected = () -> {};
 
     /** @param ended called on the event loop when the client has consumed the whole response, or never will */
     Exchange(ChannelHandlerContext connection, Request request, Spools spools, Runnable ended) {
@@ -109,7 +109,7 @@ public final class Exchange {
     }
 
     /** Calls back on the event loop if and when the client has consumed everything written so far. */
-    public void whenTaken(Runnable next) {
+    public void whenConsumed(Runnable next) {
         written.addListener(taken -> {
             if (taken.isSuccess()) {
                 next.run();
@@ -120,12 +120,12 @@ public final class Exchange {
     /**
      * Calls back on the event loop if the client disconnects before the response is complete. Call from the handler.
      */
-    public void whenGone(Runnable action) {
-        gone = action;
+    public void whenDisconnected(Runnable action) {
+        disconnected = action;
     }
 
-    void gone() {
-        gone.run();
+    void disconnected() {
+        disconnected.run();
     }
 
     private void begin(int status, String contentType) {

@@ -36,7 +36,7 @@ final class Health implements Page.Source {
      * etcd's /health. With {@code serializable=true} it needs no leader; {@code exclude=NOSPACE} ignores those alarms.
      */
     @Override
-    public Page.Answer answer(Request request) {
+    public Page.Response respond(Request request) {
         String reason = alarmReason(request.values("exclude"));
         if (reason.isEmpty()) {
             reason = request.values("serializable").contains("true") ? localReason() : clusterReason();
@@ -44,7 +44,7 @@ final class Health implements Page.Source {
         JsonObject body = new JsonObject();
         body.addProperty("health", Boolean.toString(reason.isEmpty()));
         body.addProperty("reason", reason);
-        return new Page.Answer(reason.isEmpty() ? OK : UNAVAILABLE, Page.JSON, body + "\n");
+        return new Page.Response(reason.isEmpty() ? OK : UNAVAILABLE, Page.JSON, body + "\n");
     }
 
     private String alarmReason(List<String> excluded) {
@@ -103,7 +103,7 @@ final class Health implements Page.Source {
         } catch (TimeoutException e) {
             // The view may still arrive, and must then be closed.
             read.thenAccept(View::close);
-            return "no answer in " + READ_DEADLINE_MILLIS + " ms";
+            return "timed out after " + READ_DEADLINE_MILLIS + " ms";
         } catch (ExecutionException | CancellationException e) {
             return e.getCause() instanceof UnavailableException unavailable
                     ? unavailable.reason().name()

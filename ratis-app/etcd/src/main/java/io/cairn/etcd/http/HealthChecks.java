@@ -16,7 +16,7 @@ record HealthChecks(Map<String, Supplier<String>> checks) implements Page.Source
 
     /** {@code ?verbose} shows every check, {@code exclude=name}, repeatable, leaves one out. */
     @Override
-    public Page.Answer answer(Request request) {
+    public Page.Response respond(Request request) {
         List<String> excluded = request.values("exclude");
         StringBuilder all = new StringBuilder();
         boolean ok = true;
@@ -32,8 +32,9 @@ record HealthChecks(Map<String, Supplier<String>> checks) implements Page.Source
                             : "[-]" + check.getKey() + " failed: " + reason + "\n");
         }
         if (ok) {
-            return new Page.Answer(OK, Page.TEXT, request.parameters().containsKey("verbose") ? all + "ok\n" : "ok\n");
+            return new Page.Response(
+                    OK, Page.TEXT, request.parameters().containsKey("verbose") ? all + "ok\n" : "ok\n");
         }
-        return new Page.Answer(UNAVAILABLE, Page.TEXT, all.toString());
+        return new Page.Response(UNAVAILABLE, Page.TEXT, all.toString());
     }
 }

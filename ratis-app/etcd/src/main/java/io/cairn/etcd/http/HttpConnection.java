@@ -55,7 +55,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final LogThrottle THROTTLE = new LogThrottle();
 
-    /** Pipeline event: accept no more requests, and close once the current one is answered. */
+    /** Pipeline event: accept no more requests, and close once the current one has its response. */
     enum Stop {
         STOP
     }
@@ -69,7 +69,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final Deque<Received> ahead = new ArrayDeque<>();
     private @Nullable HttpRequest head;
     private @Nullable RequestBody body;
-    private @Nullable Received answering;
+    private @Nullable Received active;
     private @Nullable Exchange current;
     private boolean stopping;
     private boolean used;
@@ -87,7 +87,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         this.bodyBytesMax = bodyBytesMax;
     }
 
-    /** The handler that goes before the decoder, to charge requests that have not arrived whole. */
+    /** The handler that goes before the decoder, to charge requests that are incomplete. */
     ChannelHandler meter() {
         return new ChannelInboundHandlerAdapter() {
             @Override
@@ -118,7 +118,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         if (part.decoderResult().isFailure()) {
-            refuseMalformed(ctx, part.decoderResult().cause());
+            rejectMalformed(ctx, part.decoderResult().cause());
             return;
         }
         if (part instanceof HttpRequest begun) {
@@ -136,20 +136,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private void received(ChannelHandlerContext ctx, HttpRequest request, RequestBody whole) {
+    private void received(ChannelHandlerContext ctx, HttpRequest request, RequestBody content) {
         QueryStringDecoder uri;
         try {
             uri = new QueryStringDecoder(URI.create(request.uri()));
             uri.parameters();
         } catch (IllegalArgumentException malformed) {
-            refuseMalformed(ctx, malformed);
+            rejectMalformed(ctx, malformed);
             return;
         }
         long callBytes = CALL_BYTES
-                + (long) RequestBody.COPIES * whole.uncoveredBytes()
+                + (long) RequestBody.COPIES * content.uncoveredBytes()
                 + (current == null ? 0 : HEAD_COPIES * headBytesCharged);
         if (!memory.beginCall(callBytes)) {
-            refuse(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE);
+            reject(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE);
             return;
         }
         ahead.add(new Received(
@@ -159,9 +159,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                         uri.path(),
                         uri.parameters(),
                         request.headers(),
-                        whole.take(),
-                        whole.isTooLarge()),
-                whole,
+                        content.take(),
+                        content.isTooLarge()),
+                content,
                 callBytes));
         head = null;
         body = null;
@@ -174,18 +174,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void next(ChannelHandlerContext ctx) {
-        answering = ahead.poll();
-        if (answering != null) {
-            current = new Exchange(ctx, answering.request(), memory.spools(), () -> answered(ctx));
+        active = ahead.poll();
+        if (active != null) {
+            current = new Exchange(ctx, active.request(), memory.spools(), () -> completed(ctx));
             handler.handle(current);
         }
     }
 
-    private void answered(ChannelHandlerContext ctx) {
-        if (answering != null) {
-            release(answering);
+    private void completed(ChannelHandlerContext ctx) {
+        if (active != null) {
+            release(active);
         }
-        answering = null;
+        active = null;
         current = null;
         used = true;
         if (stopping) {
@@ -200,24 +200,25 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         memory.endCall(request.callBytes());
     }
 
-    private void refuseMalformed(ChannelHandlerContext ctx, Throwable cause) {
+    private void rejectMalformed(ChannelHandlerContext ctx, Throwable cause) {
         LOG.debug("malformed request from {}", ctx.channel().remoteAddress(), cause);
-        refuse(ctx, status(cause));
+        reject(ctx, status(cause));
     }
 
     /** Rejects the request and closes the connection: any further input is unreadable or unwanted. */
-    private void refuse(ChannelHandlerContext ctx, HttpResponseStatus status) {
+    private void reject(ChannelHandlerContext ctx, HttpResponseStatus status) {
         stopping = true;
-        forgetWaiting();
+        discardQueued();
         if (current == null) {
-            FullHttpResponse answer = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.EMPTY_BUFFER);
-            answer.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, 0);
-            ctx.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+            FullHttpResponse response =
+                    new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.EMPTY_BUFFER);
+            response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, 0);
+            ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
         }
     }
 
     /** Discards queued and partial requests without responding. */
-    private void forgetWaiting() {
+    private void discardQueued() {
         ahead.forEach(this::release);
         ahead.clear();
         if (body != null) {
@@ -266,11 +267,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             idleCheck.cancel(false);
         }
         stopping = true;
-        forgetWaiting();
+        discardQueued();
         Exchange left = current;
         if (left != null) {
             current = null;
-            left.gone();
+            left.disconnected();
         }
         ctx.fireChannelInactive();
     }

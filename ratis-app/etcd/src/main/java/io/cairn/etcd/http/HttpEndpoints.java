@@ -45,7 +45,7 @@ public final class HttpEndpoints {
     private final Map<String, Page> pages = new HashMap<>();
 
     /** Non-blocking handlers, by path. */
-    private final Map<String, HttpHandler> prompt = new HashMap<>(BrowserFile.all());
+    private final Map<String, HttpHandler> nonBlocking = new HashMap<>(BrowserFile.all());
 
     private final ThreadPoolExecutor threads = threads();
     private final HttpServer server;
@@ -65,13 +65,13 @@ public final class HttpEndpoints {
             Supplier<String> status,
             Supplier<CompletableFuture<String>> cluster) {
         probes(peer, new Health(peer, reads)).forEach((path, source) -> pages.put(path, new Page(source)));
-        pages.put("/version", new Page(request -> new Page.Answer(OK, Page.JSON, versions())));
-        pages.put("/status", new Page(request -> new Page.Answer(OK, Page.JSON, status.get())));
+        pages.put("/version", new Page(request -> new Page.Response(OK, Page.JSON, versions())));
+        pages.put("/status", new Page(request -> new Page.Response(OK, Page.JSON, status.get())));
         pages.put(
                 "/metrics",
                 new Page(request ->
-                        new Page.Answer(OK, PrometheusText.CONTENT_TYPE, PrometheusText.of(List.of(metrics)))));
-        prompt.put("/cluster", new SharedPage(cluster));
+                        new Page.Response(OK, PrometheusText.CONTENT_TYPE, PrometheusText.of(List.of(metrics)))));
+        nonBlocking.put("/cluster", new SharedPage(cluster));
         server = new HttpServer(this::handle, budgets, 0);
     }
 
@@ -119,24 +119,24 @@ public final class HttpEndpoints {
 
     private void handle(Exchange exchange) {
         String path = exchange.request().path();
-        if (prompt.containsKey(path)) {
-            prompt.get(path).handle(exchange);
+        if (nonBlocking.containsKey(path)) {
+            nonBlocking.get(path).handle(exchange);
         } else if (pages.containsKey(path)) {
-            answer(pages.get(path), exchange);
+            respond(pages.get(path), exchange);
         } else {
             notFound(exchange);
         }
     }
 
     private static void notFound(Exchange exchange) {
-        new Page.Answer(404, Page.TEXT, "404 page not found\n").send(exchange);
+        new Page.Response(404, Page.TEXT, "404 page not found\n").send(exchange);
     }
 
-    private void answer(Page page, Exchange exchange) {
+    private void respond(Page page, Exchange exchange) {
         try {
-            threads.execute(() -> page.answer(exchange));
+            threads.execute(() -> page.respond(exchange));
         } catch (RejectedExecutionException busy) {
-            new Page.Answer(UNAVAILABLE, Page.TEXT, "too many requests\n").send(exchange);
+            new Page.Response(UNAVAILABLE, Page.TEXT, "too many requests\n").send(exchange);
         }
     }
 

@@ -17,11 +17,11 @@ record Page(Source source) {
 
     /** Builds the response to a request. */
     interface Source {
-        Answer answer(Request request);
+        Response respond(Request request);
     }
 
     /** @param status the HTTP status code */
-    record Answer(int status, String contentType, String body) {
+    record Response(int status, String contentType, String body) {
         void send(Exchange exchange) {
             exchange.headers().set("X-Content-Type-Options", "nosniff");
             exchange.send(status, contentType, body.getBytes(StandardCharsets.UTF_8));
@@ -29,29 +29,29 @@ record Page(Source source) {
     }
 
     /** Rejects methods other than GET and HEAD; returns true if it did. */
-    static boolean refuses(Exchange exchange) {
+    static boolean rejectsMethod(Exchange exchange) {
         String method = exchange.request().method();
         if (method.equals("GET") || method.equals("HEAD")) {
             return false;
         }
         exchange.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
-        new Answer(405, TEXT, "Method Not Allowed\n").send(exchange);
+        new Response(405, TEXT, "Method Not Allowed\n").send(exchange);
         return true;
     }
 
     /** Responds on the calling thread, blocking as long as the source does. */
-    void answer(Exchange exchange) {
-        if (refuses(exchange)) {
+    void respond(Exchange exchange) {
+        if (rejectsMethod(exchange)) {
             return;
         }
         Request request = exchange.request();
-        Answer answer;
+        Response response;
         try {
-            answer = source.answer(request);
+            response = source.respond(request);
         } catch (RuntimeException e) {
             THROTTLE.log(line -> LOG.error(line, e), "The page " + request.path() + " failed");
-            answer = new Answer(500, TEXT, "Internal Server Error\n");
+            response = new Response(500, TEXT, "Internal Server Error\n");
         }
-        answer.send(exchange);
+        response.send(exchange);
     }
 }

@@ -8,7 +8,7 @@ import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of one request, from its first byte until the request is answered. Beyond a small size, the connection is not
+ * The body of one request, from its first byte until the response is sent. Beyond a small size, the connection is not
  * read until the body has had its turn at the request budget. Event loop only.
  */
 final class RequestBody {
@@ -89,9 +89,9 @@ final class RequestBody {
         if (granted != null) {
             granted.received();
         }
-        byte[] whole = ByteBufUtil.getBytes(bytes);
+        byte[] content = ByteBufUtil.getBytes(bytes);
         bytes = Unpooled.EMPTY_BUFFER;
-        return whole;
+        return content;
     }
 
     void release() {

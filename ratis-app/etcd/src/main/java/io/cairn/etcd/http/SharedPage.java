@@ -17,15 +17,15 @@ final class SharedPage implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPage.class);
 
     /** Fresh enough for users, and negligible load for the peer. */
-    static final Duration GOOD_FOR = Duration.ofSeconds(1);
+    static final Duration MAX_AGE = Duration.ofSeconds(1);
 
     /** Longer than the source needs even with unresponsive peers, and shorter than browser timeouts. */
-    private static final long MADE_TIMEOUT_SECONDS = 3;
+    private static final long BUILD_TIMEOUT_SECONDS = 3;
 
     private final Supplier<CompletableFuture<String>> source;
     private final LongSupplier nanos;
     private @Nullable CompletableFuture<String> latest;
-    private long asked;
+    private long requestedNanos;
 
     /** @param source never blocks */
     SharedPage(Supplier<CompletableFuture<String>> source) {
@@ -39,16 +39,16 @@ final class SharedPage implements HttpHandler {
 
     @Override
     public void handle(Exchange exchange) {
-        if (Page.refuses(exchange)) {
+        if (Page.rejectsMethod(exchange)) {
             return;
         }
         latest().whenComplete((json, failure) -> {
             exchange.headers().set("Cache-Control", "no-store");
             if (failure == null) {
-                new Page.Answer(200, Page.JSON, json).send(exchange);
+                new Page.Response(200, Page.JSON, json).send(exchange);
             } else {
-                LOG.debug("{} cannot be told", exchange.request().path(), failure);
-                new Page.Answer(503, Page.TEXT, "this peer cannot tell now\n").send(exchange);
+                LOG.debug("building {} failed", exchange.request().path(), failure);
+                new Page.Response(503, Page.TEXT, "the cluster status is unavailable\n").send(exchange);
             }
         });
     }
@@ -56,11 +56,11 @@ final class SharedPage implements HttpHandler {
     private synchronized CompletableFuture<String> latest() {
         long now = nanos.getAsLong();
         CompletableFuture<String> before = latest;
-        if (before != null && (!before.isDone() || now - asked < GOOD_FOR.toNanos())) {
+        if (before != null && (!before.isDone() || now - requestedNanos < MAX_AGE.toNanos())) {
             return before;
         }
-        asked = now;
-        CompletableFuture<String> next = source.get().orTimeout(MADE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        requestedNanos = now;
+        CompletableFuture<String> next = source.get().orTimeout(BUILD_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         latest = next;
         return next;
     }

@@ -18,9 +18,9 @@ record SpooledBody(Spool.Reader bytes) implements ChunkedInput<HttpContent> {
         if (isEndOfInput()) {
             return null;
         }
-        byte[] piece = new byte[(int) Math.min(WriteTimeout.PIECE_BYTES, bytes.remaining())];
-        bytes.readFully(ByteBuffer.wrap(piece));
-        ByteBuf content = Unpooled.wrappedBuffer(piece);
+        byte[] chunk = new byte[(int) Math.min(WriteTimeout.CHUNK_BYTES, bytes.remaining())];
+        bytes.readFully(ByteBuffer.wrap(chunk));
+        ByteBuf content = Unpooled.wrappedBuffer(chunk);
         return new DefaultHttpContent(content);
     }
 

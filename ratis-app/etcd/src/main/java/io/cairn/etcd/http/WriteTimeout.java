@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class WriteTimeout extends ChannelOutboundHandlerAdapter {
     /** Responses are written in pieces of at most this size, and a client must read one every {@link #SECONDS}. */
-    static final int PIECE_BYTES = 32 << 10;
+    static final int CHUNK_BYTES = 32 << 10;
 
     static final long SECONDS = 5;
 
@@ -27,11 +27,11 @@ final class WriteTimeout extends ChannelOutboundHandlerAdapter {
     }
 
     @Override
-    public void write(ChannelHandlerContext ctx, Object piece, ChannelPromise promise) {
+    public void write(ChannelHandlerContext ctx, Object chunk, ChannelPromise promise) {
         pending++;
-        int bytes = piece instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
+        int bytes = chunk instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
         memory.charge(memory.responses(), bytes);
-        ctx.write(piece, promise.unvoid()).addListener(done -> {
+        ctx.write(chunk, promise.unvoid()).addListener(done -> {
             memory.responses().release(bytes);
             pending--;
             taken = true;

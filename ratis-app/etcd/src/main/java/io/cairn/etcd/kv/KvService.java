@@ -93,9 +93,9 @@ public final class KvService extends KVGrpc.KVImplBase {
     @Override
     public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> call) {
         EtcdError error = KvValidation.check(request);
-        Status refused = error != null ? error.status() : RangeStream.refuse(request);
-        if (refused != null) {
-            call.onError(refused.asRuntimeException());
+        Status rejected = error != null ? error.status() : RangeStream.check(request);
+        if (rejected != null) {
+            call.onError(rejected.asRuntimeException());
             return;
         }
         Range range = KvRequests.range(request);

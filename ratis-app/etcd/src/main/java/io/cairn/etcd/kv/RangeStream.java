@@ -32,7 +32,7 @@ final class RangeStream {
     private static final int FIRST_KEYS = 10;
 
     /** A chunk ends with the key that brings it to this size. */
-    private static final long PIECE_BYTES = 3 << 19;
+    private static final long CHUNK_BYTES = 3 << 19;
 
     private static final int MAX_KEYS = 1 << 16;
 
@@ -66,7 +66,7 @@ final class RangeStream {
     }
 
     /** Why an otherwise valid range request cannot be streamed, or null if it can. */
-    static @Nullable Status refuse(RangeRequest request) {
+    static @Nullable Status check(RangeRequest request) {
         boolean ascending = request.getSortOrder() == RangeRequest.SortOrder.ASCEND
                 && request.getSortTarget() == RangeRequest.SortTarget.KEY;
         // Without a sort order, results are in key order regardless of the sort target.
@@ -117,14 +117,14 @@ final class RangeStream {
 
     private void send() {
         long left = range.limit() <= 0 ? Long.MAX_VALUE : range.limit() - sent;
-        RangeResponse.Builder piece = RangeResponse.newBuilder();
+        RangeResponse.Builder chunk = RangeResponse.newBuilder();
         try (View view = reads.local()) {
             caller.check(view, new RequiredPermission.Execute(range));
             int wanted = (int) Math.min(keys, left);
             Outcome.Range page = (Outcome.Range)
-                    Replies.accepted(view.page(new View.Page(rest, at, wanted, PIECE_BYTES, range.keysOnly())));
+                    Replies.accepted(view.page(new View.Page(rest, at, wanted, CHUNK_BYTES, range.keysOnly())));
             List<KeyValue> kvs = page.kvs();
-            kvs.forEach(kv -> piece.addKvs(KvResponses.keyValue(kv)));
+            kvs.forEach(kv -> chunk.addKvs(KvResponses.keyValue(kv)));
             sent += kvs.size();
             if (page.more()) {
                 rest = new KeyRange(kvs.get(kvs.size() - 1).key().next(), rest.end());
@@ -132,11 +132,11 @@ final class RangeStream {
             boolean cut = page.more() && kvs.size() == left;
             open = page.more() && !cut;
             if (!open) {
-                piece.setHeader(headers.at(headerRevision)).setMore(cut).setCount(sent + (cut ? count(view) : 0));
+                chunk.setHeader(headers.at(headerRevision)).setMore(cut).setCount(sent + (cut ? count(view) : 0));
             }
             keys = kvs.size() == wanted ? Math.min(MAX_KEYS, 2 * keys) : Math.max(1, kvs.size());
         }
-        call.onNext(RangeStreamResponse.newBuilder().setRangeResponse(piece).build());
+        call.onNext(RangeStreamResponse.newBuilder().setRangeResponse(chunk).build());
         if (!open) {
             call.onCompleted();
         }

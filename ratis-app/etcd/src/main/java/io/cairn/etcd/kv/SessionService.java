@@ -40,8 +40,8 @@ import java.util.regex.Pattern;
 
 /** cairn.v1.Session: the writes of the KV service, applied once however often they are sent. Never blocks. */
 public final class SessionService implements SessionGrpc.AsyncService, BindableService {
-    private static final Status NOT_YET =
-            Status.UNIMPLEMENTED.withDescription("cairn: not every member has confirmed that it knows sessions");
+    private static final Status UNSUPPORTED =
+            Status.UNIMPLEMENTED.withDescription("cairn: not every member has confirmed that it supports sessions");
     private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");
     private static final Status APPLIED =
             Status.ALREADY_EXISTS.withDescription("cairn: the write was applied, but its answer was lost");
@@ -102,10 +102,10 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
 
     private CompletableFuture<Outcome> proposeOnce(Command command, Requester requester) {
         RequestId id = RequestIds.ofCall();
-        Command once = command instanceof UserCommand asked
-                ? new UserCommand(asked.by(), new SessionWrite(id, asked.command()))
+        Command once = command instanceof UserCommand user
+                ? new UserCommand(user.by(), new SessionWrite(id, user.command()))
                 : new SessionWrite(id, command);
-        return proposeIfSupported(once, requester).thenApply(SessionService::answerable);
+        return proposeIfSupported(once, requester).thenApply(SessionService::orThrow);
     }
 
     /** Also guards writes: one with a forged id, or an id from another cluster, must not reach an older peer. */
@@ -113,10 +113,10 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
         return support.confirm()
                 .thenCompose(confirmed -> confirmed
                         ? context.proposals().propose(command, requester)
-                        : CompletableFuture.failedFuture(NOT_YET.asRuntimeException()));
+                        : CompletableFuture.failedFuture(UNSUPPORTED.asRuntimeException()));
     }
 
-    private static Outcome answerable(Outcome outcome) {
+    private static Outcome orThrow(Outcome outcome) {
         if (outcome instanceof Outcome.SessionExpired) {
             throw EXPIRED.asRuntimeException();
         }

@@ -35,7 +35,7 @@ public final class SessionSupport {
         this.used = used;
     }
 
-    /** Whether a session may be opened. Before the first one, a member that does not answer counts as old. */
+    /** Whether a session may be opened. Before the first one, a member that does not respond counts as old. */
     public CompletableFuture<Boolean> confirm() {
         CompletableFuture<Boolean> yes = CompletableFuture.completedFuture(true);
         if (knownUsed) {
@@ -49,23 +49,23 @@ public final class SessionSupport {
         return Stream.concat(now.current().stream(), now.previous().stream())
                 .map(Configuration.Participant::id)
                 .filter(id -> id != ownId)
-                .map(this::ask)
+                .map(this::supports)
                 .reduce(yes, (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
     }
 
     /** Waits only once for an unresponsive member, or clients with short deadlines could not write until it is back. */
-    private CompletableFuture<Boolean> ask(long peer) {
+    private CompletableFuture<Boolean> supports(long peer) {
         boolean wasSilent = silent.contains(peer);
         PeerRequest.Builder request = PeerRequest.newBuilder().setFeatures(FeaturesRequest.getDefaultInstance());
-        CompletableFuture<Boolean> knows = calls.call(peer, request, REQUEST_TIMEOUT)
-                .handle((answer, failure) -> {
+        CompletableFuture<Boolean> supported = calls.call(peer, request, REQUEST_TIMEOUT)
+                .handle((response, failure) -> {
                     if (failure != null) {
                         silent.add(peer);
                         return false;
                     }
                     silent.remove(peer);
-                    return answer.getFeatures().getSessions();
+                    return response.getFeatures().getSessions();
                 });
-        return wasSilent ? CompletableFuture.completedFuture(knows.getNow(false)) : knows;
+        return wasSilent ? CompletableFuture.completedFuture(supported.getNow(false)) : supported;
     }
 }

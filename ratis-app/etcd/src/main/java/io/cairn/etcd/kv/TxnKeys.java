@@ -25,15 +25,15 @@ final class TxnKeys {
      * Bounds the work for unauthenticated clients: a nested put is checked once per enclosing transaction. etcd has no
      * limit; 10,000 puts at maximum depth stay below this one.
      */
-    private static final int POLLS_MAX = 2_000_000;
+    private static final int CHECKS_MAX = 2_000_000;
 
     private final Set<ByteString> puts = new HashSet<>();
     private final DeletedKeys deletes = new DeletedKeys();
-    private final AtomicInteger polls;
+    private final AtomicInteger checks;
 
-    /** @param polls the number of key checks so far, across the whole request */
-    private TxnKeys(AtomicInteger polls) {
-        this.polls = polls;
+    /** @param checks the number of key checks so far, across the whole request */
+    private TxnKeys(AtomicInteger checks) {
+        this.checks = checks;
     }
 
     /** Returns the error, or null if valid. The transaction has passed the other checks. */
@@ -41,11 +41,11 @@ final class TxnKeys {
         if (isSimple(request.getSuccessList()) && isSimple(request.getFailureList())) {
             return null;
         }
-        AtomicInteger polls = new AtomicInteger();
-        if (of(request.getSuccessList(), polls) != null && of(request.getFailureList(), polls) != null) {
+        AtomicInteger checks = new AtomicInteger();
+        if (of(request.getSuccessList(), checks) != null && of(request.getFailureList(), checks) != null) {
             return null;
         }
-        return polls.get() > POLLS_MAX ? EtcdError.TOO_MANY_OPERATIONS : EtcdError.DUPLICATE_KEY;
+        return checks.get() > CHECKS_MAX ? EtcdError.TOO_MANY_OPERATIONS : EtcdError.DUPLICATE_KEY;
     }
 
     /** A single non-nested operation cannot conflict. Nearly all real transactions have this shape. */
@@ -54,8 +54,8 @@ final class TxnKeys {
     }
 
     /** Null when the branch breaks the rule, or is too expensive to check. */
-    private static @Nullable TxnKeys of(List<RequestOp> branch, AtomicInteger polls) {
-        TxnKeys keys = new TxnKeys(polls);
+    private static @Nullable TxnKeys of(List<RequestOp> branch, AtomicInteger checks) {
+        TxnKeys keys = new TxnKeys(checks);
         for (RequestOp op : branch) {
             if (op.hasRequestDeleteRange()) {
                 keys.deletes.add(op.getRequestDeleteRange());
@@ -75,8 +75,8 @@ final class TxnKeys {
     }
 
     private boolean addNested(TxnRequest nested) {
-        TxnKeys success = of(nested.getSuccessList(), polls);
-        TxnKeys failure = of(nested.getFailureList(), polls);
+        TxnKeys success = of(nested.getSuccessList(), checks);
+        TxnKeys failure = of(nested.getFailureList(), checks);
         if (success == null || failure == null) {
             return false;
         }
@@ -96,7 +96,7 @@ final class TxnKeys {
     }
 
     private boolean addPut(ByteString key) {
-        return polls.incrementAndGet() <= POLLS_MAX && !deletes.contains(key) && puts.add(key);
+        return checks.incrementAndGet() <= CHECKS_MAX && !deletes.contains(key) && puts.add(key);
     }
 
     /**

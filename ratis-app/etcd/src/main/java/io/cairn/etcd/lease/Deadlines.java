@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /** Lease deadlines, in milliseconds of one monotonic clock. Not thread-safe. */
 final class Deadlines {
     /** A lease and its deadline. */
-    static final class Held {
+    static final class Entry {
         private final Lease lease;
         private long at;
         private int attempts;
         private boolean assumed;
 
-        private Held(Lease lease, long at) {
+        private Entry(Lease lease, long at) {
             this.lease = lease;
             this.at = at;
         }
@@ -47,42 +47,42 @@ final class Deadlines {
         }
     }
 
-    private final Map<Long, Held> byId = new HashMap<>();
-    private final TreeSet<Held> byTime =
-            new TreeSet<>(Comparator.comparingLong(Held::at).thenComparingLong(held -> held.lease.id()));
+    private final Map<Long, Entry> byId = new HashMap<>();
+    private final TreeSet<Entry> byTime =
+            new TreeSet<>(Comparator.comparingLong(Entry::at).thenComparingLong(entry -> entry.lease.id()));
 
     /** Replaces any existing entry for the lease id. */
-    void start(Lease lease, long at) {
+    Entry start(Lease lease, long at) {
         end(lease.id());
-        Held held = new Held(lease, at);
-        byId.put(lease.id(), held);
-        byTime.add(held);
+        Entry entry = new Entry(lease, at);
+        byId.put(lease.id(), entry);
+        byTime.add(entry);
+        return entry;
     }
 
     /** Like {@link #start}, for a lease inherited from an earlier leader. */
     void assume(Lease lease, long at) {
-        start(lease, at);
-        byId.get(lease.id()).assumed = true;
+        start(lease, at).assumed = true;
     }
 
-    void renew(Held held, long at) {
-        held.assumed = false;
-        move(held, at);
+    void renew(Entry entry, long at) {
+        entry.assumed = false;
+        move(entry, at);
     }
 
     List<Lease> assumed() {
-        return byId.values().stream().filter(Held::assumed).map(Held::lease).toList();
+        return byId.values().stream().filter(Entry::assumed).map(Entry::lease).toList();
     }
 
     void end(long id) {
-        Held held = byId.remove(id);
-        if (held != null) {
-            byTime.remove(held);
+        Entry entry = byId.remove(id);
+        if (entry != null) {
+            byTime.remove(entry);
         }
     }
 
     @Nullable
-    Held get(long id) {
+    Entry get(long id) {
         return byId.get(id);
     }
 
@@ -90,26 +90,26 @@ final class Deadlines {
         return byId.size();
     }
 
-    void move(Held held, long at) {
-        byTime.remove(held);
-        held.at = at;
-        byTime.add(held);
+    void move(Entry entry, long at) {
+        byTime.remove(entry);
+        entry.at = at;
+        byTime.add(entry);
     }
 
     /** Returns the due leases, earliest first, and marks them expiring. They become due again only if moved. */
-    List<Held> takeDue(long now, int max) {
-        List<Held> due = new ArrayList<>();
+    List<Entry> takeDue(long now, int max) {
+        List<Entry> due = new ArrayList<>();
         while (due.size() < max && !byTime.isEmpty() && byTime.first().at <= now) {
-            Held held = byTime.pollFirst();
-            held.attempts++;
-            due.add(held);
+            Entry entry = byTime.pollFirst();
+            entry.attempts++;
+            due.add(entry);
         }
         return due;
     }
 
     /** The leases that are due, earliest first. Changes nothing. */
-    List<Held> due(long now) {
-        return byTime.stream().takeWhile(held -> held.at <= now).toList();
+    List<Entry> due(long now) {
+        return byTime.stream().takeWhile(entry -> entry.at <= now).toList();
     }
 
     /** The next deadline, or {@link Long#MAX_VALUE} if there is none. */

@@ -58,7 +58,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             RenewalWindow window) {
         KeepAliveStream stream = new KeepAliveStream(call, context, leases, window);
         call.disableAutoRequest();
-        call.setOnReadyHandler(stream::answerSoon);
+        call.setOnReadyHandler(stream::flushSoon);
         call.setOnCancelHandler(stream::close);
         call.setOnCloseHandler(stream::close);
         call.request(RenewalWindow.INITIAL);
@@ -75,7 +75,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         CompletableFuture<Long> seconds = renew(request.getID());
         inProgress.add(new Renewal(request.getID(), header, seconds));
         int more = window.received();
-        seconds.whenComplete((done, failure) -> answerSoon());
+        seconds.whenComplete((done, failure) -> flushSoon());
         if (more > 0) {
             call.request(more);
         }
@@ -98,13 +98,13 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
                 .thenCompose(id -> leases.renew(id, caller.client()));
     }
 
-    private void answerSoon() {
-        replier.execute(this::answer);
+    private void flushSoon() {
+        replier.execute(this::flush);
     }
 
-    private void answer() {
+    private void flush() {
         try {
-            answerDone();
+            sendCompleted();
         } catch (RuntimeException ended) {
             // The client has just disconnected.
             this.ended = true;
@@ -112,14 +112,14 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         }
     }
 
-    private void answerDone() {
+    private void sendCompleted() {
         Renewal next;
         while (!ended
                 && call.isReady()
                 && (next = inProgress.peek()) != null
                 && next.seconds().isDone()) {
             inProgress.poll();
-            answer(next);
+            send(next);
         }
         if (!ended && halfClosed && inProgress.isEmpty()) {
             ended = true;
@@ -127,7 +127,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         }
     }
 
-    private void answer(Renewal renewal) {
+    private void send(Renewal renewal) {
         if (renewal.seconds().isCompletedExceptionally()) {
             ended = true;
             inProgress.clear();
@@ -139,18 +139,18 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
                 .setID(renewal.id())
                 .setTTL(renewal.seconds().join())
                 .build());
-        window.answered();
+        window.responded();
         call.request(1);
     }
 
     @Override
-    public void onError(Throwable gone) {
+    public void onError(Throwable cancelled) {
         inProgress.clear();
     }
 
     @Override
     public void onCompleted() {
         halfClosed = true;
-        answerSoon();
+        flushSoon();
     }
 }

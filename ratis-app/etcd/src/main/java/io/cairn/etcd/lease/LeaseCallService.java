@@ -15,12 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Handles lease requests forwarded by other peers while this peer is leader. */
-public final class LeaseCallService implements PeerService.Call {
-    private final Lessor keeper;
+final class LeaseCallService implements PeerService.Call {
+    private final Lessor lessor;
     private final LogState log;
 
-    public LeaseCallService(Lessor keeper, LogState log) {
-        this.keeper = keeper;
+    LeaseCallService(Lessor lessor, LogState log) {
+        this.lessor = lessor;
         this.log = log;
     }
 
@@ -30,51 +30,52 @@ public final class LeaseCallService implements PeerService.Call {
             return CompletableFuture.completedFuture(PeerResponse.newBuilder()
                     .setLease(handOver(request.getLease().getHandover())));
         }
-        return answer(keeper, request.getLease())
-                .thenApply(answer -> {
-                    if (answer.getLeftCount() > 0) {
+        return execute(lessor, request.getLease())
+                .thenApply(response -> {
+                    if (response.getLeftCount() > 0) {
                         // The requesting peer waits until it has applied the response's index.
-                        log.expediteCommit(request.getSender(), answer.getIndex());
+                        log.expediteCommit(request.getSender(), response.getIndex());
                     }
-                    return PeerResponse.newBuilder().setLease(answer);
+                    return PeerResponse.newBuilder().setLease(response);
                 })
                 .exceptionally(failure -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                    throw cause instanceof UnavailableException
-                            ? new PeerRefusalException(Refusal.Reason.NOT_LEADER, cause.getMessage())
+                    throw cause instanceof UnavailableException unavailable
+                            ? new PeerRefusalException(
+                                    Refusal.Reason.NOT_LEADER, String.valueOf(unavailable.getMessage()))
                             : new CompletionException(cause);
                 });
     }
 
-    private LeaseResponse handOver(LeaseHandover question) {
-        if (question.getLeaseCount() != question.getGrantedCount()) {
+    private LeaseResponse handOver(LeaseHandover handover) {
+        if (handover.getLeaseCount() != handover.getGrantedCount()) {
             throw new PeerRefusalException(Refusal.Reason.INVALID, "leases without a grant");
         }
-        List<Long> left = keeper.handOver(question.getTerm(), question.getLeaseList(), question.getGrantedList());
+        List<Long> left = lessor.handOver(handover.getTerm(), handover.getLeaseList(), handover.getGrantedList());
         if (left == null) {
-            throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "did not lead in term " + question.getTerm());
+            throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "did not lead in term " + handover.getTerm());
         }
         return LeaseResponse.newBuilder().addAllHanded(left).build();
     }
 
     /** Handles a request locally. Fails with {@link UnavailableException} if this peer is not the leader. */
-    static CompletableFuture<LeaseResponse> answer(Lessor keeper, LeaseRequest request) {
-        LeaseResponse.Builder answer = LeaseResponse.newBuilder();
+    static CompletableFuture<LeaseResponse> execute(Lessor lessor, LeaseRequest request) {
+        LeaseResponse.Builder response = LeaseResponse.newBuilder();
         try {
             CompletableFuture<?> renewed = request.getRenewCount() == 0
                     ? CompletableFuture.completedFuture(null)
-                    : keeper.renew(request.getRenewList()).thenAccept(answer::addAllRenewed);
+                    : lessor.renew(request.getRenewList()).thenAccept(response::addAllRenewed);
             return renewed.thenCompose(done -> request.getLeftCount() == 0
                             ? CompletableFuture.completedFuture(null)
-                            : keeper.left(request.getLeftList()).thenAccept(left -> add(answer, left)))
-                    .thenApply(done -> answer.build());
+                            : lessor.left(request.getLeftList()).thenAccept(left -> add(response, left)))
+                    .thenApply(done -> response.build());
         } catch (UnavailableException unavailable) {
             return CompletableFuture.failedFuture(unavailable);
         }
     }
 
-    private static void add(LeaseResponse.Builder answer, Lessor.Answer found) {
-        answer.setIndex(found.index());
-        found.left().forEach(left -> answer.addKnown(left.known()).addLeft(left.seconds()));
+    private static void add(LeaseResponse.Builder response, Lessor.TimesToLive found) {
+        response.setIndex(found.index());
+        found.left().forEach(left -> response.addKnown(left.known()).addLeft(left.seconds()));
     }
 }

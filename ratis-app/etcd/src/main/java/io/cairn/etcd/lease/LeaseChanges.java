@@ -29,7 +29,7 @@ final class LeaseChanges {
     void stop() {
         collecting = false;
         while (poll() != null) {
-            continue;
+            // Unlike clear(), polling keeps the count right.
         }
     }
 
@@ -81,7 +81,7 @@ final class LeaseChanges {
 
         record Revoked(long index, long id) implements LeaseChange {}
 
-        /** An expiry could not be proposed, was refused, or its outcome is unknown. */
+        /** An expiry could not be proposed, was rejected, or its outcome is unknown. */
         record Failed(long index, Lease lease) implements LeaseChange {}
     }
 }

@@ -14,14 +14,14 @@ final class LeaseLimits {
     static final int EXPIRING_MAX = 1000;
 
     /** Initial backoff before retrying a failed expiry; doubles each time. */
-    static final Duration RETRY_FIRST = Duration.ofMillis(250);
+    static final Duration BACKOFF_MIN = Duration.ofMillis(250);
 
-    static final Duration RETRY_MOST = Duration.ofSeconds(4);
+    static final Duration BACKOFF_MAX = Duration.ofSeconds(4);
 
     /** Maximum queued changes, beyond which the apply thread drains the queue itself. On the order of 10 MB. */
     static final int CHANGES_MAX = 200_000;
 
-    /** Maximum pending requests per peer; beyond it, the client with the most is refused. */
+    /** Maximum pending requests per peer; beyond it, the client with the most is rejected. */
     static final int WAITING_MAX = 65_536;
 
     /** Maximum requests per call to the leader: about 36 KB. */
@@ -33,8 +33,8 @@ final class LeaseLimits {
     /** Same as the write timeout. */
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
-    /** Delay before retrying an unanswered request. */
-    static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(50);
+    /** Delay before retrying a request that got no result. */
+    static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
     private LeaseLimits() {}
 }

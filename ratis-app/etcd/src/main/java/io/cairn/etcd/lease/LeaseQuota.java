@@ -11,15 +11,16 @@ import io.cairn.statemachine.store.View;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses to grant more leases than this peer could hold as the leader, which keeps every deadline on its heap. Otherwise
- * each new leader would run out of memory in turn. Grants that are already on their way may exceed the limit. Thread-safe.
+ * Rejects grants of more leases than this peer could hold as the leader, which keeps every deadline on its heap. Otherwise
+ * each new leader would run out of memory in turn. Grants that are already in flight may exceed the limit. Thread-safe.
  */
-public final class LeaseQuota implements Proposals {
+final class LeaseQuota implements Proposals {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseQuota.class);
 
     private final long leasesMax;
@@ -28,12 +29,12 @@ public final class LeaseQuota implements Proposals {
     private final AtomicBoolean warned = new AtomicBoolean();
 
     /** Written by the apply thread. */
-    private volatile long leases;
+    private final AtomicLong leases = new AtomicLong();
 
     /** The last entry that {@link #leases} includes; -1 before the first count. Apply thread only. */
     private long counted = -1;
 
-    public LeaseQuota(long leasesMax, Supplier<View> views, Proposals proposals) {
+    LeaseQuota(long leasesMax, Supplier<View> views, Proposals proposals) {
         this.leasesMax = leasesMax;
         this.views = views;
         this.proposals = proposals;
@@ -41,9 +42,9 @@ public final class LeaseQuota implements Proposals {
 
     @Override
     public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        if (command instanceof LeaseGrant && leases >= leasesMax) {
+        if (command instanceof LeaseGrant && leases.get() >= leasesMax) {
             if (warned.compareAndSet(false, true)) {
-                LOG.warn("refusing new leases while there are {}: --memory-limit allows no more", leasesMax);
+                LOG.warn("rejecting new leases while there are {}: --memory-limit allows no more", leasesMax);
             }
             return CompletableFuture.failedFuture(
                     new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS));
@@ -52,17 +53,17 @@ public final class LeaseQuota implements Proposals {
     }
 
     /** Call on the apply thread, once the entry is published. After a gap, such as an installed snapshot, scans all leases. */
-    public void applied(long index, List<Applied> applied) {
+    void applied(long index, List<Applied> applied) {
         if (index == counted + 1) {
             long change = 0;
             for (Applied batch : applied) {
                 change += batch instanceof Applied.Executed executed ? change(executed.outcomes()) : 0;
             }
-            leases = leases + change;
+            leases.addAndGet(change);
             counted = index;
         } else if (index > counted) {
             try (View view = views.get()) {
-                leases = view.leases().size();
+                leases.set(view.leases().size());
                 counted = view.position().index();
             }
         }

@@ -31,18 +31,18 @@ import org.jspecify.annotations.Nullable;
  * Routes this peer's lease requests to the leader, local or remote. One call is in flight at a time, batching the
  * requests that arrived during the previous one. After a leader change, requests are retried until their deadline.
  */
-public final class LeaseRouter implements LeaseTimes, AutoCloseable {
+final class LeaseRouter implements LeaseTimes, AutoCloseable {
     private final long self;
     private final long minTtlSeconds;
     private final LogState log;
     private final AppliedIndex applied;
-    private final Lessor keeper;
+    private final Lessor lessor;
     private final PeerCalls calls;
 
     /** Guarded by itself. */
-    private final FairQueue<Question> waiting = new FairQueue<>();
+    private final FairQueue<PendingRequest> waiting = new FairQueue<>();
 
-    /** Unanswered requests: queued, in a call, or about to be retried. */
+    /** Pending requests: queued, in a call, or about to be retried. */
     private final AtomicInteger count = new AtomicInteger();
 
     private final AtomicBoolean running = new AtomicBoolean();
@@ -50,7 +50,7 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
     private final Scheduler scheduler;
 
     /** Requests that wait for their retry. */
-    private final Queue<Collection<Question>> delayed = new ConcurrentLinkedQueue<>();
+    private final Queue<Collection<PendingRequest>> delayed = new ConcurrentLinkedQueue<>();
 
     private volatile boolean closed;
 
@@ -59,14 +59,14 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
             PeerNetwork network,
             LogState log,
             AppliedIndex applied,
-            Lessor keeper,
+            Lessor lessor,
             Duration minTtl,
             Clock clock,
             Scheduler scheduler) {
         this.self = network.ownId();
         this.log = log;
         this.applied = applied;
-        this.keeper = keeper;
+        this.lessor = lessor;
         this.calls = network.calls();
         this.minTtlSeconds = Math.max(1, minTtl.plusSeconds(1).minusNanos(1).toSeconds());
         this.clock = clock;
@@ -80,31 +80,31 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
 
     @Override
     public CompletableFuture<Long> renew(long id, ClientId client) {
-        CompletableFuture<Long> answer = new CompletableFuture<>();
-        ask(new Question.Renew(id, client, deadline(), answer));
-        return answer;
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        submit(new PendingRequest.Renew(id, client, deadline(), result));
+        return result;
     }
 
     @Override
     public CompletableFuture<OptionalLong> secondsLeft(long id, ClientId client) {
-        CompletableFuture<OptionalLong> answer = new CompletableFuture<>();
-        ask(new Question.Left(id, client, deadline(), answer));
-        return answer;
+        CompletableFuture<OptionalLong> result = new CompletableFuture<>();
+        submit(new PendingRequest.Left(id, client, deadline(), result));
+        return result;
     }
 
     private long deadline() {
         return clock.nanoTime() + LeaseLimits.REQUEST_TIMEOUT.toNanos();
     }
 
-    private void ask(Question question) {
-        question.answer().whenComplete((answer, failure) -> count.decrementAndGet());
-        Question refused;
+    private void submit(PendingRequest pending) {
+        pending.result().whenComplete((response, failure) -> count.decrementAndGet());
+        PendingRequest rejected;
         synchronized (waiting) {
-            enqueue(question);
-            refused = count.incrementAndGet() > LeaseLimits.WAITING_MAX ? waiting.pollLongest() : null;
+            enqueue(pending);
+            rejected = count.incrementAndGet() > LeaseLimits.WAITING_MAX ? waiting.pollLongest() : null;
         }
-        if (refused != null) {
-            refused.fail(UnavailableException.Reason.TOO_MANY_REQUESTS);
+        if (rejected != null) {
+            rejected.fail(UnavailableException.Reason.TOO_MANY_REQUESTS);
         }
         dispatch();
     }
@@ -117,13 +117,13 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
         }
     }
 
-    private void enqueue(Question question) {
+    private void enqueue(PendingRequest pending) {
         synchronized (waiting) {
-            waiting.add(question.client(), question, 1);
+            waiting.add(pending.client(), pending, 1);
         }
     }
 
-    private @Nullable Question poll() {
+    private @Nullable PendingRequest poll() {
         synchronized (waiting) {
             return waiting.poll();
         }
@@ -137,41 +137,41 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
 
     private void runNext() {
         while (hasWaiting() && running.compareAndSet(false, true)) {
-            List<Question> joined = take();
-            if (joined.isEmpty()) {
+            List<PendingRequest> batch = take();
+            if (batch.isEmpty()) {
                 running.set(false);
             } else {
-                run(joined);
+                run(batch);
             }
         }
     }
 
-    private List<Question> take() {
-        List<Question> joined = new ArrayList<>();
-        Question next;
-        while (joined.size() < LeaseLimits.CALL_MAX && (next = poll()) != null) {
-            joined.add(next);
+    private List<PendingRequest> take() {
+        List<PendingRequest> batch = new ArrayList<>();
+        PendingRequest next;
+        while (batch.size() < LeaseLimits.CALL_MAX && (next = poll()) != null) {
+            batch.add(next);
         }
-        return joined;
+        return batch;
     }
 
-    private void run(List<Question> joined) {
+    private void run(List<PendingRequest> batch) {
         LeaseRequest.Builder request = LeaseRequest.newBuilder();
-        for (Question question : joined) {
-            if (question instanceof Question.Renew) {
-                request.addRenew(question.id());
+        for (PendingRequest pending : batch) {
+            if (pending instanceof PendingRequest.Renew) {
+                request.addRenew(pending.id());
             } else {
-                request.addLeft(question.id());
+                request.addLeft(pending.id());
             }
         }
         call(request.build())
                 .orTimeout(LeaseLimits.CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((answer, failure) -> {
+                .whenComplete((response, failure) -> {
                     running.set(false);
                     if (failure == null) {
-                        tell(joined, answer);
+                        complete(batch, response);
                     } else {
-                        again(joined);
+                        retryLater(batch);
                     }
                     runNext();
                 });
@@ -183,75 +183,75 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
             return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
         }
         if (leader == self) {
-            return LeaseCallService.answer(keeper, request);
+            return LeaseCallService.execute(lessor, request);
         }
         return calls.quickCall(leader, PeerRequest.newBuilder().setLease(request), LeaseLimits.CALL_TIMEOUT)
                 .thenApply(PeerResponse::getLease);
     }
 
-    private void tell(List<Question> joined, LeaseResponse answer) {
-        List<Question> later = new ArrayList<>();
+    private void complete(List<PendingRequest> batch, LeaseResponse response) {
+        List<PendingRequest> later = new ArrayList<>();
         int renewed = 0;
         int left = 0;
-        for (Question question : joined) {
-            if (question instanceof Question.Renew renew) {
-                long seconds = answer.getRenewed(renewed++);
+        for (PendingRequest pending : batch) {
+            if (pending instanceof PendingRequest.Renew renew) {
+                long seconds = response.getRenewed(renewed++);
                 if (seconds == LeaseSchedule.EXPIRING) {
                     later.add(renew);
                 } else {
-                    renew.answer().complete(seconds);
+                    renew.result().complete(seconds);
                 }
-            } else if (question instanceof Question.Left asked) {
-                boolean known = answer.getKnown(left);
-                long seconds = answer.getLeft(left++);
-                reach(asked, answer.getIndex(), known ? OptionalLong.of(seconds) : OptionalLong.empty());
+            } else if (pending instanceof PendingRequest.Left query) {
+                boolean known = response.getKnown(left);
+                long seconds = response.getLeft(left++);
+                reach(query, response.getIndex(), known ? OptionalLong.of(seconds) : OptionalLong.empty());
             }
         }
-        again(later);
+        retryLater(later);
     }
 
-    private void reach(Question.Left asked, long index, OptionalLong seconds) {
+    private void reach(PendingRequest.Left pending, long index, OptionalLong seconds) {
         CompletableFuture<Void> reached = applied.reach(index);
         if (!reached.isDone()) {
-            long timeout = Math.max(1, asked.deadlineNanos() - clock.nanoTime());
-            asked.answer().orTimeout(timeout, TimeUnit.NANOSECONDS);
+            long timeout = Math.max(1, pending.deadlineNanos() - clock.nanoTime());
+            pending.result().orTimeout(timeout, TimeUnit.NANOSECONDS);
         }
-        reached.thenRun(() -> asked.answer().complete(seconds));
+        reached.thenRun(() -> pending.result().complete(seconds));
     }
 
     /** Retries later: the leader changed, did not respond, or is about to revoke the lease. */
-    private void again(Collection<Question> joined) {
-        if (joined.isEmpty()) {
+    private void retryLater(Collection<PendingRequest> batch) {
+        if (batch.isEmpty()) {
             return;
         }
-        delayed.add(joined);
-        scheduler.schedule(LeaseLimits.ASK_AGAIN_AFTER, this::requeueOldest);
+        delayed.add(batch);
+        scheduler.schedule(LeaseLimits.RETRY_DELAY, this::requeueOldest);
         if (closed) {
             failAll();
         }
     }
 
     private void requeueOldest() {
-        Collection<Question> joined = Objects.requireNonNullElse(delayed.poll(), List.of());
+        Collection<PendingRequest> batch = Objects.requireNonNullElse(delayed.poll(), List.of());
         long now = clock.nanoTime();
-        for (Question question : joined) {
-            if (question.expired(now)) {
-                question.fail(
+        for (PendingRequest pending : batch) {
+            if (pending.expired(now)) {
+                pending.fail(
                         log.leader() == 0
                                 ? UnavailableException.Reason.NO_LEADER
                                 : UnavailableException.Reason.TIMED_OUT);
             } else {
-                enqueue(question);
+                enqueue(pending);
             }
         }
         dispatch();
     }
 
     private void failAll() {
-        for (Collection<Question> joined = delayed.poll(); joined != null; joined = delayed.poll()) {
-            joined.forEach(this::enqueue);
+        for (Collection<PendingRequest> batch = delayed.poll(); batch != null; batch = delayed.poll()) {
+            batch.forEach(this::enqueue);
         }
-        Question next;
+        PendingRequest next;
         while ((next = poll()) != null) {
             next.fail(UnavailableException.Reason.STOPPED);
         }
@@ -266,29 +266,29 @@ public final class LeaseRouter implements LeaseTimes, AutoCloseable {
     }
 
     /** A pending client request about one lease. */
-    sealed interface Question {
+    sealed interface PendingRequest {
         long id();
 
         ClientId client();
 
         long deadlineNanos();
 
-        CompletableFuture<?> answer();
+        CompletableFuture<?> result();
 
         default boolean expired(long nowNanos) {
             return nowNanos - deadlineNanos() >= 0;
         }
 
         default void fail(UnavailableException.Reason reason) {
-            answer().completeExceptionally(new UnavailableException(reason));
+            result().completeExceptionally(new UnavailableException(reason));
         }
 
-        /** @param answer seconds granted; 0 if there is no such lease */
-        record Renew(long id, ClientId client, long deadlineNanos, CompletableFuture<Long> answer)
-                implements Question {}
+        /** @param result seconds granted; 0 if there is no such lease */
+        record Renew(long id, ClientId client, long deadlineNanos, CompletableFuture<Long> result)
+                implements PendingRequest {}
 
-        /** @param answer whole seconds left; empty if there is no such lease */
-        record Left(long id, ClientId client, long deadlineNanos, CompletableFuture<OptionalLong> answer)
-                implements Question {}
+        /** @param result whole seconds left; empty if there is no such lease */
+        record Left(long id, ClientId client, long deadlineNanos, CompletableFuture<OptionalLong> result)
+                implements PendingRequest {}
     }
 }

@@ -135,16 +135,16 @@ final class LeaseSchedule {
         } else if (change instanceof LeaseChange.Revoked revoked) {
             deadlines.end(revoked.id());
         } else if (change instanceof LeaseChange.Failed failed) {
-            Deadlines.Held held = deadlines.get(failed.lease().id());
-            if (held != null && held.lease().equals(failed.lease()) && held.expiring()) {
-                deadlines.move(held, millis.getAsLong() + pauseAfter(held.attempts()));
+            Deadlines.Entry entry = deadlines.get(failed.lease().id());
+            if (entry != null && entry.lease().equals(failed.lease()) && entry.expiring()) {
+                deadlines.move(entry, millis.getAsLong() + pauseAfter(entry.attempts()));
             }
         }
     }
 
     private static long pauseAfter(int attempts) {
-        long doubled = LeaseLimits.RETRY_FIRST.toMillis() << Math.min(attempts - 1, Integer.SIZE);
-        return Math.min(doubled, LeaseLimits.RETRY_MOST.toMillis());
+        long doubled = LeaseLimits.BACKOFF_MIN.toMillis() << Math.min(attempts - 1, Integer.SIZE);
+        return Math.min(doubled, LeaseLimits.BACKOFF_MAX.toMillis());
     }
 
     /** Returns the leases past their deadline and marks them expiring. */
@@ -154,11 +154,11 @@ final class LeaseSchedule {
             drain();
             long now = millis.getAsLong();
             renewDuringMigration(now);
-            int room = term == leading ? max : 0;
-            List<Lease> due = deadlines.takeDue(now, room).stream()
-                    .map(Deadlines.Held::lease)
+            int limit = term == leading ? max : 0;
+            List<Lease> due = deadlines.takeDue(now, limit).stream()
+                    .map(Deadlines.Entry::lease)
                     .toList();
-            long next = room > 0 ? Math.max(1, deadlines.next() - now) : Long.MAX_VALUE;
+            long next = limit > 0 ? Math.max(1, deadlines.next() - now) : Long.MAX_VALUE;
             return new Due(due, next);
         } finally {
             lock.unlock();
@@ -169,14 +169,14 @@ final class LeaseSchedule {
     private void renewDuringMigration(long now) {
         if (isMigrating()) {
             deadlines.due(now).stream()
-                    .filter(held -> !held.lease().equals(Lease.MIGRATION))
-                    .forEach(held -> deadlines.renew(held, fullTime(held.lease(), now)));
+                    .filter(entry -> !entry.lease().equals(Lease.MIGRATION))
+                    .forEach(entry -> deadlines.renew(entry, fullTime(entry.lease(), now)));
         }
     }
 
     private boolean isMigrating() {
-        Deadlines.Held held = deadlines.get(Lease.MIGRATION.id());
-        return held != null && held.lease().equals(Lease.MIGRATION);
+        Deadlines.Entry entry = deadlines.get(Lease.MIGRATION.id());
+        return entry != null && entry.lease().equals(Lease.MIGRATION);
     }
 
     /** Reports an expiry that could not be proposed, was only partly applied, or has an unknown outcome. */
@@ -200,15 +200,15 @@ final class LeaseSchedule {
     }
 
     private long restart(long id) {
-        Deadlines.Held held = deadlines.get(id);
-        if (held == null) {
+        Deadlines.Entry entry = deadlines.get(id);
+        if (entry == null) {
             return UNKNOWN;
         }
-        if (held.expiring() || held.at() <= millis.getAsLong() && !isMigrating()) {
+        if (entry.expiring() || entry.at() <= millis.getAsLong() && !isMigrating()) {
             return EXPIRING;
         }
-        deadlines.renew(held, fullTime(held.lease(), millis.getAsLong()));
-        return held.lease().ttlSeconds();
+        deadlines.renew(entry, fullTime(entry.lease(), millis.getAsLong()));
+        return entry.lease().ttlSeconds();
     }
 
     /** The leases that have their full TTL only because this leader does not know their remaining time. */
@@ -226,24 +226,24 @@ final class LeaseSchedule {
      * a lease, never shorten it.
      *
      * @param left remaining milliseconds, in the same order; negative if unknown
-     * @param leastMillis minimum remaining time, so that a client that got no response during the leader change can
+     * @param minMillis minimum remaining time, so that a client that got no response during the leader change can
      *     renew. Not added to the remaining TTL, or repeated leader changes would keep a lease alive forever
      */
-    void takeOver(long leading, List<Lease> leases, List<Long> left, long leastMillis) {
+    void takeOver(long leading, List<Lease> leases, List<Long> left, long minMillis) {
         lock.lock();
         try {
             drain();
             long now = millis.getAsLong();
             for (int i = 0; i < leases.size() && term == leading; i++) {
-                Deadlines.Held held = deadlines.get(leases.get(i).id());
-                long at = now + Math.max(left.get(i), leastMillis);
+                Deadlines.Entry entry = deadlines.get(leases.get(i).id());
+                long at = now + Math.max(left.get(i), minMillis);
                 if (left.get(i) >= 0
-                        && held != null
-                        && held.assumed()
-                        && !held.expiring()
-                        && held.lease().equals(leases.get(i))
-                        && at < held.at()) {
-                    deadlines.move(held, at);
+                        && entry != null
+                        && entry.assumed()
+                        && !entry.expiring()
+                        && entry.lease().equals(leases.get(i))
+                        && at < entry.at()) {
+                    deadlines.move(entry, at);
                 }
             }
         } finally {
@@ -277,11 +277,11 @@ final class LeaseSchedule {
         }
     }
 
-    private static long leftAt(long millis, Deadlines.@Nullable Held held, long granted) {
-        if (held == null || held.lease().granted() != granted) {
+    private static long leftAt(long millis, Deadlines.@Nullable Entry entry, long granted) {
+        if (entry == null || entry.lease().granted() != granted) {
             return -1;
         }
-        return held.expiring() ? 0 : Math.max(0, held.at() - millis);
+        return entry.expiring() ? 0 : Math.max(0, entry.at() - millis);
     }
 
     /** The remaining TTLs, in order. Fails like {@link #restart}. */
@@ -297,20 +297,20 @@ final class LeaseSchedule {
     }
 
     private Left left(long id) {
-        Deadlines.Held held = deadlines.get(id);
-        if (held == null) {
+        Deadlines.Entry entry = deadlines.get(id);
+        if (entry == null) {
             return new Left(false, 0);
         }
-        long left = held.expiring() ? 0 : held.at() - millis.getAsLong();
+        long left = entry.expiring() ? 0 : entry.at() - millis.getAsLong();
         return new Left(true, Math.floorDiv(left, TimeUnit.SECONDS.toMillis(1)));
     }
 
-    /** Returns the answer if the term is unchanged; otherwise fails like {@link #restart}. */
-    <T> T still(long expected, T answer) {
+    /** Returns the result if the term is unchanged; otherwise fails like {@link #restart}. */
+    <T> T still(long expected, T result) {
         lock.lock();
         try {
             check(expected);
-            return answer;
+            return result;
         } finally {
             lock.unlock();
         }

@@ -44,7 +44,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final Headers headers;
     private final Replies replies;
 
-    /** @param renewals for the renewals that streams have under way */
+    /** @param renewals for the renewals that streams have in progress */
     public LeaseService(ServiceContext context, LeaseTimes leases, Budget renewals) {
         this.context = context;
         this.leases = leases;

@@ -31,23 +31,23 @@ import org.jspecify.annotations.Nullable;
  * leader is reachable, its remaining TTLs are adopted. A renewal is acknowledged only after a majority has subsequently
  * confirmed this peer's leadership: any successor unaware of it started later and also gave the full TTL.
  */
-public final class Lessor implements AutoCloseable {
+final class Lessor implements AutoCloseable {
     /** Confirms this peer's leadership: completes with an index that covers every write acknowledged before. */
     @FunctionalInterface
-    public interface Barrier {
+    interface Barrier {
         CompletableFuture<Long> index();
     }
 
     /** The previous leader, if it is still reachable. */
     @FunctionalInterface
-    public interface Predecessor {
+    interface Predecessor {
         /**
          * Requests the remaining TTLs in batches.
          *
          * @param term the term in which it must have been leader
-         * @param answers receives each batch of leases with their remaining milliseconds; negative if unknown
+         * @param results receives each batch of leases with their remaining milliseconds; negative if unknown
          */
-        void ask(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> answers);
+        void requestTtls(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> results);
     }
 
     /**
@@ -58,7 +58,7 @@ public final class Lessor implements AutoCloseable {
     record Leadership(LogState log, Barrier barrier, LongUnaryOperator termBefore, Predecessor predecessor) {}
 
     /** @param index the log index of the state that was queried */
-    record Answer(long index, List<LeaseSchedule.Left> left) {}
+    record TimesToLive(long index, List<LeaseSchedule.Left> left) {}
 
     private final LogState log;
     private final Supplier<View> views;
@@ -74,7 +74,7 @@ public final class Lessor implements AutoCloseable {
     private volatile boolean closed;
 
     /** Lessor thread only. */
-    private boolean asked;
+    private boolean handoverRequested;
 
     /**
      * @param views supplies views of the published state
@@ -96,44 +96,44 @@ public final class Lessor implements AutoCloseable {
         long origin = clock.nanoTime();
         this.schedule = new LeaseSchedule(
                 log::term, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - origin) + skippedMillis.get());
-        this.thread = DaemonThreads.of("lease-keeper", this::run);
+        this.thread = DaemonThreads.of("lessor", this::run);
     }
 
-    public void start() {
+    void start() {
         thread.start();
     }
 
     /** Advances the lease clock. For tests; thread-safe. */
-    public void skip(Duration time) {
+    void skip(Duration time) {
         skippedMillis.addAndGet(time.toMillis());
         wake();
     }
 
     /** Leadership may have changed. Thread-safe. */
-    public void wake() {
+    void wake() {
         wakeup.wake();
     }
 
     /** Call on the apply thread, once the entry is published. */
-    public void applied(long index, List<Applied> applied) {
+    void applied(long index, List<Applied> applied) {
         schedule.applied(index, applied);
     }
 
     private void run() {
         try {
             while (!closed) {
-                long pause = round();
+                long pause = poll();
                 wakeup.sleep(TimeUnit.MILLISECONDS.toNanos(pause));
             }
         } catch (RuntimeException | Error e) {
             if (!closed) {
-                failStop.stop("keeping leases", e);
+                failStop.stop("expiring leases", e);
             }
         }
     }
 
     /** Runs one pass; returns the milliseconds until the next is due. Lessor thread only. */
-    long round() {
+    long poll() {
         long leading = leadingTerm();
         if (leading != schedule.term()) {
             schedule.end();
@@ -141,8 +141,8 @@ public final class Lessor implements AutoCloseable {
                 begin(leading);
             }
         }
-        if (leading != 0 && !asked) {
-            askPredecessor(leading);
+        if (leading != 0 && !handoverRequested) {
+            requestHandover(leading);
         }
         long pause = leading == 0 ? Long.MAX_VALUE : expireDue(leading);
         return Math.min(LeaseLimits.POLL_INTERVAL.toMillis(), pause);
@@ -159,15 +159,15 @@ public final class Lessor implements AutoCloseable {
         try (View view = views.get()) {
             schedule.begin(leading, view, extensionMillis);
         }
-        asked = false;
+        handoverRequested = false;
     }
 
-    private void askPredecessor(long leading) {
+    private void requestHandover(long leading) {
         long before = leadership.termBefore().applyAsLong(leading);
         if (before == 0) {
             return;
         }
-        asked = true;
+        handoverRequested = true;
         List<Lease> assumed = schedule.assumed(leading);
         if (assumed.isEmpty()) {
             return;
@@ -179,7 +179,7 @@ public final class Lessor implements AutoCloseable {
         if (own != null) {
             schedule.takeOver(leading, assumed, own, extensionMillis);
         } else {
-            leadership.predecessor().ask(before, assumed, (leases, left) -> {
+            leadership.predecessor().requestTtls(before, assumed, (leases, left) -> {
                 schedule.takeOver(leading, leases, left, extensionMillis);
                 wake();
             });
@@ -225,7 +225,7 @@ public final class Lessor implements AutoCloseable {
      * Thread-safe.
      */
     CompletableFuture<List<Long>> renew(List<Long> ids) {
-        long before = keeping();
+        long before = trackedTerm();
         List<Long> first = schedule.restart(ids, before);
         return leadership.barrier().index().thenCompose(index -> {
             // Only after the barrier is every lease granted before the request known here.
@@ -244,14 +244,14 @@ public final class Lessor implements AutoCloseable {
         });
     }
 
-    private static CompletableFuture<List<Long>> done(List<Long> answer) {
-        return CompletableFuture.completedFuture(answer);
+    private static CompletableFuture<List<Long>> done(List<Long> results) {
+        return CompletableFuture.completedFuture(results);
     }
 
-    private static List<Long> unknown(List<Long> ids, List<Long> answers) {
+    private static List<Long> unknown(List<Long> ids, List<Long> results) {
         List<Long> unknown = new ArrayList<>();
         for (int i = 0; i < ids.size(); i++) {
-            if (answers.get(i) == LeaseSchedule.UNKNOWN) {
+            if (results.get(i) == LeaseSchedule.UNKNOWN) {
                 unknown.add(ids.get(i));
             }
         }
@@ -259,12 +259,12 @@ public final class Lessor implements AutoCloseable {
     }
 
     /** The remaining TTLs. Fails like {@link #renew}. Thread-safe. */
-    CompletableFuture<Answer> left(List<Long> ids) {
-        long before = keeping();
-        return leadership.barrier().index().thenApply(index -> new Answer(index, schedule.left(ids, before)));
+    CompletableFuture<TimesToLive> left(List<Long> ids) {
+        long before = trackedTerm();
+        return leadership.barrier().index().thenApply(index -> new TimesToLive(index, schedule.left(ids, before)));
     }
 
-    private long keeping() {
+    private long trackedTerm() {
         long term = schedule.term();
         if (term == 0) {
             throw new UnavailableException(UnavailableException.Reason.NO_LEADER);

@@ -15,7 +15,7 @@ import io.cairn.statemachine.store.Applied;
 import java.time.Duration;
 import java.util.List;
 
-/** A peer's leases: their deadlines while it leads, the way to the leader while it does not, and their quota. */
+/** A peer's leases: their deadlines while it leads, the route to the leader while it does not, and their quota. */
 public final class PeerLeases implements ReplicatedLog.Listener, AutoCloseable {
     private final Lessor lessor;
     private final LeaseRouter router;
@@ -53,7 +53,7 @@ public final class PeerLeases implements ReplicatedLog.Listener, AutoCloseable {
         return router;
     }
 
-    /** The way into the log that refuses grants above the quota. */
+    /** The way into the log that rejects grants above the quota. */
     public Proposals proposals() {
         return quota;
     }

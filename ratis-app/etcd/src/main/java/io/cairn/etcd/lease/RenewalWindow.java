@@ -2,7 +2,7 @@ package io.cairn.etcd.lease;
 
 import io.cairn.etcd.budget.Budget;
 
-/** How many renewals one stream may have under way. It doubles when the stream uses it up and the budget allows. Thread-safe. */
+/** How many renewals one stream may have in progress. It doubles when the stream uses it up and the budget allows. Thread-safe. */
 final class RenewalWindow {
     /** Part of what every call is charged. */
     static final int INITIAL = 4;
@@ -31,7 +31,7 @@ final class RenewalWindow {
         return size / 2;
     }
 
-    synchronized void answered() {
+    synchronized void responded() {
         inProgress--;
     }
 

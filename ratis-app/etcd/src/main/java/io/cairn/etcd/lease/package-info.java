@@ -1,4 +1,4 @@
-/** The Lease service. Only the leader tracks deadlines; the other peers ask it. */
+/** The Lease service. Only the leader tracks deadlines; the other peers forward to it. */
 @NullMarked
 package io.cairn.etcd.lease;
 

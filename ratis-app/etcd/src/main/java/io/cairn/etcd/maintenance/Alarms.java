@@ -30,7 +30,7 @@ final class Alarms {
     }
 
     /** Raising or clearing NONE or an unknown alarm type is a no-op, as in etcd. */
-    void answer(AlarmRequest request, StreamObserver<AlarmResponse> call) {
+    void handle(AlarmRequest request, StreamObserver<AlarmResponse> call) {
         Alarm.Type type = type(request.getAlarm());
         boolean sets = request.getAction() == AlarmRequest.AlarmAction.ACTIVATE
                 || request.getAction() == AlarmRequest.AlarmAction.DEACTIVATE;
@@ -45,11 +45,11 @@ final class Alarms {
             });
         } else {
             boolean all = request.getAlarm() == AlarmType.NONE && !sets;
-            RequiredPermission right = request.getAction() == AlarmRequest.AlarmAction.GET
+            RequiredPermission permission = request.getAction() == AlarmRequest.AlarmAction.GET
                     ? RequiredPermission.USER
                     : RequiredPermission.ADMIN;
             context.linearizable(call, view -> {
-                caller.check(view, right);
+                caller.check(view, permission);
                 return response(
                         view.revision(),
                         view.alarms().stream()

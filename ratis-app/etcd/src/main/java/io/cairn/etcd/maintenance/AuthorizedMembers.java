@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Restricts membership changes to administrators while authentication is on. The right is not checked at apply time, so
+ * Restricts membership changes to administrators while authentication is on. The permission is not checked at apply time, so
  * it is checked against a linearizable view: local state may lack recent user changes.
  */
 public final class AuthorizedMembers implements MemberControl {

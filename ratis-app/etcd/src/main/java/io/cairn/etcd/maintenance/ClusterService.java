@@ -57,7 +57,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> call) {
         List<String> urls = request.getPeerURLsList().stream().sorted().toList();
-        if (isRefused(request, urls, call)) {
+        if (rejectIfInvalid(request, urls, call)) {
             return;
         }
         MemberChange.Add add = new MemberChange.Add(newId(), urls, request.getIsLearner());
@@ -75,7 +75,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .build());
     }
 
-    private boolean isRefused(MessageLite request, List<String> urls, StreamObserver<?> call) {
+    private boolean rejectIfInvalid(MessageLite request, List<String> urls, StreamObserver<?> call) {
         EtcdError error =
                 MemberUrls.areValid(urls) ? context.limits().checkSize(request) : EtcdError.MEMBER_URLS_INVALID;
         if (error != null) {
@@ -108,7 +108,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> call) {
-        if (isRefused(request, request.getPeerURLsList(), call)) {
+        if (rejectIfInvalid(request, request.getPeerURLsList(), call)) {
             return;
         }
         MemberChange update = new MemberChange.Update(request.getID(), request.getPeerURLsList());

@@ -8,7 +8,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
 /**
- * gRPC's health service. As in etcd it tells load balancers that the port is open, for the empty service name only;
+ * gRPC's health service. As in etcd it shows load balancers that the port is open, for the empty service name only;
  * /readyz reports whether this peer can read and write.
  */
 public final class HealthService extends HealthGrpc.HealthImplBase {

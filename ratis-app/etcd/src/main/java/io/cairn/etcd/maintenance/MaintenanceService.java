@@ -73,7 +73,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> call) {
-        alarms.answer(request, call);
+        alarms.handle(request, call);
     }
 
     @Override

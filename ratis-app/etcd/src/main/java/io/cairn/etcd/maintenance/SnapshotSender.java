@@ -35,13 +35,13 @@ final class SnapshotSender implements Streaming {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
     /** Same as etcd. */
-    private static final int PIECE_BYTES = 32 << 10;
+    private static final int CHUNK_BYTES = 32 << 10;
 
     /** Each pins a snapshot; operators take one backup at a time. */
     private static final int STREAMS_MAX = 4;
 
     /** A client that reads nothing for this long is dropped, because its snapshot holds disk space. */
-    private static final Duration READS_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     private final BackupSource backups;
     private final Replies replies;
@@ -80,14 +80,13 @@ final class SnapshotSender implements Streaming {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
             long remaining = backup.bytes(
                     () -> !call.isCancelled() && !Thread.currentThread().isInterrupted());
-            byte[] piece;
-            while ((piece = backup.next(PIECE_BYTES)).length > 0) {
+            for (byte[] chunk = backup.next(CHUNK_BYTES); chunk.length > 0; chunk = backup.next(CHUNK_BYTES)) {
                 if (!awaitReady(call, ready)) {
                     return;
                 }
-                sha.update(piece);
-                remaining -= piece.length;
-                call.onNext(response(remaining, UnsafeByteOperations.unsafeWrap(piece)));
+                sha.update(chunk);
+                remaining -= chunk.length;
+                call.onNext(response(remaining, UnsafeByteOperations.unsafeWrap(chunk)));
             }
             call.onNext(response(0, ByteString.copyFrom(sha.digest())));
             call.onCompleted();
@@ -95,25 +94,25 @@ final class SnapshotSender implements Streaming {
             Thread.currentThread().interrupt();
             replies.fail(call, EtcdError.STOPPED.exception());
         } catch (IOException e) {
-            LOG.error("a backup ends early: {}", e.getMessage());
+            LOG.error("backup aborted: {}", e.getMessage());
             replies.fail(
                     call,
                     Status.DATA_LOSS
-                            .withDescription("cairn: " + e.getMessage() + "; this backup is worth nothing")
+                            .withDescription("cairn: " + e.getMessage() + "; discard this backup")
                             .asRuntimeException());
         } catch (NoSuchAlgorithmException | RuntimeException e) {
             replies.fail(call, e);
         }
     }
 
-    /** False when the client is gone. */
+    /** False when the client has disconnected. */
     private boolean awaitReady(ServerCallStreamObserver<?> call, Semaphore ready) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
         while (!call.isCancelled() && !call.isReady()) {
-            if (!ready.tryAcquire(READS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("a client of a backup read nothing for {}", READS_TIMEOUT);
+            if (!ready.tryAcquire(STALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("backup aborted: its client read nothing for {}", STALL_TIMEOUT);
                 replies.fail(call, EtcdError.TIMED_OUT.exception());
                 return false;
             }

@@ -19,10 +19,10 @@ import io.cairn.statemachine.store.View.KeyChange;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
-/** Tells administrators what the clients of this peer do. Handlers run on event loops and never block. */
+/** Shows administrators what the clients of this peer do. Handlers run on event loops and never block. */
 public final class TrafficService extends TrafficGrpc.TrafficImplBase {
     private static final Status OUT_OF_BOUNDS =
-            Status.INVALID_ARGUMENT.withDescription("cairn: ask for 1 to " + TrafficLimits.HISTORY_MAX + " changes");
+            Status.INVALID_ARGUMENT.withDescription("cairn: request 1 to " + TrafficLimits.HISTORY_MAX + " changes");
 
     private final ServiceContext context;
     private final TrafficMonitor traffic;

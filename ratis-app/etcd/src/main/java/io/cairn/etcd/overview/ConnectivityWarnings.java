@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs whom this peer cannot reach while it has no leader, and whether the cluster knows it at a wrong address. */
+/** Logs which members this peer cannot reach while it has no leader, and whether the cluster knows it at a wrong address. */
 public final class ConnectivityWarnings implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectivityWarnings.class);
 
@@ -51,7 +51,7 @@ public final class ConnectivityWarnings implements AutoCloseable {
             if (probe.getError().isEmpty()) {
                 continue;
             }
-            boolean own = probe.getId() == reachability.neighbours().ownId();
+            boolean own = probe.getId() == reachability.network().ownId();
             if (own && reachability.hasMoved()) {
                 warnings.add(moved(probe.getAddress()));
             } else {

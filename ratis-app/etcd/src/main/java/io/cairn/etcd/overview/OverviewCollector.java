@@ -39,7 +39,7 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
     /** A live peer responds in milliseconds and a dead one fails at once; this timeout is for partitioned machines. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Each other member asks once a second at most, so the queue fills only when the disk hangs. */
+    /** Each other member sends a request once a second at most, so the queue fills only when the disk hangs. */
     private static final int WAITING_MAX = 16;
 
     private static final long IDLE_SECONDS = 10;
@@ -49,7 +49,7 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
             .alwaysPrintFieldsWithNoPresence()
             .omittingInsignificantWhitespace();
 
-    private final PeerNetwork neighbours;
+    private final PeerNetwork network;
     private final Supplier<PeerOverview> own;
     private final Reads reads;
 
@@ -63,13 +63,12 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
             DaemonThreads.named("cairn-overview"));
 
     /** Starts serving the other members' requests. */
-    public OverviewCollector(PeerNetwork neighbours, Supplier<PeerOverview> own, Reads reads) {
-        this.neighbours = neighbours;
+    public OverviewCollector(PeerNetwork network, Supplier<PeerOverview> own, Reads reads) {
+        this.network = network;
         this.own = own;
         this.reads = reads;
         worker.allowCoreThreadTimeOut(true);
-        neighbours
-                .service()
+        network.service()
                 .serve(
                         CallCase.OVERVIEW,
                         request -> later(() ->
@@ -81,18 +80,18 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
             return CompletableFuture.supplyAsync(task, worker);
         } catch (RejectedExecutionException busy) {
             return CompletableFuture.failedFuture(
-                    new PeerRefusalException(Refusal.Reason.TOO_BUSY, "too many ask for overviews"));
+                    new PeerRefusalException(Refusal.Reason.TOO_BUSY, "too many overview requests"));
         }
     }
 
-    /** A {@link ClusterOverview} as JSON. Every call asks all members, so share the answer. */
+    /** A {@link ClusterOverview} as JSON. Every call queries all members, so share the result. */
     @Override
     public CompletableFuture<String> get() {
-        return later(this::askAll).thenCompose(answer -> answer);
+        return later(this::collect).thenCompose(response -> response);
     }
 
-    private CompletableFuture<String> askAll() {
-        ClusterOverview.Builder cluster = ClusterOverview.newBuilder().setAskedId(neighbours.ownId());
+    private CompletableFuture<String> collect() {
+        ClusterOverview.Builder cluster = ClusterOverview.newBuilder().setAskedId(network.ownId());
         Map<Long, String> names = Map.of();
         try (View view = reads.local()) {
             names = view.members().stream().collect(Collectors.toMap(Member::id, Member::name));
@@ -100,46 +99,45 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
         } catch (UnavailableException noState) {
             // Members are then shown by id, and missing alarms are the lesser problem.
         }
-        List<CompletableFuture<MemberOverview>> answers = new ArrayList<>();
+        List<CompletableFuture<MemberOverview>> overviews = new ArrayList<>();
         for (Participant member : members()) {
-            answers.add(ask(
+            overviews.add(overviewOf(
                     member.id(),
                     MemberOverview.newBuilder()
                             .setId(member.id())
                             .setName(names.getOrDefault(member.id(), ""))
                             .setVoter(member.voter())));
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(overviews.toArray(CompletableFuture[]::new))
                 .thenApplyAsync(
                         done -> json(cluster.addAllMembers(
-                                answers.stream().map(CompletableFuture::join).toList())),
+                                overviews.stream().map(CompletableFuture::join).toList())),
                         worker);
     }
 
     /** Always includes this peer, even before it belongs to a cluster. */
     private List<Participant> members() {
         List<Participant> members =
-                new ArrayList<>(neighbours.configuration().get().current());
-        if (members.stream().noneMatch(member -> member.id() == neighbours.ownId())) {
-            members.add(new Participant(neighbours.ownId(), "", false));
+                new ArrayList<>(network.configuration().get().current());
+        if (members.stream().noneMatch(member -> member.id() == network.ownId())) {
+            members.add(new Participant(network.ownId(), "", false));
         }
         return members;
     }
 
-    private CompletableFuture<MemberOverview> ask(long id, MemberOverview.Builder member) {
-        if (id == neighbours.ownId()) {
-            return CompletableFuture.completedFuture(told(member, own.get()));
+    private CompletableFuture<MemberOverview> overviewOf(long id, MemberOverview.Builder member) {
+        if (id == network.ownId()) {
+            return CompletableFuture.completedFuture(withOverview(member, own.get()));
         }
-        PeerRequest.Builder question = PeerRequest.newBuilder().setOverview(OverviewRequest.getDefaultInstance());
-        return neighbours
-                .calls()
-                .call(id, question, REQUEST_TIMEOUT)
-                .handle((answer, failure) -> failure == null
-                        ? told(member, decode(answer.getOverview()))
+        PeerRequest.Builder request = PeerRequest.newBuilder().setOverview(OverviewRequest.getDefaultInstance());
+        return network.calls()
+                .call(id, request, REQUEST_TIMEOUT)
+                .handle((response, failure) -> failure == null
+                        ? withOverview(member, decode(response.getOverview()))
                         : member.setSilence(reason(failure)).build());
     }
 
-    private static MemberOverview told(MemberOverview.Builder member, PeerOverview overview) {
+    private static MemberOverview withOverview(MemberOverview.Builder member, PeerOverview overview) {
         return member.setName(overview.getStatus().getName())
                 .setOverview(overview)
                 .build();
@@ -148,7 +146,7 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
     private static String reason(Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         return cause instanceof PeerRefusalException
-                ? "answers, but does not say how it is: it is starting, busy, or older than this peer"
+                ? "is reachable, but reports no status: it is starting, busy, or older than this peer"
                 : "does not answer";
     }
 

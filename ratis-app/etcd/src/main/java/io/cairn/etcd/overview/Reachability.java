@@ -15,12 +15,12 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Calls every member at the address that the cluster knows. That includes this peer, which so learns whether that address
+ * Calls every member at the address that the cluster knows. That includes this peer, which thereby learns whether that address
  * is still its own. Thread-safe; never blocks.
  *
  * @param advertisedUrl this peer's URL according to its settings
  */
-public record Reachability(PeerNetwork neighbours, String advertisedUrl)
+public record Reachability(PeerNetwork network, String advertisedUrl)
         implements Supplier<CompletableFuture<ProbePeersResponse>> {
     /** Longer than a connection attempt, so that its failure is reported; shorter than the CLI's default timeout. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
@@ -30,7 +30,7 @@ public record Reachability(PeerNetwork neighbours, String advertisedUrl)
 
     @Override
     public CompletableFuture<ProbePeersResponse> get() {
-        List<CompletableFuture<PeerProbe>> probes = neighbours.configuration().get().current().stream()
+        List<CompletableFuture<PeerProbe>> probes = network.configuration().get().current().stream()
                 .map(this::probe)
                 .toList();
         return CompletableFuture.allOf(probes.toArray(CompletableFuture[]::new))
@@ -43,17 +43,15 @@ public record Reachability(PeerNetwork neighbours, String advertisedUrl)
 
     /** Whether the cluster knows this peer at another address than its settings name. */
     boolean hasMoved() {
-        return neighbours.configuration().get().current().stream()
-                .anyMatch(member ->
-                        member.id() == neighbours.ownId() && !advertisedUrl.endsWith("//" + member.address()));
+        return network.configuration().get().current().stream()
+                .anyMatch(member -> member.id() == network.ownId() && !advertisedUrl.endsWith("//" + member.address()));
     }
 
     private CompletableFuture<PeerProbe> probe(Participant member) {
         PeerRequest.Builder request = PeerRequest.newBuilder().setTerm(TermRequest.getDefaultInstance());
-        return neighbours
-                .calls()
+        return network.calls()
                 .quickCall(member.id(), request, REQUEST_TIMEOUT)
-                .handle((answer, failure) -> PeerProbe.newBuilder()
+                .handle((response, failure) -> PeerProbe.newBuilder()
                         .setId(member.id())
                         .setAddress(member.address())
                         .setError(failure == null ? "" : reason(member, failure))

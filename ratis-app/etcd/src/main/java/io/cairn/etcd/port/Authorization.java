@@ -40,32 +40,32 @@ final class Authorization implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         TokenKey key = reads.tokenKey();
-        Rule rule = key == null ? Rule.UNASKED : MethodRules.of(call.getMethodDescriptor());
-        if (key == null || rule == Rule.UNASKED) {
+        Rule rule = key == null ? Rule.PUBLIC : MethodRules.of(call.getMethodDescriptor());
+        if (key == null || rule == Rule.PUBLIC) {
             return Contexts.interceptCall(anonymous(call, headers, false).context(), call, headers, next);
         }
         Caller caller;
-        EtcdError refused;
+        EtcdError denied;
         try (View view = reads.local()) {
             caller = identify(call, headers, key, view);
-            refused = refuse(caller, rule, view);
+            denied = denial(caller, rule, view);
         }
-        if (refused != null) {
-            call.close(refused.status(), new Metadata());
+        if (denied != null) {
+            call.close(denied.status(), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         return Contexts.interceptCall(caller.context(), call, headers, next);
     }
 
-    private static @Nullable EtcdError refuse(Caller caller, @Nullable Rule rule, View view) {
+    private static @Nullable EtcdError denial(Caller caller, @Nullable Rule rule, View view) {
         if (rule == null) {
             return EtcdError.PERMISSION_DENIED;
         }
         return switch (rule) {
-            case UNASKED, HANDLER -> null;
-            case ANYBODY -> caller.unknownToken() ? EtcdError.INVALID_TOKEN : null;
-            case USER -> caller.refuse(view, RequiredPermission.USER);
-            case ADMIN -> caller.refuse(view, RequiredPermission.ADMIN);
+            case PUBLIC, HANDLER -> null;
+            case OPTIONAL_TOKEN -> caller.unknownToken() ? EtcdError.INVALID_TOKEN : null;
+            case USER -> caller.denial(view, RequiredPermission.USER);
+            case ADMIN -> caller.denial(view, RequiredPermission.ADMIN);
         };
     }
 

@@ -81,7 +81,7 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
         private final MeteredCall call;
         private final Runnable ended;
         private int requestBytes;
-        private boolean refused;
+        private boolean rejected;
 
         Requests(ServerCall.Listener<InputStream> handler, MeteredCall call, Runnable ended) {
             super(handler);
@@ -91,14 +91,14 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
 
         @Override
         public void onMessage(InputStream encoded) {
-            if (refused) {
+            if (rejected) {
                 return;
             }
             InputStream message;
             try {
                 message = charged(encoded);
             } catch (StatusRuntimeException | IOException e) {
-                refused = true;
+                rejected = true;
                 call.close(Status.fromThrowable(e), new Metadata());
                 return;
             }
@@ -107,7 +107,7 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
 
         @Override
         public void onHalfClose() {
-            if (!refused) {
+            if (!rejected) {
                 super.onHalfClose();
             }
         }
@@ -129,13 +129,13 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
                 return;
             }
             MethodDescriptor<?, ?> method = call.getMethodDescriptor();
-            boolean kept = method.getType().clientSendsOneMessage();
+            boolean retained = method.getType().clientSendsOneMessage();
             // Nothing would limit how long a lock or a stream holds the charge. Backups list many files, but are few.
             boolean endless = OpenStreams.isStream(method) && !isBackup(method);
-            if (fieldBytes > budgets.requests().limit() || kept && endless) {
+            if (fieldBytes > budgets.requests().limit() || retained && endless) {
                 throw EtcdError.REQUEST_TOO_LARGE.exception();
             }
-            if (kept && !chargeUntilHandled(bytes)) {
+            if (retained && !chargeUntilHandled(bytes)) {
                 throw EtcdError.TOO_MANY_REQUESTS.exception();
             }
         }

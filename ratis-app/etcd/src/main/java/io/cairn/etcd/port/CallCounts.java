@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Counts and times calls under etcd's gRPC metric names. A tracer, not an interceptor: it also sees calls that the
- * client cancels or the transport refuses. Only methods that are served are counted, since clients can make up any
+ * client cancels or the transport rejects. Only methods that are served are counted, since clients can make up any
  * number of others.
  */
 final class CallCounts extends ServerStreamTracer.Factory {

@@ -69,7 +69,7 @@ final class ClientListeners {
         return servers;
     }
 
-    /** Ends the threads, after the servers have ended. */
+    /** Stops the threads, after the servers have ended. */
     void close() {
         loops.forEach(loop ->
                 loop.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly());

@@ -73,7 +73,7 @@ public final class ClientServer {
     }
 
     private static NettyServerBuilder configure(NettyServerBuilder builder, RequestLimits limits, PortBudgets budgets) {
-        // One connection may have half of all calls. Its client queues any more, which beats refusing them.
+        // One connection may have half of all calls. Its client queues any more, which beats rejecting them.
         long share = budgets.connections().limit() / 2 / InboundFrames.CALL_BYTES;
         return builder.maxConcurrentCallsPerConnection((int) Math.min(limits.streams(), share))
                 .flowControlWindow(RequestAdmission.WINDOW_BYTES)

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * the length of a request does not bound its heap.
  */
 final class FieldCount {
-    /** Deeper than any request may be nested; the parser refuses the rest. */
+    /** Deeper than any request may be nested; the parser rejects the rest. */
     private static final int DEPTH_MAX = 512;
 
     private final InputStream in;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * line and limits their rate. It sits on gRPC's own loggers, so it works with any logging backend, and also applies to
  * other gRPC servers in a program that embeds a peer.
  */
-public final class GrpcLogFilter implements Filter {
+final class GrpcLogFilter implements Filter {
     /** Held here, because java.util.logging forgets a logger, and its filter, once nothing refers to it. */
     private static final List<Logger> LOGGERS = Stream.of(
                     "io.grpc.netty.NettyServerHandler",
@@ -28,7 +28,7 @@ public final class GrpcLogFilter implements Filter {
     private GrpcLogFilter() {}
 
     /** Idempotent. Keeps any filter that the embedding program has set. */
-    public static synchronized void install() {
+    static synchronized void install() {
         LOGGERS.stream()
                 .filter(logger -> logger.getFilter() == null)
                 .forEach(logger -> logger.setFilter(new GrpcLogFilter()));
@@ -36,7 +36,7 @@ public final class GrpcLogFilter implements Filter {
 
     @Override
     public boolean isLoggable(LogRecord record) {
-        // Whoever turns on debug logging wants the details.
+        // Debug logging keeps the details.
         if (record.getLevel().intValue() < Level.INFO.intValue()) {
             return true;
         }

@@ -6,10 +6,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the messages of one HTTP/2 stream, and passes each to gRPC whole, once it has read the one before. A message is collected only once its length
+ * Collects the messages of one HTTP/2 stream, and passes each to gRPC complete, once it has read the one before. A message is collected only once its length
  * has been admitted. It is copied to the heap, since a slice of a network buffer would keep all of that buffer.
  * Event loop only.
  */
@@ -29,7 +30,7 @@ final class InboundStream {
     private final Sink sink;
 
     private boolean oneMessage = true;
-    private Runnable refuse = () -> {};
+    private Runnable reject = () -> {};
 
     private @Nullable ByteBuf prefix;
     private int messageBytes;
@@ -65,11 +66,11 @@ final class InboundStream {
     /**
      * @param oneMessage whether the call has a single request, which stays charged until the stream closes. Others are
      *     charged until gRPC has read them
-     * @param refuse ends the call if there is no space for it to wait
+     * @param reject ends the call if there is no space for it to wait
      */
-    void bind(boolean oneMessage, Runnable refuse) {
+    void bind(boolean oneMessage, Runnable reject) {
         this.oneMessage = oneMessage;
-        this.refuse = refuse;
+        this.reject = reject;
     }
 
     /** The size of the message that is being collected or waits, with its prefix. */
@@ -112,7 +113,7 @@ final class InboundStream {
 
     private void collect(ByteBuf data) {
         while (!closed && !isBlocked() && (message != null || readPrefix(data) && admit(data))) {
-            Message filling = message;
+            Message filling = Objects.requireNonNull(message);
             int bytes = Math.min(data.readableBytes(), filling.writableBytes());
             filling.writeBytes(data, bytes);
             if (transfer != null) {
@@ -142,6 +143,7 @@ final class InboundStream {
     }
 
     /** Waiting for a turn is not the client's fault; a call that reads no more requests usually is. */
+    @SuppressWarnings("ReferenceEquality") // The same buffer, not the same bytes.
     private void block(ByteBuf rest) {
         if (unreadBacklog != null) {
             unreadBacklog.end();
@@ -195,7 +197,7 @@ final class InboundStream {
             backlogCharged += more;
         } else {
             close();
-            refuse.run();
+            reject.run();
         }
     }
 
@@ -216,7 +218,7 @@ final class InboundStream {
         }
     }
 
-    private void deliver(Message whole) {
+    private void deliver(Message complete) {
         message = null;
         prefix = null;
         if (widened > 0) {
@@ -227,8 +229,8 @@ final class InboundStream {
             transfer.received();
         }
         awaitsReader = true;
-        sink.accept(whole, false);
-        whole.readLater = !whole.release();
+        sink.accept(complete, false);
+        complete.readLater = !complete.release();
     }
 
     private void release(long bytes) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call whose responses are charged until the client has them. A response that is large, or for which there is no
- * memory, is sent from a {@link Spool}. Thread-safe, since the transport may refuse a call while its handler responds.
+ * memory, is sent from a {@link Spool}. Thread-safe, since the transport may reject a call while its handler responds.
  */
 final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStream> {
     private final Spools spools;
@@ -44,7 +44,7 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
             streamId = 0;
         } else {
             InboundStream stream = connection.inbound().opening();
-            stream.bind(call.getMethodDescriptor().getType().clientSendsOneMessage(), this::refuse);
+            stream.bind(call.getMethodDescriptor().getType().clientSendsOneMessage(), this::reject);
             outbound = connection.outbound();
             streamId = stream.id();
         }
@@ -144,7 +144,7 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
         }
     }
 
-    private void refuse() {
+    private void reject() {
         close(EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
     }
 

@@ -1,9 +1,9 @@
 package io.cairn.etcd.port;
 
 import static io.cairn.etcd.port.MethodRules.Rule.ADMIN;
-import static io.cairn.etcd.port.MethodRules.Rule.ANYBODY;
 import static io.cairn.etcd.port.MethodRules.Rule.HANDLER;
-import static io.cairn.etcd.port.MethodRules.Rule.UNASKED;
+import static io.cairn.etcd.port.MethodRules.Rule.OPTIONAL_TOKEN;
+import static io.cairn.etcd.port.MethodRules.Rule.PUBLIC;
 import static io.cairn.etcd.port.MethodRules.Rule.USER;
 import static java.util.Map.entry;
 
@@ -32,10 +32,10 @@ final class MethodRules {
     /** What is required of a caller before its request is read. */
     enum Rule {
         /** Nothing; the token is ignored. */
-        UNASKED,
+        PUBLIC,
         /** Nothing, but a token must be valid if present. */
-        ANYBODY,
-        /** The handler checks, because the right depends on the request or because validation comes first. */
+        OPTIONAL_TOKEN,
+        /** The handler checks, because the permission depends on the request or because validation comes first. */
         HANDLER,
         /** An authenticated user. The handler may require more. */
         USER,
@@ -59,7 +59,7 @@ final class MethodRules {
     static void requireAll(ServerServiceDefinition service) {
         for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
             if (of(method.getMethodDescriptor()) == null) {
-                throw new IllegalStateException("nothing says who may call "
+                throw new IllegalStateException("no authorization rule for "
                         + method.getMethodDescriptor().getFullMethodName());
             }
         }
@@ -89,7 +89,7 @@ final class MethodRules {
                 entry(LeaseGrpc.getLeaseLeasesMethod(), USER));
     }
 
-    /** These require the same rights as the underlying key and lease requests. */
+    /** These require the same permissions as the underlying key and lease requests. */
     private static Map<MethodDescriptor<?, ?>, Rule> lockAndElection() {
         return Map.ofEntries(
                 entry(LockGrpc.getLockMethod(), HANDLER),
@@ -120,15 +120,15 @@ final class MethodRules {
                 entry(MaintenanceGrpc.getSnapshotMethod(), ADMIN),
                 entry(MaintenanceGrpc.getMoveLeaderMethod(), ADMIN),
                 entry(MaintenanceGrpc.getDowngradeMethod(), ADMIN),
-                entry(HealthGrpc.getCheckMethod(), UNASKED),
-                entry(HealthGrpc.getWatchMethod(), UNASKED));
+                entry(HealthGrpc.getCheckMethod(), PUBLIC),
+                entry(HealthGrpc.getWatchMethod(), PUBLIC));
     }
 
     private static Map<MethodDescriptor<?, ?>, Rule> auth() {
         return Map.ofEntries(
                 // Clients send their old token when they log in again.
-                entry(AuthGrpc.getAuthenticateMethod(), UNASKED),
-                entry(AuthGrpc.getAuthStatusMethod(), ANYBODY),
+                entry(AuthGrpc.getAuthenticateMethod(), PUBLIC),
+                entry(AuthGrpc.getAuthStatusMethod(), OPTIONAL_TOKEN),
                 entry(AuthGrpc.getAuthEnableMethod(), ADMIN),
                 entry(AuthGrpc.getAuthDisableMethod(), ADMIN),
                 entry(AuthGrpc.getUserGetMethod(), USER),

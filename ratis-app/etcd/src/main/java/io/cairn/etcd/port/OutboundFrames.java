@@ -82,7 +82,7 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
 
     /** Charges a message that is about to be passed to gRPC. If it returns false, the message must be spooled. */
     boolean tryCharge(int messageBytes) {
-        long bytes = InboundStream.PREFIX_BYTES + messageBytes + FRAME_OVERHEAD_BYTES;
+        long bytes = (long) InboundStream.PREFIX_BYTES + messageBytes + FRAME_OVERHEAD_BYTES;
         if (messageBytes <= RequestAdmission.SMALL_BYTES) {
             memory.charge(memory.responses(), bytes);
         } else if (messageBytes > DIRECT_BYTES_MAX || !memory.responses().tryAcquire(bytes)) {
@@ -132,7 +132,7 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
             return;
         }
         ByteBuf frame = holder.content();
-        long charged = frame.readableBytes() + FRAME_OVERHEAD_BYTES;
+        long charged = (long) frame.readableBytes() + FRAME_OVERHEAD_BYTES;
         promise.addListener(done -> written(charged));
         if (isPlaceholder(frame)) {
             Pending spooled = pending.remove(frame.getLong(frame.writerIndex() - Long.BYTES));
@@ -232,7 +232,7 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     }
 
     private void dropPending() {
-        for (Long number : pending.keySet()) {
+        for (Long number : List.copyOf(pending.keySet())) {
             Pending dropped = pending.remove(number);
             if (dropped != null) {
                 dropped.message().close();

@@ -19,7 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * The outermost layer of every service. It sees messages before they are parsed, and so can answer as etcd does when
+ * The outermost layer of every service. It sees messages before they are parsed, and so can respond as etcd does when
  * one is too long or malformed, where grpc-java would say "Application error processing RPC". It also catches anything
  * a handler throws: the client gets a status and the event loop survives.
  */
@@ -35,11 +35,11 @@ final class RequestLimiter {
     /** Also puts each method within the budgets, and lets it respond with a {@link Spool}. */
     static ServerServiceDefinition around(
             ServerServiceDefinition service, RequestLimits limits, PortBudgets budgets, Failures failures) {
-        RequestLimiter guard = new RequestLimiter(limits.messageBytes(), failures);
-        ServerServiceDefinition.Builder guarded =
+        RequestLimiter limiter = new RequestLimiter(limits.messageBytes(), failures);
+        ServerServiceDefinition.Builder limited =
                 ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
-        service.getMethods().forEach(method -> guarded.addMethod(guard.around(method, budgets)));
-        return guarded.build();
+        service.getMethods().forEach(method -> limited.addMethod(limiter.around(method, budgets)));
+        return limited.build();
     }
 
     private <Q, R> ServerMethodDefinition<InputStream, InputStream> around(
@@ -59,7 +59,7 @@ final class RequestLimiter {
 
     private <Q, R> ServerCall.Listener<Q> start(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         try {
-            return new Guarded<>(next.startCall(call, headers), call);
+            return new CheckedListener<>(next.startCall(call, headers), call);
         } catch (RuntimeException | Error e) {
             close(call, failures.toStatus(e).getStatus());
             return new ServerCall.Listener<>() {};
@@ -74,11 +74,11 @@ final class RequestLimiter {
         }
     }
 
-    private final class Guarded<Q> extends SimpleForwardingServerCallListener<Q> {
+    private final class CheckedListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
-        private boolean refused;
+        private boolean rejected;
 
-        private Guarded(ServerCall.Listener<Q> delegate, ServerCall<Q, ?> call) {
+        private CheckedListener(ServerCall.Listener<Q> delegate, ServerCall<Q, ?> call) {
             super(delegate);
             this.call = call;
         }
@@ -88,13 +88,13 @@ final class RequestLimiter {
             int bytes = length(message);
             if (bytes > messageBytes) {
                 String text = "grpc: received message larger than max (" + bytes + " vs. " + messageBytes + ")";
-                refuse(Status.RESOURCE_EXHAUSTED.withDescription(text));
+                reject(Status.RESOURCE_EXHAUSTED.withDescription(text));
                 return;
             }
             try {
                 super.onMessage(message);
             } catch (RuntimeException | Error e) {
-                refuse(
+                reject(
                         e.getCause() instanceof InvalidProtocolBufferException malformed
                                 ? Status.INTERNAL.withDescription(
                                         "grpc: error unmarshalling request: " + malformed.getMessage())
@@ -104,18 +104,18 @@ final class RequestLimiter {
 
         @Override
         public void onHalfClose() {
-            if (refused) {
+            if (rejected) {
                 return;
             }
             try {
                 super.onHalfClose();
             } catch (RuntimeException | Error e) {
-                refuse(failures.toStatus(e).getStatus());
+                reject(failures.toStatus(e).getStatus());
             }
         }
 
-        private void refuse(Status status) {
-            refused = true;
+        private void reject(Status status) {
+            rejected = true;
             close(call, status);
         }
 

@@ -38,8 +38,7 @@ final class RoleInterceptor implements ServerInterceptor {
     private static final String OWN_SERVICES = "cairn.";
 
     /** Methods served before the peer has caught up. */
-    private static final Set<String> FROM_THE_START =
-            Set.of("etcdserverpb.Maintenance/Status", "cairn.v1.Admin/Status");
+    private static final Set<String> SERVED_EARLY = Set.of("etcdserverpb.Maintenance/Status", "cairn.v1.Admin/Status");
 
     private final PeerInfo peer;
 
@@ -69,7 +68,7 @@ final class RoleInterceptor implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         EtcdError error = check(call.getMethodDescriptor(), headers);
         if (error == null) {
-            if (MaxStaleness.isAskedFor(headers)) {
+            if (MaxStaleness.isPresent(headers)) {
                 return bounded(call, headers, next);
             }
             return OpenStreams.isStream(call.getMethodDescriptor())
@@ -97,7 +96,7 @@ final class RoleInterceptor implements ServerInterceptor {
 
     private @Nullable EtcdError check(MethodDescriptor<?, ?> called, Metadata headers) {
         String method = called.getFullMethodName();
-        if (!open && !FROM_THE_START.contains(method)) {
+        if (!open && !SERVED_EARLY.contains(method)) {
             return EtcdError.NOT_READY;
         }
         if (peer.isLearner() && !FOR_LEARNERS.contains(method) && !isAdministration(called)) {
@@ -124,7 +123,7 @@ final class RoleInterceptor implements ServerInterceptor {
         return "true".equals(first(headers, HAS_LEADER));
     }
 
-    /** etcd looks at the first of several values, where {@link Metadata#get} takes the last. */
+    /** etcd uses the first of several values, where {@link Metadata#get} takes the last. */
     private static <T> @Nullable T first(Metadata headers, Metadata.Key<T> key) {
         Iterable<T> all = headers.getAll(key);
         return all == null ? null : all.iterator().next();

@@ -23,7 +23,7 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final boolean stream;
     private final long since = System.nanoTime();
 
-    /** The client may cancel while the handler answers. */
+    /** The client may cancel while the handler responds. */
     private final AtomicBoolean ended = new AtomicBoolean();
 
     private volatile List<RequestedKeys> keys = List.of();

@@ -18,7 +18,7 @@ import java.util.Set;
 
 /**
  * Reports calls to {@link TrafficMonitor}. With no recording active, reads pass through and only the author of a write
- * is noted. Runs after {@link Authorization}, which identifies the user.
+ * is recorded. Runs after {@link Authorization}, which identifies the user.
  */
 final class TrafficInterceptor implements ServerInterceptor {
     private static final Set<String> WRITES = Set.of(
@@ -36,22 +36,22 @@ final class TrafficInterceptor implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-        ServerCall<Q, R> noted = WRITES.contains(SessionService.etcdName(method.getFullMethodName()))
-                ? noteAuthor(call, sender(call, headers))
+        ServerCall<Q, R> recorded = WRITES.contains(SessionService.etcdName(method.getFullMethodName()))
+                ? recordAuthor(call, sender(call, headers))
                 : call;
         // A stream may still be open when a recording starts.
         boolean sampled = !method.getType().serverSendsOneMessage()
                 || traffic.isRecorded() && !TrafficGrpc.SERVICE_NAME.equals(method.getServiceName());
         return sampled
-                ? new SampledCall<>(noted, sender(call, headers), traffic).start(headers, next)
-                : next.startCall(noted, headers);
+                ? new SampledCall<>(recorded, sender(call, headers), traffic).start(headers, next)
+                : next.startCall(recorded, headers);
     }
 
-    private <Q, R> ServerCall<Q, R> noteAuthor(ServerCall<Q, R> call, Sender sender) {
+    private <Q, R> ServerCall<Q, R> recordAuthor(ServerCall<Q, R> call, Sender sender) {
         return new SimpleForwardingServerCall<>(call) {
             @Override
             public void sendMessage(R response) {
-                traffic.authors().answered(sender, response);
+                traffic.authors().record(sender, response);
                 super.sendMessage(response);
             }
         };

@@ -10,7 +10,7 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges what Netty's HTTP/2 codec holds between two reads: a frame or a header block that has not arrived whole, and
+ * Charges what Netty's HTTP/2 codec holds between two reads: a frame or a header block that is incomplete, and
  * control frames and trailers that the client does not read. Netty does not expose these, so this handler follows the
  * frame boundaries (RFC 9113, section 4.1) ahead of it. Event loop only.
  */

@@ -10,9 +10,9 @@ import org.slf4j.LoggerFactory;
  * Logs one line for each operator change and each rejected login: user, origin and action. Created when the handler
  * runs, written once the outcome is known.
  *
- * @param who null if anonymous
+ * @param user null if anonymous
  */
-public record Audit(@Nullable Principal who, String from) {
+public record Audit(@Nullable Principal user, String from) {
     private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
 
     /** Clients choose the names, and must not be able to inject log lines with them. */
@@ -27,11 +27,14 @@ public record Audit(@Nullable Principal who, String from) {
     /** @param change shown by its {@code toString}, which must hold no secret */
     public void changed(Object change) {
         LOG.info(
-                "{} by {} from {}", printable(change.toString()), who == null ? "nobody" : printable(who.user()), from);
+                "{} by {} from {}",
+                printable(change.toString()),
+                user == null ? "an anonymous user" : printable(user.user()),
+                from);
     }
 
-    public void refusedLogin(String user) {
-        LOG.warn("refused a login as {} from {}", printable(user), from);
+    public void rejectedLogin(String name) {
+        LOG.warn("rejected a login as {} from {}", printable(name), from);
     }
 
     private static String printable(String text) {

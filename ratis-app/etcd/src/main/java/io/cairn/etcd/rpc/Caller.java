@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param requester whose turn the call uses where clients have to wait, and whether the call was cancelled
  */
 public record Caller(@Nullable Principal principal, boolean unknownToken, Requester requester) {
-    public static final Caller NOBODY = new Caller(null, false, Requester.LOCAL);
+    public static final Caller ANONYMOUS = new Caller(null, false, Requester.LOCAL);
 
-    private static final Context.Key<Caller> OF_CALL = Context.keyWithDefault("caller", NOBODY);
+    private static final Context.Key<Caller> OF_CALL = Context.keyWithDefault("caller", ANONYMOUS);
 
     /** The caller of the call being handled on this thread. */
     public static Caller ofCall() {
@@ -36,7 +36,7 @@ public record Caller(@Nullable Principal principal, boolean unknownToken, Reques
         return requester.client();
     }
 
-    /** The same caller for work that must go on after its call was cancelled, such as releasing a lock. */
+    /** The same caller for work that must continue after its call was cancelled, such as releasing a lock. */
     public Caller detached() {
         return new Caller(principal, unknownToken, Requester.of(client()));
     }
@@ -63,20 +63,20 @@ public record Caller(@Nullable Principal principal, boolean unknownToken, Reques
         return proposals.propose(principal == null ? command : new UserCommand(principal, command), requester);
     }
 
-    /** Throws the client-facing error if the caller lacks the right in the view it is about to read. */
-    public void check(View view, RequiredPermission right) {
-        EtcdError error = refuse(view, right);
+    /** Throws the client-facing error if the caller lacks the permission in the view it is about to read. */
+    public void check(View view, RequiredPermission permission) {
+        EtcdError error = denial(view, permission);
         if (error != null) {
             throw error.exception();
         }
     }
 
-    /** Returns null if the caller has the right. */
-    public @Nullable EtcdError refuse(View view, RequiredPermission right) {
+    /** Returns null if the caller has the permission. */
+    public @Nullable EtcdError denial(View view, RequiredPermission permission) {
         if (unknownToken) {
             return EtcdError.INVALID_TOKEN;
         }
-        Outcome.Reason reason = view.denial(principal, right);
+        Outcome.Reason reason = view.denial(principal, permission);
         return reason == null ? null : EtcdError.of(reason);
     }
 }

@@ -74,7 +74,7 @@ public enum EtcdError {
     NO_LEADER(Code.UNAVAILABLE, "no leader"),
     LEADER_CHANGED(Code.UNAVAILABLE, "leader changed"),
     /**
-     * Not etcd's "server stopped", which its clients propagate to their callers. This text tells them that a write was
+     * Not etcd's "server stopped", which its clients propagate to their callers. This text signals that a write was
      * never sent, so they try another endpoint.
      */
     STOPPED("there is no connection available", Code.UNAVAILABLE),
@@ -93,7 +93,9 @@ public enum EtcdError {
     private static final Metadata.Key<String> NOT_SENT_TRAILER =
             Metadata.Key.of("cairn-not-sent", Metadata.ASCII_STRING_MARSHALLER);
 
+    @SuppressWarnings("ImmutableEnumChecker") // A Status without a cause is immutable.
     private final Status status;
+
     private final String text;
 
     EtcdError(Code code, String text) {

@@ -1,8 +1,8 @@
 package io.cairn.etcd.rpc;
 
 /**
- * The etcd version that Cairn's implemented features match. Clients parse it: Kubernetes, for one, asks for watch
- * progress only from versions known to answer correctly.
+ * The etcd version that Cairn's implemented features match. Clients parse it: Kubernetes, for one, requests watch
+ * progress only from versions known to respond correctly.
  */
 public final class EtcdVersion {
     /** Semantic version, without a leading v. */

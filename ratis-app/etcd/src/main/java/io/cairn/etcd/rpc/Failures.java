@@ -20,7 +20,7 @@ public final class Failures {
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
     private final Consumer<Throwable> failStop;
-    private final LogThrottle unforeseen = new LogThrottle();
+    private final LogThrottle unexpected = new LogThrottle();
 
     /**
      * @param failStop receives failures that leave the peer's state in doubt: a {@link FaultException}. Any other
@@ -42,8 +42,8 @@ public final class Failures {
         if (cause instanceof TooStaleException stale) {
             return Status.UNAVAILABLE.withDescription(stale.getMessage()).asRuntimeException();
         }
-        if (cause instanceof MemberChangeException refusal) {
-            return EtcdError.of(refusal.reason()).exception();
+        if (cause instanceof MemberChangeException rejection) {
+            return EtcdError.of(rejection.reason()).exception();
         }
         if (cause instanceof RejectedExecutionException) {
             return EtcdError.TOO_MANY_REQUESTS.exception();
@@ -58,9 +58,7 @@ public final class Failures {
             failStop.accept(cause);
         } else {
             // This is a bug, so the stack trace is needed; but a client may trigger it with every request.
-            unforeseen.log(
-                    line -> LOG.error(line, cause),
-                    "A client's call failed in a way that was not foreseen; the peer goes on");
+            unexpected.log(line -> LOG.error(line, cause), "a client call failed unexpectedly; the peer keeps running");
         }
         return Status.UNKNOWN
                 .withDescription(

@@ -20,7 +20,7 @@ public final class MaxStaleness {
 
     private MaxStaleness() {}
 
-    public static boolean isAskedFor(Metadata headers) {
+    public static boolean isPresent(Metadata headers) {
         return headers.containsKey(HEADER);
     }
 

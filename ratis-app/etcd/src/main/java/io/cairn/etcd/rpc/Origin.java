@@ -49,13 +49,13 @@ public final class Origin implements ServerInterceptor {
         if (call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote) {
             return remote;
         }
-        String told = headers.get(OF_GATEWAY);
-        if (told == null) {
+        String forwarded = headers.get(OF_GATEWAY);
+        if (forwarded == null) {
             return null;
         }
-        int colon = told.lastIndexOf(':');
+        int colon = forwarded.lastIndexOf(':');
         return InetSocketAddress.createUnresolved(
-                told.substring(0, colon), Integer.parseInt(told.substring(colon + 1)));
+                forwarded.substring(0, colon), Integer.parseInt(forwarded.substring(colon + 1)));
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class SpooledStream extends FilterInputStream implements KnownLengt
 
     static RuntimeException tooLarge() {
         return Status.RESOURCE_EXHAUSTED
-                .withDescription("cairn: the response is larger than gRPC's 2 GiB; ask for fewer keys")
+                .withDescription("cairn: the response is larger than gRPC's 2 GiB; request fewer keys")
                 .asRuntimeException();
     }
 
@@ -64,10 +64,10 @@ public final class SpooledStream extends FilterInputStream implements KnownLengt
     /** Only small messages get here. */
     @Override
     public int drainTo(OutputStream target) throws IOException {
-        byte[] whole = new byte[available()];
-        reader.readFully(ByteBuffer.wrap(whole));
-        target.write(whole);
-        return whole.length;
+        byte[] content = new byte[available()];
+        reader.readFully(ByteBuffer.wrap(content));
+        target.write(content);
+        return content.length;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.cairn.log.transport.EventLoops;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -80,7 +81,7 @@ public final class Workers implements AutoCloseable {
 
     /** Runs tasks in the client's turns. Throws {@link RejectedExecutionException} if the lane's queue is full. */
     Executor lane(Lane lane, ClientId client) {
-        FairPool pool = lanes.get(lane);
+        FairPool pool = Objects.requireNonNull(lanes.get(lane));
         return task -> pool.execute(client, task);
     }
 

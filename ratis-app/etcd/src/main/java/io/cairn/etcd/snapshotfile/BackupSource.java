@@ -16,13 +16,13 @@ public interface BackupSource {
     CompletableFuture<Backup> open();
 
     /** The files of the state as of now or a moment later; the caller closes it. Fails with {@link UnavailableException}. */
-    CompletableFuture<Kept> keep();
+    CompletableFuture<PinnedFiles> pinFiles();
 
     /** Files that stay unchanged until closed, and the state they hold. Not thread-safe. */
-    interface Kept extends AutoCloseable {
+    interface PinnedFiles extends AutoCloseable {
         Manifest manifest();
 
-        /** The state in the files, which may be newer than the manifest claims. */
+        /** The state in the files, which may be newer than the last included position of the manifest. */
         StoredState state();
 
         /** Reads all of the state, seconds to minutes: etcd's HashKV at the revision of the files. */

@@ -53,14 +53,14 @@ record CompressedSnapshot(Path file) {
             List<ZipEntry> snapshots = new ArrayList<>();
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 try (InputStream in = new BufferedInputStream(zip.getInputStream(entry))) {
-                    if (BoltFile.beginsAsOne(in)) {
+                    if (BoltFile.hasMagic(in)) {
                         snapshots.add(entry);
                     }
                 }
             }
             if (snapshots.size() != 1) {
                 throw new IOException(file + " holds " + snapshots.size()
-                        + " snapshots of etcd, not one; unpack it, and name the snapshot");
+                        + " etcd snapshots, not one; unpack it, and name the snapshot");
             }
             try (InputStream in = zip.getInputStream(snapshots.get(0))) {
                 copy(in, target, bytesMax);
@@ -71,8 +71,8 @@ record CompressedSnapshot(Path file) {
     private void gunzip(Path target, long bytesMax) throws IOException {
         try (InputStream packed = Files.newInputStream(file);
                 InputStream in = new BufferedInputStream(new GZIPInputStream(packed, BUFFER_BYTES))) {
-            if (!BoltFile.beginsAsOne(in)) {
-                throw new IOException(file + " holds something other than a snapshot of etcd; if that is a tar"
+            if (!BoltFile.hasMagic(in)) {
+                throw new IOException(file + " does not contain an etcd snapshot; if it is a tar"
                         + " archive, unpack it, and name the snapshot or the data directory in it");
             }
             copy(in, target, bytesMax);
@@ -86,7 +86,7 @@ record CompressedSnapshot(Path file) {
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
                 written += read;
                 if (written > bytesMax) {
-                    throw new IOException("there is no room to unpack " + file + ", which takes more than "
+                    throw new IOException("not enough free space to unpack " + file + ", which takes more than "
                             + (bytesMax >> 20) + " MiB; unpack it on another disk, and name the snapshot");
                 }
                 out.write(buffer, 0, read);

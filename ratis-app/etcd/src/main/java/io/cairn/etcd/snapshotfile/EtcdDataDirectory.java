@@ -40,11 +40,11 @@ public record EtcdDataDirectory(Path root) {
     /**
      * The database, which has no SHA-256 at its end.
      *
-     * @param warnings told of data that the database never holds
+     * @param warnings notified of data that the database never holds
      * @throws IOException with one line for the operator, when it may lack writes
      */
     public Path completeDatabase(Consumer<String> warnings) throws IOException {
-        // First, since the files of an etcd that runs may look damaged.
+        // First, since the files of a running etcd may look damaged.
         List<Path> segments = segments();
         try (BoltFile database = BoltFile.open(database())) {
             Log log = new Log(consistentIndex(database));
@@ -55,8 +55,7 @@ public record EtcdDataDirectory(Path root) {
                 throw incomplete(
                         "its log has entries up to " + log.after.lastKey() + ", its database only up to " + log.saved);
             }
-            Optional<String> v2 =
-                    log.v2Key.isPresent() ? log.v2Key : V2Keys.in(database().getParent());
+            Optional<String> v2 = log.v2Key.isPresent() ? log.v2Key : V2Keys.in(root.resolve("member/snap"));
             v2.ifPresent(key -> warnings.accept("keys of etcd's v2 API, such as " + key
                     + ", are not imported; if they are still needed, write them through the v3 API"));
         }

@@ -1,6 +1,6 @@
 package io.cairn.etcd.snapshotfile;
 
-import io.cairn.etcd.snapshotfile.BackupSource.Kept;
+import io.cairn.etcd.snapshotfile.BackupSource.PinnedFiles;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Restore;
@@ -22,13 +22,13 @@ public final class SnapshotBackups implements BackupSource {
     /** A concurrent snapshot may retire the newest one between two steps here. */
     private static final int TRIES = 3;
 
-    private final SnapshotStore checkpoints;
+    private final SnapshotStore snapshotFiles;
     private final SnapshotControl snapshots;
     private final Supplier<View> views;
 
     /** @param views of the live state */
-    public SnapshotBackups(SnapshotStore checkpoints, SnapshotControl snapshots, Supplier<View> views) {
-        this.checkpoints = checkpoints;
+    public SnapshotBackups(SnapshotStore snapshotFiles, SnapshotControl snapshots, Supplier<View> views) {
+        this.snapshotFiles = snapshotFiles;
         this.snapshots = snapshots;
         this.views = views;
     }
@@ -40,11 +40,11 @@ public final class SnapshotBackups implements BackupSource {
 
     /** Retries with a newer snapshot if a compaction happens between taking the snapshot and the view. */
     @Override
-    public CompletableFuture<Kept> keep() {
-        return keep(TRIES);
+    public CompletableFuture<PinnedFiles> pinFiles() {
+        return pinFiles(TRIES);
     }
 
-    private CompletableFuture<Kept> keep(int tries) {
+    private CompletableFuture<PinnedFiles> pinFiles(int tries) {
         return snapshots.create().thenCompose(created -> {
             Pin pin = pinNewest();
             StoredState state;
@@ -57,11 +57,11 @@ public final class SnapshotBackups implements BackupSource {
             View view = views.get();
             boolean fits = view.compactedRevision() == state.compactedRevision() && view.revision() >= state.revision();
             if (fits) {
-                return CompletableFuture.completedFuture(new KeptSnapshot(checkpoints, pin, state, view));
+                return CompletableFuture.completedFuture(new PinnedSnapshot(snapshotFiles, pin, state, view));
             }
             view.close();
             pin.close();
-            return tries > 1 ? keep(tries - 1) : CompletableFuture.failedFuture(notReady());
+            return tries > 1 ? pinFiles(tries - 1) : CompletableFuture.failedFuture(notReady());
         });
     }
 
@@ -71,8 +71,8 @@ public final class SnapshotBackups implements BackupSource {
 
     private Pin pinNewest() {
         for (int i = 0; i < TRIES; i++) {
-            Snapshot newest = checkpoints.newest();
-            @Nullable Pin pin = newest == null ? null : checkpoints.pin(newest);
+            Snapshot newest = snapshotFiles.newest();
+            @Nullable Pin pin = newest == null ? null : snapshotFiles.pin(newest);
             if (pin != null) {
                 return pin;
             }
@@ -81,7 +81,7 @@ public final class SnapshotBackups implements BackupSource {
     }
 
     /** A pinned snapshot and a live view with the same compacted revision, so their hashes are comparable. */
-    record KeptSnapshot(SnapshotStore checkpoints, Pin pin, StoredState state, View view) implements Kept {
+    record PinnedSnapshot(SnapshotStore snapshotFiles, Pin pin, StoredState state, View view) implements PinnedFiles {
         @Override
         public Manifest manifest() {
             return pin.snapshot().manifest();
@@ -99,7 +99,7 @@ public final class SnapshotBackups implements BackupSource {
 
         @Override
         public byte[] read(String file, long offset, int length) throws IOException {
-            return checkpoints.read(pin.snapshot(), file, offset, length);
+            return snapshotFiles.read(pin.snapshot(), file, offset, length);
         }
 
         @Override

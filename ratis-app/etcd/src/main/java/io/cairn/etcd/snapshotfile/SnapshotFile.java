@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Streams a state as an etcd database. Omits members and alarms, which a restore resets. Includes rows that are
  * compacted but not yet deleted; the next compaction removes them.
  */
-public final class SnapshotFile implements Backup {
+final class SnapshotFile implements Backup {
     /** etcd 3.7 accepts the storage version of 3.6; 3.4 and 3.5 do not check it. */
     private static final String STORAGE_VERSION = "3.6.0";
 
@@ -37,7 +37,7 @@ public final class SnapshotFile implements Backup {
     private @Nullable BoltStream content;
 
     /** @param view closed when this object is closed */
-    public SnapshotFile(View view) {
+    SnapshotFile(View view) {
         this.view = view;
     }
 

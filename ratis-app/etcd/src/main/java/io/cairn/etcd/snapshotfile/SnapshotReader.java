@@ -103,7 +103,7 @@ public final class SnapshotReader {
     private static void checkHash(Path file) throws IOException {
         long left = Files.size(file) - SHA_BYTES;
         if (left < 0 || left % UNIT_BYTES != 0) {
-            // Says what is wrong with a file that is cut short, or no database at all.
+            // Throws a more precise error for a file that is truncated or not a database.
             BoltFile.open(file).close();
             throw new IOException(file + " has no SHA-256 at its end, so it is cut short or a copy of etcd's"
                     + " member/snap/db, which may lack the last writes. Import the whole data directory, or a new"
@@ -136,7 +136,7 @@ public final class SnapshotReader {
     private Path read(BoltFile database, StoreImport store) throws IOException {
         Map<String, byte[]> meta = table(database, Schema.META);
         if (meta.isEmpty()) {
-            throw new IOException(file + " is no database of etcd: it has no bucket \"meta\"");
+            throw new IOException(file + " is not an etcd database (no bucket \"meta\")");
         }
         database.forEach(Schema.KEY, (key, value) -> {
             store.change(key, value);

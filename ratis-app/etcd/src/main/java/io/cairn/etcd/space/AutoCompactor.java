@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Compacts according to a rule while this peer is leader. A compaction proposed by one leader and appended by a later
  * one is harmless: the revision has only become older, and an already compacted one is rejected.
  */
-public final class AutoCompactor implements AutoCloseable {
+final class AutoCompactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompactor.class);
 
     private final CompactionRule rule;
@@ -54,7 +54,7 @@ public final class AutoCompactor implements AutoCloseable {
     }
 
     void start() {
-        scheduler.every(rule.every(), this::poll);
+        scheduler.every(rule.pollInterval(), this::poll);
     }
 
     /** A failed compaction is retried at the next check. */
@@ -74,10 +74,10 @@ public final class AutoCompactor implements AutoCloseable {
                         LOG.warn("automatic compaction to {} failed: {}", to, failure.toString());
                         return;
                     }
-                    boolean refused = outcome instanceof Outcome.Rejected rejected
+                    boolean failed = outcome instanceof Outcome.Rejected rejected
                             && rejected.reason() != Outcome.Reason.COMPACTED;
-                    if (refused) {
-                        LOG.warn("automatic compaction to {} refused: {}", to, outcome);
+                    if (failed) {
+                        LOG.warn("automatic compaction to {} rejected: {}", to, outcome);
                     } else {
                         LOG.info("compacted automatically to {}", to);
                         rule.done(clock.nanoTime(), to);

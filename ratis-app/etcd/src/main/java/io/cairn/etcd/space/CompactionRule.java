@@ -10,10 +10,10 @@ sealed interface CompactionRule {
     long NOTHING = 0;
 
     /** The polling interval. */
-    Duration every();
+    Duration pollInterval();
 
     /**
-     * Call once per {@link #every}.
+     * Call once per {@link #pollInterval}.
      *
      * @param nanos monotonic time
      * @param revision the store's current revision
@@ -30,13 +30,13 @@ sealed interface CompactionRule {
      * period ago. Samples the revision ten times per such interval.
      */
     final class PeriodicRule implements CompactionRule {
-        private static final Duration BETWEEN_MAX = Duration.ofHours(1);
-        private static final int NOTES_BETWEEN = 10;
+        private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+        private static final int SAMPLES_PER_INTERVAL = 10;
 
         private final Duration period;
-        private final Duration between;
-        private final int notesMax;
-        private final Deque<Long> notes = new ArrayDeque<>();
+        private final Duration interval;
+        private final int samplesMax;
+        private final Deque<Long> samples = new ArrayDeque<>();
         private long lastDone;
         private long lastNanos;
         private boolean compactedBefore;
@@ -44,27 +44,28 @@ sealed interface CompactionRule {
         /** @param nanos the current time, which starts the first period */
         PeriodicRule(Duration period, long nanos) {
             this.period = period;
-            this.between = period.compareTo(BETWEEN_MAX) < 0 ? period : BETWEEN_MAX;
-            this.notesMax = (int) Math.max(1, period.toNanos() / every().toNanos());
+            this.interval = period.compareTo(INTERVAL_MAX) < 0 ? period : INTERVAL_MAX;
+            this.samplesMax =
+                    (int) Math.max(1, period.toNanos() / pollInterval().toNanos());
             this.lastNanos = nanos;
         }
 
         @Override
-        public Duration every() {
-            return between.dividedBy(NOTES_BETWEEN);
+        public Duration pollInterval() {
+            return interval.dividedBy(SAMPLES_PER_INTERVAL);
         }
 
         @Override
         public long due(long nanos, long revision, boolean leads) {
-            long periodAgo = notes.isEmpty() ? NOTHING : notes.getFirst();
-            boolean known = notes.size() == notesMax;
-            notes.addLast(revision);
-            if (notes.size() > notesMax) {
-                notes.removeFirst();
+            long periodAgo = samples.isEmpty() ? NOTHING : samples.getFirst();
+            boolean known = samples.size() == samplesMax;
+            samples.addLast(revision);
+            if (samples.size() > samplesMax) {
+                samples.removeFirst();
             }
-            Duration wait = compactedBefore ? between : period;
-            boolean time = nanos - lastNanos >= wait.toNanos();
-            return leads && known && time && periodAgo > lastDone ? periodAgo : NOTHING;
+            Duration wait = compactedBefore ? interval : period;
+            boolean elapsed = nanos - lastNanos >= wait.toNanos();
+            return leads && known && elapsed && periodAgo > lastDone ? periodAgo : NOTHING;
         }
 
         @Override
@@ -77,7 +78,7 @@ sealed interface CompactionRule {
 
     /** Retains a fixed number of revisions. */
     final class RevisionRule implements CompactionRule {
-        private static final Duration EVERY = Duration.ofMinutes(5);
+        private static final Duration POLL_INTERVAL = Duration.ofMinutes(5);
 
         private final long keep;
         private long lastDone;
@@ -87,8 +88,8 @@ sealed interface CompactionRule {
         }
 
         @Override
-        public Duration every() {
-            return EVERY;
+        public Duration pollInterval() {
+            return POLL_INTERVAL;
         }
 
         @Override

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Rewrites the store's files, one request at a time, on a dedicated thread. */
-public final class Defragmenter implements Defragmentation, AutoCloseable {
+final class Defragmenter implements Defragmentation, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Defragmenter.class);
 
     /** Each request rewrites everything, so queueing more would be pointless. */
@@ -39,7 +39,7 @@ public final class Defragmenter implements Defragmentation, AutoCloseable {
     private final FailStop failStop;
     private final ThreadPoolExecutor thread;
 
-    public Defragmenter(Store store, Proposals proposals, FailStop failStop) {
+    Defragmenter(Store store, Proposals proposals, FailStop failStop) {
         this.store = store;
         this.proposals = proposals;
         this.failStop = failStop;
@@ -62,7 +62,7 @@ public final class Defragmenter implements Defragmentation, AutoCloseable {
     private void run() {
         long start = System.nanoTime();
         long before = store.bytesOnDisk();
-        getNewerView();
+        publishNewView();
         try {
             store.defragment();
         } catch (FaultException fault) {
@@ -80,11 +80,11 @@ public final class Defragmenter implements Defragmentation, AutoCloseable {
      * The newest view pins rows deleted since it was published, and an idle cluster would never publish another.
      * Without a quorum this fails, but defragmenting is still worthwhile.
      */
-    private void getNewerView() {
+    private void publishNewView() {
         try {
             proposals.propose(NO_CHANGE, Requester.CLUSTER).get(NEWER_VIEW_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info("what was deleted just now may not be given back: {}", e.toString());
+            LOG.info("the space of the latest deletions may not be reclaimed: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -96,7 +96,7 @@ public final class Defragmenter implements Defragmentation, AutoCloseable {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("a defragmentation is still under way after {}", STOP_TIMEOUT);
+                LOG.warn("defragmentation is still in progress after {}", STOP_TIMEOUT);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -15,25 +15,25 @@ import java.util.function.LongSupplier;
 /** Deletes the rows that compactions made unreachable, in small batches on a dedicated thread. */
 final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
     /** As in etcd: delete this many rows, then pause to let other disk I/O through. */
-    private static final int ROWS_AT_ONCE = 1000;
+    private static final int BATCH_ROWS = 1000;
 
-    private static final Duration BREATH = Duration.ofMillis(5);
+    private static final Duration BATCH_PAUSE = Duration.ofMillis(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final Store store;
-    private final LongSupplier told;
+    private final LongSupplier delivered;
     private final FailStop failStop;
     private final Queue<Waiter> waiting = new ConcurrentLinkedQueue<>();
     private final Thread thread;
     private volatile boolean closed;
 
     /**
-     * @param told the last revision delivered to synced watches. Undelivered revisions are kept, or a compaction right
+     * @param delivered the last revision delivered to synced watches. Undelivered revisions are kept, or a compaction right
      *     after a write would make those watches miss the write
      */
-    GarbageCollector(Store store, LongSupplier told, FailStop failStop) {
+    GarbageCollector(Store store, LongSupplier delivered, FailStop failStop) {
         this.store = store;
-        this.told = told;
+        this.delivered = delivered;
         this.failStop = failStop;
         this.thread = DaemonThreads.of("garbage-collector", this::run);
     }
@@ -57,15 +57,15 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
         try {
             while (!closed) {
                 dropAbandoned();
-                int asked = waiting.size();
-                boolean clean = store.collectGarbage(ROWS_AT_ONCE, told) == 0;
-                for (int i = 0; clean && i < asked; i++) {
+                int waiters = waiting.size();
+                boolean clean = store.collectGarbage(BATCH_ROWS, delivered) == 0;
+                for (int i = 0; clean && i < waiters; i++) {
                     Waiter waiter = waiting.poll();
                     if (waiter != null) {
                         waiter.done().complete(null);
                     }
                 }
-                TimeUnit.NANOSECONDS.sleep((clean ? POLL_INTERVAL : BREATH).toNanos());
+                TimeUnit.NANOSECONDS.sleep((clean ? POLL_INTERVAL : BATCH_PAUSE).toNanos());
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

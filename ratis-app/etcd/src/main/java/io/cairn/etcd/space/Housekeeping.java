@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the store small: the quota, automatic compaction, garbage collection and defragmentation. */
 public final class Housekeeping implements AutoCloseable {
     /** Longer than a restart takes, even with a supervisor's restart delay. */
-    private static final Duration GONE_AFTER = Duration.ofMinutes(1);
+    private static final Duration DOWN_AFTER = Duration.ofMinutes(1);
 
     private final ReplicatedLog log;
     private final LiveSize size;
@@ -41,7 +41,7 @@ public final class Housekeeping implements AutoCloseable {
         garbage = new GarbageCollector(store, watched, failStop);
         defragmenter = new Defragmenter(store, proposals, failStop);
         Quota.Inputs inputs = new Quota.Inputs(
-                size, () -> read(View::compactedRevision), store::alarms, replica.disk(), this::isGone, defragmenter);
+                size, () -> read(View::compactedRevision), store::alarms, replica.disk(), this::isDown, defragmenter);
         quota = new Quota(replica.memberId(), quotaBytes, inputs, proposals, Clock.SYSTEM, failStop);
         autoCompactor = compaction.mode() == AutoCompaction.Mode.OFF
                 ? null
@@ -61,10 +61,10 @@ public final class Housekeeping implements AutoCloseable {
         }
     }
 
-    /** Only the leader can tell; always false on followers. */
-    private boolean isGone(long member) {
+    /** Only the leader knows; always false on followers. */
+    private boolean isDown(long member) {
         Replica replica = log.replica();
-        return replica.raft().leadsReady() && replica.silentMillis(member) >= GONE_AFTER.toMillis();
+        return replica.raft().leadsReady() && replica.silentMillis(member) >= DOWN_AFTER.toMillis();
     }
 
     public StoreSize size() {
@@ -79,7 +79,7 @@ public final class Housekeeping implements AutoCloseable {
         return defragmenter;
     }
 
-    /** The way into the log that refuses commands which would exceed the quota. */
+    /** The way into the log that rejects commands which would exceed the quota. */
     public Proposals proposals() {
         return quota;
     }

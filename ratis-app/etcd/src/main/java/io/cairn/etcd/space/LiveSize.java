@@ -3,7 +3,7 @@ package io.cairn.etcd.space;
 import io.cairn.statemachine.store.Store;
 
 /** Sizes read directly from the store. */
-public record LiveSize(Store store) implements StoreSize {
+record LiveSize(Store store) implements StoreSize {
     @Override
     public long bytes() {
         return store.bytes();

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * reach the log; the replicated alarm makes all other peers reject them too. While this peer's alarm is active, it
  * defragments periodically to reclaim what clients delete and compact, and then clears the alarm.
  */
-public final class Quota implements Proposals, AutoCloseable {
+final class Quota implements Proposals, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Quota.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
@@ -44,7 +44,7 @@ public final class Quota implements Proposals, AutoCloseable {
     /** Limits defragmentation to a twentieth of the time. */
     private static final int RECLAIM_PAUSE = 20;
 
-    /** Room for the new files, and as much again for concurrent writes. */
+    /** Space for the new files, and as much again for concurrent writes. */
     private static final int FILES_TWICE = 2;
 
     private final long ownId;
@@ -60,9 +60,9 @@ public final class Quota implements Proposals, AutoCloseable {
     private final AtomicLong admitted = new AtomicLong();
 
     private volatile long used;
-    private volatile boolean wanting;
+    private volatile boolean overflowed;
     private volatile boolean closed;
-    private boolean told;
+    private boolean logged;
     private long nextReclaim;
     private long reclaimedRevision = -1;
 
@@ -72,14 +72,14 @@ public final class Quota implements Proposals, AutoCloseable {
      * @param size the store's size
      * @param compacted the compacted revision
      * @param alarms the active alarms; cheap to call
-     * @param gone whether this peer, as leader, knows that a member has long been unresponsive
+     * @param down whether this peer, as leader, knows that a member has long been unresponsive
      */
-    public record Inputs(
+    record Inputs(
             StoreSize size,
             LongSupplier compacted,
             Supplier<List<Alarm>> alarms,
             DiskHeadroom disk,
-            LongPredicate gone,
+            LongPredicate down,
             Defragmentation defragmentation) {}
 
     Quota(long ownId, long quotaBytes, Inputs inputs, Proposals proposals, Clock clock, FailStop failStop) {
@@ -93,7 +93,7 @@ public final class Quota implements Proposals, AutoCloseable {
         this.thread = DaemonThreads.of("quota", this::run);
     }
 
-    public void start() {
+    void start() {
         thread.start();
     }
 
@@ -107,7 +107,7 @@ public final class Quota implements Proposals, AutoCloseable {
                 return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
             }
             if (rule.isFull(used, admitted.get() + growth)) {
-                wanting = true;
+                overflowed = true;
                 wakeup.wake();
                 return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
             }
@@ -115,9 +115,9 @@ public final class Quota implements Proposals, AutoCloseable {
         }
         CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
         outcome.whenComplete((applied, failure) -> {
-            // Otherwise a flood of refused writes would raise the alarm for everybody.
-            if (failure instanceof UnavailableException refusal
-                    && refusal.reason() == UnavailableException.Reason.TOO_MANY_REQUESTS) {
+            // Otherwise a flood of rejected writes would raise the alarm for all clients.
+            if (failure instanceof UnavailableException rejection
+                    && rejection.reason() == UnavailableException.Reason.TOO_MANY_REQUESTS) {
                 admitted.updateAndGet(bytes -> Math.max(0, bytes - growth));
             }
         });
@@ -134,7 +134,7 @@ public final class Quota implements Proposals, AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (RuntimeException unexpected) {
             if (!closed) {
-                failStop.stop("watching the size of the store", unexpected);
+                failStop.stop("checking the quota", unexpected);
             }
         }
     }
@@ -147,21 +147,21 @@ public final class Quota implements Proposals, AutoCloseable {
                 .filter(a -> a.is(ownId, Alarm.Type.NOSPACE))
                 .findFirst()
                 .orElse(null);
-        boolean full = wanting || rule.isFull(used, 0);
-        wanting = false;
+        boolean full = overflowed || rule.isFull(used, 0);
+        overflowed = false;
         if (own == null && (full || inputs.disk().rejectsWrites())) {
             raise(full);
         } else if (own != null && own.automatic()) {
-            giveSpaceBack();
+            reclaimSpace();
         }
-        clearOfGone();
+        clearAlarmsOfDownMembers();
     }
 
     private void raise(boolean full) throws InterruptedException {
-        if (full && !told) {
-            LOG.error("the store has {} bytes, its quota is {}: refusing what makes it grow", used, rule.bytes());
+        if (full && !logged) {
+            LOG.error("the store has {} bytes, its quota is {}: rejecting writes that add data", used, rule.bytes());
         }
-        told = true;
+        logged = true;
         set(ownId, true);
     }
 
@@ -169,17 +169,17 @@ public final class Quota implements Proposals, AutoCloseable {
      * A peer that went down with a full disk may never return, and must not block writes. If it does return, it raises
      * its alarm again.
      */
-    private void clearOfGone() throws InterruptedException {
+    private void clearAlarmsOfDownMembers() throws InterruptedException {
         for (Alarm alarm : inputs.alarms().get()) {
-            boolean its = alarm.type() == Alarm.Type.NOSPACE && alarm.automatic() && alarm.member() != ownId;
-            if (its && inputs.gone().test(alarm.member())) {
-                LOG.warn("clearing the alarm NOSPACE of {}: it is down", Long.toHexString(alarm.member()));
+            boolean foreign = alarm.type() == Alarm.Type.NOSPACE && alarm.automatic() && alarm.member() != ownId;
+            if (foreign && inputs.down().test(alarm.member())) {
+                LOG.warn("clearing the NOSPACE alarm of member {}, which is down", Long.toHexString(alarm.member()));
                 set(alarm.member(), false);
             }
         }
     }
 
-    private void giveSpaceBack() throws InterruptedException {
+    private void reclaimSpace() throws InterruptedException {
         if (mayReclaim() && clock.nanoTime() - nextReclaim >= 0) {
             reclaimedRevision = inputs.compacted().getAsLong();
             long start = clock.nanoTime();
@@ -190,17 +190,17 @@ public final class Quota implements Proposals, AutoCloseable {
         }
         if (rule.isClear(used) && !inputs.disk().rejectsWrites()) {
             LOG.warn(
-                    "the store has {} bytes of {} again, and the disk has room: clearing the alarm",
+                    "the store has {} bytes of its quota of {}, and the disk has free space: clearing the NOSPACE alarm",
                     used,
                     rule.bytes());
-            told = false;
+            logged = false;
             set(ownId, false);
         }
     }
 
     /**
      * Defragmentation writes all new files before deleting the old ones, which snapshots retain for a while. The disk
-     * must have room for that, and there must be something to gain.
+     * must have space for that, and there must be something to gain.
      */
     private boolean mayReclaim() {
         return inputs.disk().hasFree(FILES_TWICE * inputs.size().bytesOnDisk())
@@ -216,11 +216,11 @@ public final class Quota implements Proposals, AutoCloseable {
                 REQUEST_TIMEOUT);
     }
 
-    private static void await(CompletableFuture<?> future, Duration within) throws InterruptedException {
+    private static void await(CompletableFuture<?> future, Duration timeout) throws InterruptedException {
         try {
-            future.get(within.toMillis(), TimeUnit.MILLISECONDS);
+            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("not done now", e);
+            LOG.debug("failed; the next check retries", e);
         }
     }
 

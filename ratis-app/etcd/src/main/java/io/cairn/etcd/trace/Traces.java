@@ -21,7 +21,7 @@ public final class Traces implements AutoCloseable {
     /** Maximum queued spans. Further ones are dropped, so that requests never wait for the collector. */
     private static final int WAITING_MAX = 4096;
 
-    /** Soon enough for somebody who tries a request and looks for its trace. */
+    /** Short enough for a trace to show up right after its request. */
     private static final Duration SEND_INTERVAL = Duration.ofSeconds(1);
 
     /** Flushing the last spans is not worth a slow shutdown. */

@@ -23,7 +23,7 @@ public final class Authors {
     Authors() {}
 
     /** Accepts any response. One that changed no key has another write's revision in its header, and is ignored. */
-    public void answered(Sender sender, Object response) {
+    public void record(Sender sender, Object response) {
         if (response instanceof PutResponse put) {
             add(put.getHeader().getRevision(), sender);
         } else if (response instanceof DeleteRangeResponse delete && delete.getDeleted() > 0) {

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The position and state of one watch. Pump thread only. */
 final class Cursor {
-    /** The furthest behind first, so that nobody starves; then the oldest. */
+    /** The furthest behind first, so that none starves; then the oldest. */
     static final Comparator<Cursor> FURTHEST_BEHIND =
             Comparator.<Cursor>comparingLong(Cursor::next).thenComparingLong(cursor -> cursor.number);
 
@@ -14,10 +14,10 @@ final class Cursor {
 
     /** Where a cursor gets its events from. */
     enum State {
-        /** From the feed of new events; it is caught up to the feed's head. */
-        FOLLOWING,
+        /** From the broadcaster; it is caught up to its head. */
+        SYNCED,
         /** From the window or the history, in turns. */
-        BEHIND,
+        UNSYNCED,
         /** Paused until its stream accepts events again. */
         STALLED,
         /** Gets no more events; its id may still be reserved. */
@@ -32,7 +32,7 @@ final class Cursor {
     private State state = State.ENDED;
     private long next;
     private boolean inTurn;
-    private boolean told;
+    private boolean notified;
 
     /** @param number creation sequence number among all cursors */
     Cursor(WatchStream stream, long id, WatchSpec spec, long number, long next) {
@@ -63,7 +63,7 @@ final class Cursor {
         state = now;
     }
 
-    /** The lowest revision it still wants. While it is following, its position is the feed's head. */
+    /** The lowest revision it still wants. While it is synced, its position is the broadcaster's head. */
     long next() {
         return next;
     }
@@ -86,7 +86,7 @@ final class Cursor {
         }
     }
 
-    /** Whether it takes part in the current catch-up turn. */
+    /** Whether it is in the current catch-up turn. */
     boolean inTurn() {
         return inTurn;
     }
@@ -96,13 +96,13 @@ final class Cursor {
     }
 
     /** Whether it was sent anything since the last call. */
-    boolean wasTold() {
-        boolean was = told;
-        told = false;
+    boolean pollNotified() {
+        boolean was = notified;
+        notified = false;
         return was;
     }
 
-    void told() {
-        told = true;
+    void markNotified() {
+        notified = true;
     }
 }

@@ -15,16 +15,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** All watches of a peer, and which of them are behind. Pump thread only, except for the counts. */
+@SuppressWarnings("NonAtomicVolatileUpdate") // Only the pump thread writes the counts.
 final class Cursors {
     private final CursorIndex index = new CursorIndex();
-    private final TreeSet<Cursor> behind = new TreeSet<>(Cursor.FURTHEST_BEHIND);
+    private final TreeSet<Cursor> unsynced = new TreeSet<>(Cursor.FURTHEST_BEHIND);
     private final Set<WatchStream> streams = new LinkedHashSet<>();
     private final MemoryPlan memory;
-    private long made;
+    private long cursorsCreated;
     private long keyBytes;
     private int ended;
     private volatile int active;
-    private volatile int following;
+    private volatile int synced;
     private volatile int open;
 
     Cursors(MemoryPlan memory) {
@@ -38,7 +39,7 @@ final class Cursors {
 
     /** The number of lagging watches. Thread-safe. */
     int slow() {
-        return Math.max(0, active - following);
+        return Math.max(0, active - synced);
     }
 
     /** Open streams. Thread-safe. */
@@ -57,23 +58,23 @@ final class Cursors {
 
     /** Adds a watch, which stays inactive until it is given a state. */
     Cursor add(WatchStream stream, long id, WatchSpec spec, long next) {
-        Cursor cursor = new Cursor(stream, id, spec, made++, next);
+        Cursor cursor = new Cursor(stream, id, spec, cursorsCreated++, next);
         stream.cursors().put(id, cursor);
         keyBytes += spec.keyBytes();
         ended++;
         return cursor;
     }
 
-    /** Marks the cursor as caught up with the feed. */
-    void follow(Cursor cursor) {
-        enter(cursor, State.FOLLOWING);
-        following++;
+    /** Marks the cursor as caught up with the broadcaster. */
+    void markSynced(Cursor cursor) {
+        enter(cursor, State.SYNCED);
+        synced++;
     }
 
     /** Marks the cursor as missing events from {@link Cursor#next} on. */
-    void fallBehind(Cursor cursor) {
-        enter(cursor, State.BEHIND);
-        behind.add(cursor);
+    void markUnsynced(Cursor cursor) {
+        enter(cursor, State.UNSYNCED);
+        unsynced.add(cursor);
     }
 
     /** Marks the cursor as behind and blocked on its stream. */
@@ -93,10 +94,10 @@ final class Cursors {
     }
 
     private void leave(Cursor cursor) {
-        if (cursor.state() == State.FOLLOWING) {
-            following--;
-        } else if (cursor.state() == State.BEHIND) {
-            behind.remove(cursor);
+        if (cursor.state() == State.SYNCED) {
+            synced--;
+        } else if (cursor.state() == State.UNSYNCED) {
+            unsynced.remove(cursor);
         }
     }
 
@@ -129,32 +130,32 @@ final class Cursors {
     void resume(WatchStream stream) {
         for (Cursor cursor : stream.takeStalled()) {
             if (cursor.state() == State.STALLED) {
-                fallBehind(cursor);
+                markUnsynced(cursor);
             }
         }
     }
 
     @Nullable
     Cursor furthestBehind() {
-        return behind.isEmpty() ? null : behind.first();
+        return unsynced.isEmpty() ? null : unsynced.first();
     }
 
     /** Removes a cursor from the catch-up queue until it is given a new state. */
     void hold(Cursor cursor) {
-        behind.remove(cursor);
+        unsynced.remove(cursor);
     }
 
     /** Every cursor whose range contains the key; none may change its state meanwhile. */
-    void around(Bytes key, Consumer<Cursor> found) {
-        index.around(key, found);
+    void forEachContaining(Bytes key, Consumer<Cursor> found) {
+        index.forEachContaining(key, found);
     }
 
     /** Returns a copy, so that cursors may end during iteration. */
-    List<Cursor> following() {
-        List<Cursor> all = new ArrayList<>(following);
+    List<Cursor> synced() {
+        List<Cursor> all = new ArrayList<>(synced);
         for (WatchStream stream : streams) {
             for (Cursor cursor : stream.cursors().values()) {
-                if (cursor.state() == State.FOLLOWING) {
+                if (cursor.state() == State.SYNCED) {
                     all.add(cursor);
                 }
             }
@@ -206,12 +207,12 @@ final class Cursors {
         }
 
         /** Cursors must be neither added nor removed meanwhile. */
-        void around(Bytes key, Consumer<Cursor> found) {
+        void forEachContaining(Bytes key, Consumer<Cursor> found) {
             Set<Cursor> single = keys.get(key);
             if (single != null) {
                 single.forEach(found);
             }
-            tree.around(key, cursors -> cursors.forEach(found));
+            tree.forEachContaining(key, cursors -> cursors.forEach(found));
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers events and responses to receivers. A receiver that throws loses its stream; others are unaffected. */
+/** Delivers events and responses to listeners. A listener that throws loses its stream; others are unaffected. */
 final class Delivery {
     private final Cursors cursors;
     private final PreviousValues previousValues = new PreviousValues();
@@ -32,22 +32,22 @@ final class Delivery {
     }
 
     /** Sends a message to a stream's client. */
-    void tell(WatchStream stream, Consumer<Receiver> what) {
+    void send(WatchStream stream, Consumer<WatchListener> message) {
         if (stream.isClosed()) {
             return;
         }
         try {
-            what.accept(stream.receiver());
+            message.accept(stream.listener());
         } catch (RuntimeException e) {
-            lose(stream, e);
+            abort(stream, e);
         }
     }
 
     /** Closes a stream that can no longer be written to. */
-    void lose(WatchStream stream, RuntimeException why) {
+    void abort(WatchStream stream, RuntimeException cause) {
         if (!stream.isClosed()) {
             close(stream);
-            stream.receiver().failed(why);
+            stream.listener().failed(cause);
         }
     }
 
@@ -77,7 +77,7 @@ final class Delivery {
     /**
      * Delivers a {@linkplain View.Events.Large large} revision straight from the history, in one pass for many cursors.
      *
-     * @param wants asked once for each cursor that an event matches; must not change the cursor's state
+     * @param wants called once for each cursor that an event matches; must not change the cursor's state
      * @return the cursors that wanted it and were left for another pass, for lack of memory
      */
     Set<Cursor> large(View view, long large, long revision, long previousAfter, Predicate<Cursor> wants) {
@@ -92,7 +92,7 @@ final class Delivery {
     private final class Pass implements AutoCloseable {
         private final Function<Cursor, OpenResponse> begin;
         private final Predicate<Cursor> wants;
-        private final Set<Cursor> asked = new HashSet<>();
+        private final Set<Cursor> visited = new HashSet<>();
         private final Map<Cursor, OpenResponse> open = new LinkedHashMap<>();
         private final Set<Cursor> deferred = new LinkedHashSet<>();
         private long heapBytes;
@@ -104,7 +104,7 @@ final class Delivery {
 
         void add(Event event) {
             SharedEvent shared = new SharedEvent(event);
-            cursors.around(event.key(), cursor -> {
+            cursors.forEachContaining(event.key(), cursor -> {
                 if (cursor.spec().matches(event)) {
                     add(cursor, shared);
                 }
@@ -112,7 +112,7 @@ final class Delivery {
         }
 
         private void add(Cursor cursor, SharedEvent event) {
-            if (asked.add(cursor) && wants.test(cursor)) {
+            if (visited.add(cursor) && wants.test(cursor)) {
                 open.put(cursor, begin.apply(cursor));
             }
             OpenResponse response = open.get(cursor);
@@ -124,7 +124,8 @@ final class Delivery {
             if (heapBytes + response.heapBytes() <= WatchLimits.PASS_BYTES) {
                 heapBytes += response.heapBytes();
             } else {
-                open.remove(cursor).close();
+                open.remove(cursor);
+                response.close();
                 deferred.add(cursor);
             }
         }
@@ -135,12 +136,12 @@ final class Delivery {
         }
     }
 
-    /** A failure of the receiver is kept until {@link #send}, since cursors must not end while they are iterated. */
+    /** A failure of the listener is kept until {@link #send}, since cursors must not end while they are iterated. */
     private final class OpenResponse implements AutoCloseable {
         private final Cursor cursor;
         private final View view;
         private final long previousAfter;
-        private Receiver.@Nullable Response response;
+        private WatchListener.@Nullable Response response;
         private @Nullable RuntimeException failure;
         private long count;
         private long eventBytes;
@@ -152,13 +153,13 @@ final class Delivery {
             this.view = view;
             this.previousAfter = previousAfter;
             try {
-                response = cursor.stream().receiver().events(cursor.id(), revision, cursor.spec());
+                response = cursor.stream().listener().events(cursor.id(), revision, cursor.spec());
             } catch (RuntimeException e) {
                 failure = e;
             }
         }
 
-        /** What the receiver cannot move to disk, roughly. */
+        /** What the listener cannot move to disk, roughly. */
         long heapBytes() {
             return Math.min(
                     WatchLimits.RESPONSE_BUFFER_BYTES, count * WatchLimits.EVENT_BYTES + eventBytes + previousBytes);
@@ -189,13 +190,13 @@ final class Delivery {
         }
 
         void send() {
-            Receiver.Response complete = response;
+            WatchListener.Response complete = response;
             if (complete != null) {
-                tell(cursor.stream(), to -> complete.send());
-                cursor.told();
+                Delivery.this.send(cursor.stream(), to -> complete.send());
+                cursor.markNotified();
                 events.add(count);
             } else if (failure != null) {
-                lose(cursor.stream(), failure);
+                abort(cursor.stream(), failure);
             }
         }
 
@@ -212,7 +213,7 @@ final class Delivery {
     void compacted(Cursor cursor, long compactedRevision) {
         if (cursor.state() != State.ENDED) {
             cursors.end(cursor);
-            tell(cursor.stream(), to -> to.compacted(cursor.id(), compactedRevision));
+            Delivery.this.send(cursor.stream(), to -> to.compacted(cursor.id(), compactedRevision));
         }
     }
 

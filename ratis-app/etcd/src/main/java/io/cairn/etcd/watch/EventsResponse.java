@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Encodes a watch's events into one message, or into several if they are many and the client accepts fragments. */
-final class EventsResponse implements Receiver.Response {
+final class EventsResponse implements WatchListener.Response {
     private static final byte[] FRAGMENT =
             WatchResponse.newBuilder().setFragment(true).build().toByteArray();
 

@@ -95,20 +95,20 @@ final class IntervalTree<V> {
     }
 
     /** Every value whose range contains the key, in order of the ranges. */
-    void around(Bytes key, Consumer<V> found) {
-        around(root, key, found);
+    void forEachContaining(Bytes key, Consumer<V> found) {
+        forEachContaining(root, key, found);
     }
 
-    private static <V> void around(@Nullable Node<V> tree, Bytes key, Consumer<V> found) {
+    private static <V> void forEachContaining(@Nullable Node<V> tree, Bytes key, Consumer<V> found) {
         if (tree == null || tree.greatestEnd != null && tree.greatestEnd.compareTo(key) <= 0) {
             return;
         }
-        around(tree.left, key, found);
+        forEachContaining(tree.left, key, found);
         if (tree.range.start().compareTo(key) <= 0) {
             if (tree.range.contains(key)) {
                 found.accept(tree.value);
             }
-            around(tree.right, key, found);
+            forEachContaining(tree.right, key, found);
         }
     }
 
@@ -137,7 +137,7 @@ final class IntervalTree<V> {
     /** A null (open) end sorts last. */
     private static int compareEnds(@Nullable Bytes one, @Nullable Bytes other) {
         if (one == null || other == null) {
-            return one == other ? 0 : one == null ? 1 : -1;
+            return Boolean.compare(one == null, other == null);
         }
         return one.compareTo(other);
     }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Loads the previous values of events for watches that ask for them, and keeps only the last few: a page of deletes is
+ * Loads the previous values of events for watches that request them, and keeps only the last few: a page of deletes is
  * small, while the values that they deleted can have any size. Pump thread only.
  */
 final class PreviousValues {

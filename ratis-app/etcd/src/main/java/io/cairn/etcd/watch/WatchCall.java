@@ -10,7 +10,7 @@ import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.SpooledStream;
 import io.cairn.etcd.rpc.WireBytes;
-import io.cairn.etcd.watch.Receiver.Refusal;
+import io.cairn.etcd.watch.WatchListener.Rejection;
 import io.cairn.statemachine.KeyRange;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * One client's Watch call. The next request is read only once the previous one is handled and the client has consumed
  * the responses, so a client that never reads costs one request.
  */
-final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
+final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
     /** What an empty key stands for. */
     private static final Bytes FIRST_KEY = Bytes.unsafeWrap(new byte[1]);
 
@@ -65,7 +65,7 @@ final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
 
     private void create(WatchCreateRequest request) {
         if (caller.unknownToken()) {
-            stream().refuse(Refusal.LOGGED_OUT, this::readNextRequest);
+            stream().reject(Rejection.LOGGED_OUT, this::readNextRequest);
         } else {
             stream().create(spec(request), this::readNextRequest);
         }
@@ -100,7 +100,7 @@ final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
         }
     }
 
-    /** The client has gone; {@link ServerCallStreamObserver#setOnCancelHandler} cleans up. */
+    /** The client has disconnected; {@link ServerCallStreamObserver#setOnCancelHandler} cleans up. */
     @Override
     public void onError(Throwable cancelled) {}
 
@@ -119,8 +119,8 @@ final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
     }
 
     @Override
-    public void refused(Refusal why, long revision) {
-        call.onNext(messages.refused(why, revision));
+    public void rejected(Rejection why, long revision) {
+        call.onNext(messages.rejected(why, revision));
     }
 
     @Override
@@ -139,7 +139,7 @@ final class WatchCall implements Receiver, StreamObserver<WatchRequest> {
     }
 
     @Override
-    public void ended(long id, Refusal why, long revision) {
+    public void ended(long id, Rejection why, long revision) {
         call.onNext(messages.ended(id, why, revision));
     }
 

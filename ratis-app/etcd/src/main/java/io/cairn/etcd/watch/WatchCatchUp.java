@@ -11,22 +11,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Catches lagging cursors up to the feed's head. Each turn serves one page to the cursor furthest behind and all near
+ * Catches lagging cursors up to the broadcaster's head. Each turn serves one page to the cursor furthest behind and all near
  * it. Many watches resuming from the same revision thus share one pass over the history, and a long backlog delays the
  * others by at most a page.
  */
 final class WatchCatchUp {
     private final Cursors cursors;
     private final Delivery delivery;
-    private final Feed feed;
+    private final EventBroadcaster broadcaster;
     private final List<Cursor> turn = new ArrayList<>();
     /** The last page read: the next turn often needs it again. */
     private EventPage last = new EventPage(0, List.of(), 0);
 
-    WatchCatchUp(Cursors cursors, Delivery delivery, Feed feed) {
+    WatchCatchUp(Cursors cursors, Delivery delivery, EventBroadcaster broadcaster) {
         this.cursors = cursors;
         this.delivery = delivery;
-        this.feed = feed;
+        this.broadcaster = broadcaster;
     }
 
     /** One turn; returns whether another could do more. */
@@ -55,7 +55,7 @@ final class WatchCatchUp {
         for (Cursor cursor : turn) {
             cursor.inTurn(false);
             if (deferred.contains(cursor) && cursor.state() != State.ENDED) {
-                cursors.fallBehind(cursor);
+                cursors.markUnsynced(cursor);
             } else {
                 finish(cursor, page, view);
             }
@@ -66,7 +66,7 @@ final class WatchCatchUp {
 
     private @Nullable Cursor nextReady() {
         for (Cursor first = cursors.furthestBehind(); first != null; first = cursors.furthestBehind()) {
-            if (first.stream().receiver().ready()) {
+            if (first.stream().listener().ready()) {
                 return first;
             }
             cursors.stall(first);
@@ -75,8 +75,8 @@ final class WatchCatchUp {
     }
 
     private @Nullable EventPage cached(long from) {
-        if (feed.window().covers(from)) {
-            return feed.window().page(from, WatchLimits.PAGE_REVISIONS, WatchLimits.PAGE_BYTES);
+        if (broadcaster.window().covers(from)) {
+            return broadcaster.window().page(from, WatchLimits.PAGE_REVISIONS, WatchLimits.PAGE_BYTES);
         }
         return last.covers(from) ? last : null;
     }
@@ -84,7 +84,7 @@ final class WatchCatchUp {
     private Events read(View view, long from) {
         return from < view.compactedRevision()
                 ? new Events.Compacted(view.compactedRevision())
-                : view.events(from, feed.head(), WatchLimits.PAGE);
+                : view.events(from, broadcaster.head(), WatchLimits.PAGE);
     }
 
     /** Moves the furthest-behind cursors that the page covers from the catch-up queue into this turn. */
@@ -102,7 +102,7 @@ final class WatchCatchUp {
 
     private void fill(RevisionEvents revision) {
         for (SharedEvent event : revision.events()) {
-            cursors.around(event.event().key(), cursor -> {
+            cursors.forEachContaining(event.event().key(), cursor -> {
                 boolean wants = cursor.inTurn()
                         && cursor.next() <= revision.revision()
                         && cursor.spec().matches(event.event());
@@ -119,8 +119,8 @@ final class WatchCatchUp {
         }
         long next = page.next();
         if (!cursor.batch().isEmpty()) {
-            if (!cursor.stream().receiver().ready()) {
-                // Other cursors filled the stream first; this one retries the page when the stream has room.
+            if (!cursor.stream().listener().ready()) {
+                // Other cursors filled the stream first; this one retries the page when the stream is writable.
                 cursor.clearBatch();
                 cursors.stall(cursor);
                 return;
@@ -132,10 +132,10 @@ final class WatchCatchUp {
             return;
         }
         cursor.next(next);
-        if (cursor.next() > feed.head()) {
-            cursors.follow(cursor);
+        if (cursor.next() > broadcaster.head()) {
+            cursors.markSynced(cursor);
         } else {
-            cursors.fallBehind(cursor);
+            cursors.markUnsynced(cursor);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.cairn.etcd.watch;
 
 import io.cairn.etcd.watch.Cursor.State;
-import io.cairn.etcd.watch.Receiver.Refusal;
+import io.cairn.etcd.watch.WatchListener.Rejection;
 import io.cairn.log.MemoryPlan;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.RequiredPermission;
@@ -18,20 +18,20 @@ final class WatchDispatcher {
     private final Supplier<View> views;
     private final Cursors cursors;
     private final Delivery delivery;
-    private final Feed feed;
+    private final EventBroadcaster broadcaster;
     private final WatchCatchUp catchUp;
-    private final ProgressClock progress;
-    private final Map<WatchStream, Long> asked = new LinkedHashMap<>();
+    private final ProgressTimer progress;
+    private final Map<WatchStream, Long> progressRequests = new LinkedHashMap<>();
     /** The auth state that permissions were last checked against; see {@link View#usersAndRoles}. */
     private @Nullable Object usersAndRoles;
 
-    WatchDispatcher(Supplier<View> views, ProgressClock progress, MemoryPlan memory) {
+    WatchDispatcher(Supplier<View> views, ProgressTimer progress, MemoryPlan memory) {
         this.views = views;
         this.progress = progress;
         this.cursors = new Cursors(memory);
         this.delivery = new Delivery(cursors);
-        this.feed = new Feed(cursors, delivery, memory.watchWindowBytes());
-        this.catchUp = new WatchCatchUp(cursors, delivery, feed);
+        this.broadcaster = new EventBroadcaster(cursors, delivery, memory.watchWindowBytes());
+        this.catchUp = new WatchCatchUp(cursors, delivery, broadcaster);
     }
 
     Cursors cursors() {
@@ -42,22 +42,22 @@ final class WatchDispatcher {
         return delivery;
     }
 
-    Feed feed() {
-        return feed;
+    EventBroadcaster broadcaster() {
+        return broadcaster;
     }
 
     /** Does a bounded amount of work; returns whether more can be done at once. */
     boolean turn() {
-        progress.tick(this::tellProgress);
+        progress.tick(this::sendProgress);
         if (cursors.active() == 0) {
-            asked.clear();
+            progressRequests.clear();
             return false;
         }
         try (View view = views.get()) {
-            checkRights(view);
-            boolean more = feed.advance(view);
+            checkPermissions(view);
+            boolean more = broadcaster.advance(view);
             more |= catchUp.turn(view);
-            answerProgress();
+            sendRequestedProgress();
             return more;
         }
     }
@@ -72,80 +72,80 @@ final class WatchDispatcher {
     }
 
     /** Ends watches whose user lost permission, before any later event is delivered. */
-    private void checkRights(View view) {
+    private void checkPermissions(View view) {
         if (view.usersAndRoles() == usersAndRoles) {
             return;
         }
         usersAndRoles = view.usersAndRoles();
         for (WatchStream stream : cursors.allStreams()) {
             for (Cursor cursor : List.copyOf(stream.cursors().values())) {
-                Refusal refusal = cursor.state() == State.ENDED ? null : refuse(stream, cursor.spec(), view);
-                if (refusal != null) {
+                Rejection rejection = cursor.state() == State.ENDED ? null : check(stream, cursor.spec(), view);
+                if (rejection != null) {
                     cursors.remove(cursor);
-                    delivery.tell(stream, to -> to.ended(cursor.id(), refusal, view.revision()));
+                    delivery.send(stream, to -> to.ended(cursor.id(), rejection, view.revision()));
                 }
             }
         }
     }
 
-    private static @Nullable Refusal refuse(WatchStream stream, WatchSpec spec, View view) {
+    private static @Nullable Rejection check(WatchStream stream, WatchSpec spec, View view) {
         Outcome.Reason reason = view.denial(stream.user(), RequiredPermission.read(spec.range()));
         if (reason == null) {
             return null;
         }
         return switch (reason) {
-            case NO_USER -> Refusal.NO_USER;
-            case LOGGED_OUT -> Refusal.LOGGED_OUT;
-            default -> Refusal.DENIED;
+            case NO_USER -> Rejection.NO_USER;
+            case LOGGED_OUT -> Rejection.LOGGED_OUT;
+            default -> Rejection.DENIED;
         };
     }
 
-    void refuse(WatchStream stream, Refusal why) {
+    void reject(WatchStream stream, Rejection why) {
         try (View view = views.get()) {
-            delivery.tell(stream, to -> to.refused(why, view.revision()));
+            delivery.send(stream, to -> to.rejected(why, view.revision()));
         }
     }
 
     void create(WatchStream stream, WatchSpec spec) {
         try (View view = views.get()) {
-            Refusal denied = refuse(stream, spec, view);
-            Refusal refusal = denied == null ? refuse(spec) : denied;
-            Long id = refusal == null ? stream.claimId(spec.id()) : null;
+            Rejection denied = check(stream, spec, view);
+            Rejection rejection = denied == null ? check(spec) : denied;
+            Long id = rejection == null ? stream.assignId(spec.id()) : null;
             if (id == null) {
-                Refusal why = refusal == null ? Refusal.DUPLICATE_ID : refusal;
-                delivery.tell(stream, to -> to.refused(why, view.revision()));
+                Rejection why = rejection == null ? Rejection.DUPLICATE_ID : rejection;
+                delivery.send(stream, to -> to.rejected(why, view.revision()));
             } else {
                 begin(stream, id, spec, view);
             }
         }
     }
 
-    private @Nullable Refusal refuse(WatchSpec spec) {
+    private @Nullable Rejection check(WatchSpec spec) {
         if (spec.start() < 0) {
-            return Refusal.COMPACTED;
+            return Rejection.COMPACTED;
         }
         if (spec.range().isEmpty()) {
-            return Refusal.EMPTY_RANGE;
+            return Rejection.EMPTY_RANGE;
         }
-        return cursors.hasSpaceFor(spec) ? null : Refusal.TOO_MANY;
+        return cursors.hasSpaceFor(spec) ? null : Rejection.TOO_MANY;
     }
 
     private void begin(WatchStream stream, long id, WatchSpec spec, View view) {
         long current = view.revision();
         if (cursors.active() == 0) {
-            feed.start(current);
+            broadcaster.start(current);
         }
         Cursor cursor = cursors.add(stream, id, spec, spec.start() == 0 ? current + 1 : spec.start());
-        delivery.tell(stream, to -> to.created(id, current));
+        delivery.send(stream, to -> to.created(id, current));
         if (stream.isClosed()) {
             return;
         }
         if (cursor.next() < view.compactedRevision()) {
-            delivery.tell(stream, to -> to.compacted(id, view.compactedRevision()));
-        } else if (cursor.next() > feed.head()) {
-            cursors.follow(cursor);
+            delivery.send(stream, to -> to.compacted(id, view.compactedRevision()));
+        } else if (cursor.next() > broadcaster.head()) {
+            cursors.markSynced(cursor);
         } else {
-            cursors.fallBehind(cursor);
+            cursors.markUnsynced(cursor);
         }
         if (spec.progress() && !stream.isClosed()) {
             progress.add(stream);
@@ -157,26 +157,28 @@ final class WatchDispatcher {
         if (cursor != null) {
             cursors.remove(cursor);
             try (View view = views.get()) {
-                delivery.tell(stream, to -> to.canceled(id, view.revision()));
+                delivery.send(stream, to -> to.canceled(id, view.revision()));
             }
         }
     }
 
-    /** Answered once everything published so far has been delivered. */
-    void askProgress(WatchStream stream) {
+    /** Responds once everything published so far has been delivered. */
+    void requestProgress(WatchStream stream) {
         try (View view = views.get()) {
-            asked.putIfAbsent(stream, view.revision());
+            progressRequests.putIfAbsent(stream, view.revision());
         }
     }
 
-    private void answerProgress() {
-        for (Iterator<Map.Entry<WatchStream, Long>> all = asked.entrySet().iterator(); all.hasNext(); ) {
+    private void sendRequestedProgress() {
+        for (Iterator<Map.Entry<WatchStream, Long>> all =
+                        progressRequests.entrySet().iterator();
+                all.hasNext(); ) {
             Map.Entry<WatchStream, Long> one = all.next();
-            boolean decided = feed.head() >= one.getValue();
+            boolean decided = broadcaster.head() >= one.getValue();
             if (decided) {
                 all.remove();
                 if (isCurrent(one.getKey())) {
-                    delivery.tell(one.getKey(), to -> to.progressOfAll(feed.head()));
+                    delivery.send(one.getKey(), to -> to.progressOfAll(broadcaster.head()));
                 }
             }
         }
@@ -198,14 +200,14 @@ final class WatchDispatcher {
 
     /** A watch on a future revision is not current: it has not started yet. */
     private boolean isCurrent(Cursor cursor) {
-        return cursor.state() == State.FOLLOWING && cursor.next() <= feed.head() + 1;
+        return cursor.state() == State.SYNCED && cursor.next() <= broadcaster.head() + 1;
     }
 
-    private void tellProgress(WatchStream stream) {
+    private void sendProgress(WatchStream stream) {
         for (Cursor cursor : List.copyOf(stream.cursors().values())) {
-            boolean quiet = cursor.spec().progress() && !cursor.wasTold();
-            if (quiet && isCurrent(cursor) && stream.receiver().ready()) {
-                delivery.tell(stream, to -> to.progress(cursor.id(), feed.head()));
+            boolean quiet = cursor.spec().progress() && !cursor.pollNotified();
+            if (quiet && isCurrent(cursor) && stream.listener().ready()) {
+                delivery.send(stream, to -> to.progress(cursor.id(), broadcaster.head()));
             }
         }
     }
@@ -216,14 +218,14 @@ final class WatchDispatcher {
 
     void close(WatchStream stream) {
         delivery.close(stream);
-        asked.remove(stream);
+        progressRequests.remove(stream);
         progress.remove(stream);
     }
 
     /** Notifies all clients of the shutdown. */
     void stop() {
         for (WatchStream stream : cursors.allStreams()) {
-            delivery.tell(stream, Receiver::stopped);
+            delivery.send(stream, WatchListener::stopped);
             close(stream);
         }
     }

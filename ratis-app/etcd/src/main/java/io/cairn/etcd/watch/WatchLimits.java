@@ -3,7 +3,7 @@ package io.cairn.etcd.watch;
 import io.cairn.statemachine.store.View.Events;
 
 /** Limits on how long one watch can delay the others. Those on their memory are in the memory plan. */
-public final class WatchLimits {
+final class WatchLimits {
     /** Same as etcd's batch size. */
     static final int PAGE_REVISIONS = 1000;
 

@@ -8,7 +8,7 @@ import io.cairn.etcd.budget.Spools;
 import io.cairn.etcd.kv.KvResponses;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.Headers;
-import io.cairn.etcd.watch.Receiver.Refusal;
+import io.cairn.etcd.watch.WatchListener.Rejection;
 import io.cairn.statemachine.KeyValue;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -20,21 +20,21 @@ public final class WatchMessages {
     private static final long NO_ID = -1;
 
     private final Headers headers;
-    private final int pieceBytes;
+    private final int fragmentBytesMax;
     private final Spools spools;
 
-    /** @param pieceBytes the size at which a message is fragmented, for clients that request it */
-    WatchMessages(Headers headers, int pieceBytes, Spools spools) {
+    /** @param fragmentBytesMax the size at which a message is fragmented, for clients that request it */
+    WatchMessages(Headers headers, int fragmentBytesMax, Spools spools) {
         this.spools = spools;
         this.headers = headers;
-        this.pieceBytes = pieceBytes;
+        this.fragmentBytesMax = fragmentBytesMax;
     }
 
     WatchResponse created(long id, long revision) {
         return response(id, revision).setCreated(true).build();
     }
 
-    WatchResponse refused(Refusal why, long revision) {
+    WatchResponse rejected(Rejection why, long revision) {
         return response(NO_ID, revision)
                 .setCreated(true)
                 .setCanceled(true)
@@ -42,15 +42,15 @@ public final class WatchMessages {
                 .build();
     }
 
-    WatchResponse ended(long id, Refusal why, long revision) {
+    WatchResponse ended(long id, Rejection why, long revision) {
         return response(id, revision)
                 .setCanceled(true)
                 .setCancelReason(text(why))
                 .build();
     }
 
-    /** The client-facing error if the refusal is an auth failure, otherwise null. */
-    public static @Nullable EtcdError denied(Refusal why) {
+    /** The client-facing error if the rejection is an auth failure, otherwise null. */
+    public static @Nullable EtcdError denied(Rejection why) {
         return switch (why) {
             case NO_USER -> EtcdError.USER_NAME_EMPTY;
             case LOGGED_OUT -> EtcdError.INVALID_TOKEN;
@@ -59,7 +59,7 @@ public final class WatchMessages {
         };
     }
 
-    private static String text(Refusal why) {
+    private static String text(Rejection why) {
         return switch (why) {
             // Clients match on these texts, which are in grpc-go's format.
             case NO_USER -> "rpc error: code = InvalidArgument desc = " + EtcdError.USER_NAME_EMPTY.text();
@@ -93,8 +93,8 @@ public final class WatchMessages {
     }
 
     /** @param sink receives the encoded messages in order */
-    Receiver.Response events(long id, long revision, WatchSpec spec, Consumer<Spool> sink) {
-        long fragmentBytes = spec.fragment() ? pieceBytes : Long.MAX_VALUE;
+    WatchListener.Response events(long id, long revision, WatchSpec spec, Consumer<Spool> sink) {
+        long fragmentBytes = spec.fragment() ? fragmentBytesMax : Long.MAX_VALUE;
         return new EventsResponse(spools, response(id, revision).build(), spec.previous(), fragmentBytes, sink);
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The thread that serves all watches of a peer. It never waits for a client: one that does not read falls behind, and
- * is served again, from the window or the history, when its stream has room.
+ * is served again, from the window or the history, when its stream is writable.
  */
 public final class WatchPump implements PublishListener, AutoCloseable {
     private static final long CLOSE_TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(5);
@@ -42,7 +42,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
      * @param progressEvery the interval of progress notifications for idle watches that request them
      */
     public WatchPump(Supplier<View> views, Duration progressEvery, MemoryPlan memory, FailStop failStop) {
-        this.dispatcher = new WatchDispatcher(views, new ProgressClock(progressEvery, Clock.SYSTEM), memory);
+        this.dispatcher = new WatchDispatcher(views, new ProgressTimer(progressEvery, Clock.SYSTEM), memory);
         this.failStop = failStop;
         this.thread = DaemonThreads.of("watch-pump", this::run);
     }
@@ -56,8 +56,8 @@ public final class WatchPump implements PublishListener, AutoCloseable {
      *
      * @param user the stream's owner; null if anonymous
      */
-    public WatchStream open(Receiver receiver, @Nullable Principal user) {
-        WatchStream stream = new WatchStream(this, streams.incrementAndGet(), user, receiver);
+    public WatchStream open(WatchListener listener, @Nullable Principal user) {
+        WatchStream stream = new WatchStream(this, streams.incrementAndGet(), user, listener);
         submit(stream, opened -> opened.open(stream), () -> {});
         return stream;
     }
@@ -66,10 +66,10 @@ public final class WatchPump implements PublishListener, AutoCloseable {
      * The revision delivered to all caught-up watches, ignoring lagging ones; {@link Long#MAX_VALUE} if there are no
      * watches. Thread-safe.
      */
-    public long told() {
+    public long deliveredRevision() {
         return dispatcher.cursors().active() == 0
                 ? Long.MAX_VALUE
-                : dispatcher.feed().head();
+                : dispatcher.broadcaster().head();
     }
 
     /** The current number of watches. Thread-safe, like the other counts. */
@@ -100,7 +100,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
 
     void submit(WatchStream stream, Consumer<WatchDispatcher> work, Runnable done) {
         if (closed) {
-            stream.receiver().stopped();
+            stream.listener().stopped();
         } else {
             requests.add(new Request(stream, work, done));
             wakeup.wake();
@@ -117,7 +117,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
                 }
             }
             dispatcher.stop();
-            refuseTheRest();
+            rejectRemaining();
         } catch (RuntimeException | Error e) {
             if (!closed) {
                 failStop.stop("serving watches", e);
@@ -126,9 +126,9 @@ public final class WatchPump implements PublishListener, AutoCloseable {
     }
 
     /** Rejects streams that were opened while the last turn ran. */
-    private void refuseTheRest() {
+    private void rejectRemaining() {
         for (Request request = requests.poll(); request != null; request = requests.poll()) {
-            dispatcher.delivery().tell(request.stream(), Receiver::stopped);
+            dispatcher.delivery().send(request.stream(), WatchListener::stopped);
         }
     }
 
@@ -150,7 +150,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
         try {
             request.done().run();
         } catch (RuntimeException e) {
-            dispatcher.delivery().lose(request.stream(), e);
+            dispatcher.delivery().abort(request.stream(), e);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.cairn.etcd.watch;
 
-import io.cairn.etcd.watch.Receiver.Refusal;
+import io.cairn.etcd.watch.WatchListener.Rejection;
 import io.cairn.statemachine.Principal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,14 +10,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of one client's stream. Public methods may be called by any thread, do not block, and are answered
- * through the {@link Receiver}, in order. The caller bounds how many requests wait.
+ * The watches of one client's stream. Public methods may be called by any thread, do not block, and respond through the {@link WatchListener}, in order. The caller bounds how many requests wait.
  */
 public final class WatchStream {
     private final WatchPump pump;
     private final long number;
     private final @Nullable Principal user;
-    private final Receiver receiver;
+    private final WatchListener listener;
     private final Map<Long, Cursor> cursors = new HashMap<>();
     private final AtomicBoolean readySignalled = new AtomicBoolean();
     private List<Cursor> stalled = new ArrayList<>();
@@ -29,11 +28,11 @@ public final class WatchStream {
      * @param number creation sequence number among all streams
      * @param user the stream's owner; null if anonymous
      */
-    WatchStream(WatchPump pump, long number, @Nullable Principal user, Receiver receiver) {
+    WatchStream(WatchPump pump, long number, @Nullable Principal user, WatchListener listener) {
         this.pump = pump;
         this.number = number;
         this.user = user;
-        this.receiver = receiver;
+        this.listener = listener;
     }
 
     /** Creates a watch. */
@@ -42,8 +41,8 @@ public final class WatchStream {
     }
 
     /** Rejects a request to create a watch. */
-    public void refuse(Refusal why, Runnable done) {
-        pump.submit(this, dispatcher -> dispatcher.refuse(this, why), done);
+    public void reject(Rejection why, Runnable done) {
+        pump.submit(this, dispatcher -> dispatcher.reject(this, why), done);
     }
 
     /** Cancels a watch; an unknown id is ignored. */
@@ -53,10 +52,10 @@ public final class WatchStream {
 
     /** Requests a progress notification, which is sent only if all the stream's watches are caught up. */
     public void progress(Runnable done) {
-        pump.submit(this, dispatcher -> dispatcher.askProgress(this), done);
+        pump.submit(this, dispatcher -> dispatcher.requestProgress(this), done);
     }
 
-    /** The receiver is ready again. */
+    /** The listener is ready again. */
     public void ready(Runnable done) {
         if (readySignalled.compareAndSet(false, true)) {
             pump.submit(
@@ -69,7 +68,7 @@ public final class WatchStream {
         }
     }
 
-    /** Ends all watches of the stream. Nothing is sent to the receiver once {@code done} runs. */
+    /** Ends all watches of the stream. Nothing is sent to the listener once {@code done} runs. */
     public void close(Runnable done) {
         pump.submit(this, dispatcher -> dispatcher.close(this), done);
     }
@@ -83,8 +82,8 @@ public final class WatchStream {
         return user;
     }
 
-    Receiver receiver() {
-        return receiver;
+    WatchListener listener() {
+        return listener;
     }
 
     Map<Long, Cursor> cursors() {
@@ -93,9 +92,9 @@ public final class WatchStream {
 
     /** Returns the requested id, or null if it is taken. For 0, returns the lowest free id not assigned before. */
     @Nullable
-    Long claimId(long asked) {
-        if (asked != 0) {
-            return cursors.containsKey(asked) ? null : asked;
+    Long assignId(long requested) {
+        if (requested != 0) {
+            return cursors.containsKey(requested) ? null : requested;
         }
         while (cursors.containsKey(nextId)) {
             nextId++;
@@ -113,7 +112,7 @@ public final class WatchStream {
         return taken;
     }
 
-    /** When the next progress notification is due, in nanoseconds of the {@link ProgressClock}. */
+    /** When the next progress notification is due, in nanoseconds of the {@link ProgressTimer}. */
     long progressDue() {
         return progressDue;
     }

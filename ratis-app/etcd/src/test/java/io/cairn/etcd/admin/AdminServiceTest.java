@@ -85,12 +85,12 @@ class AdminServiceTest {
     }
 
     @Test
-    void shouldTellHowOldTheLastBackupIs() {
+    void shouldReportTheAgeOfTheLastBackup() {
         NoteBackupRequest request = NoteBackupRequest.newBuilder()
                 .setGoodMs(System.currentTimeMillis() - 5000)
                 .setIntervalMs(60_000)
                 .build();
-        server.peer.answerWith(new Outcome.Published(FakePeer.REVISION));
+        server.peer.respondWith(new Outcome.Published(FakePeer.REVISION));
         server.admin().noteBackup(request);
         RecordBackup proposed = assertInstanceOf(RecordBackup.class, server.peer.proposed.poll());
         assertEquals(new BackupStatus(request.getGoodMs(), 60_000), proposed.status());
@@ -105,22 +105,22 @@ class AdminServiceTest {
     }
 
     @Test
-    void shouldReplaceAMemberOrSayWhyNot() {
+    void shouldReplaceAMemberOrReturnTheReason() {
         ReplaceMemberRequest request =
                 ReplaceMemberRequest.newBuilder().setId(-3).setBy(4).build();
         assertEquals(ReplaceMemberResponse.getDefaultInstance(), server.admin().replaceMember(request));
         assertEquals(new MemberChange.Replace(-3, 4), server.peer.changes.poll());
         server.peer.assertNoViewLeft();
         server.peer.changeFails = new MemberChangeException(MemberChangeException.Reason.NOT_IN_SYNC);
-        StatusRuntimeException refused =
+        StatusRuntimeException rejected =
                 assertThrows(StatusRuntimeException.class, () -> server.admin().replaceMember(request));
         assertEquals(
                 "etcdserver: can only promote a learner member which is in sync with leader",
-                refused.getStatus().getDescription());
+                rejected.getStatus().getDescription());
     }
 
     @Test
-    void shouldListHowMembersStandWithTheLeader() {
+    void shouldListFollowerProgress() {
         server.peer.standings =
                 List.of(new MemberProgress(-1, true, true, 100), new MemberProgress(2, false, false, 7));
         ListStandingsResponse list = server.admin().listStandings(ListStandingsRequest.getDefaultInstance());
@@ -169,7 +169,7 @@ class AdminServiceTest {
     }
 
     @Test
-    void shouldSayWhyThereIsNoSnapshot() {
+    void shouldReturnTheReasonWhenASnapshotFails() {
         server.peer.created =
                 CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.STOPPED));
         StatusRuntimeException error = assertThrows(

@@ -80,7 +80,7 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldSayThatAuthenticationIsOff() {
+    void shouldReportThatAuthenticationIsOff() {
         assertEquals(
                 wire(EtcdError.ROOT_NOT_FOUND), error(() -> auth().authEnable(AuthEnableRequest.getDefaultInstance())));
         assertHeader(auth().authDisable(AuthDisableRequest.getDefaultInstance()).getHeader());
@@ -96,7 +96,7 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldKeepUsers() {
+    void shouldManageUsers() {
         addUser("b");
         addUser("a");
         assertEquals(
@@ -123,7 +123,7 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldKeepRoles() {
+    void shouldManageRoles() {
         auth().roleAdd(role("r"));
         auth().roleAdd(role("root"));
         assertEquals(
@@ -146,7 +146,7 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldRefuseAsEtcdDoes() {
+    void shouldRejectLikeEtcd() {
         addUser("u");
         auth().roleAdd(role("r"));
         assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(() -> addUser("")));
@@ -209,7 +209,7 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldReadOnlyWhatTheClusterAgreedOn() {
+    void shouldReadUsersAndRolesLinearizably() {
         server.peer.barrier =
                 CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
         String noLeader = wire(EtcdError.NO_LEADER);

@@ -36,7 +36,8 @@ class HashQueueTest {
         "200, 1, other, user0",
         "200, 200, other, user0"
     })
-    void shouldNeitherDelayNorRefuseALoginForAGuesser(int connections, int names, String host, String user) {
+    void shouldNeitherDelayNorRejectALoginDuringABruteForceAttack(
+            int connections, int names, String host, String user) {
         for (int i = 0; i < GUESSES; i++) {
             login("same", i % connections, "user" + i % names, GUESS);
         }

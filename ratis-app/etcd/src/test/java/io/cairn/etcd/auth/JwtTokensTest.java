@@ -52,7 +52,7 @@ class JwtTokensTest {
 
     @ParameterizedTest
     @CsvSource({"RS256,RSA,2048", "PS384,RSA,2048", "ES256,EC,256", "ES512,EC,521", "EdDSA,Ed25519,255"})
-    void shouldBeGoodWhereverOneOfItsKeysIs(String method, String algorithm, int bits) throws Exception {
+    void shouldBeValidOnAnyPeerWithOneOfItsKeys(String method, String algorithm, int bits) throws Exception {
         KeyFiles keys = keys(algorithm, bits);
         String token = issue(peer(method, keys.signing(), keys.verifying()));
         assertEquals(EVE, identify(peer(method, keys.signing(), null), token));
@@ -61,7 +61,7 @@ class JwtTokensTest {
     }
 
     @Test
-    void shouldEndHoweverOftenItIsUsed() throws Exception {
+    void shouldExpireRegardlessOfUse() throws Exception {
         Tokens tokens = peer("HS256", secret, null);
         String token = issue(tokens);
         time.advance(Duration.ofSeconds(299));
@@ -71,7 +71,7 @@ class JwtTokensTest {
     }
 
     @Test
-    void shouldEndWithAChangeOfUsers() throws Exception {
+    void shouldBecomeInvalidWhenUsersChange() throws Exception {
         Tokens tokens = peer("HS256", secret, null);
         String token = issue(tokens);
         revision = 6;
@@ -103,7 +103,7 @@ class JwtTokensTest {
     }
 
     @Test
-    void shouldNotStartWithKeysThatCannotWork() throws Exception {
+    void shouldRejectUnusableKeysAtStartup() throws Exception {
         Path key = keys("EC", 256).signing();
         assertRefused("keys don't match", "ES256", key, keys("EC", 256).verifying());
         assertRefused("not valid for RSA", "RS256", key, null);

@@ -46,7 +46,7 @@ class PasswordsTest {
     }
 
     @Test
-    void shouldTakeAllOf72Bytes() {
+    void shouldUseAll72BytesOfAPassword() {
         String longest = "x".repeat(71) + "y";
         PasswordHash hash = hash(longest);
         assertTrue(verifies(longest, hash));
@@ -61,20 +61,20 @@ class PasswordsTest {
     }
 
     @Test
-    void shouldTellTheRightPassword() {
+    void shouldMatchOnlyTheRightPassword() {
         PasswordHash hash = hash("right");
         assertTrue(matches("right", hash));
         assertFalse(matches("wrong", hash));
         assertFalse(matches("", hash));
         assertTrue(matches("", hash("")));
-        assertFalse(matches("", PasswordHash.NONE), "nobody has no password");
+        assertFalse(matches("", PasswordHash.NONE), "an empty hash matches nothing");
         assertFalse(matches("", null));
         assertFalse(matches("right" + "x".repeat(72), hash));
     }
 
     /** Otherwise timing would reveal which user names exist. */
     @Test
-    void shouldTakeAsLongForAUserThatIsNotThere() {
+    void shouldNotRevealUnknownUsersByTiming() {
         PasswordHash hash = hash("right");
         long known = Long.MAX_VALUE;
         long unknown = Long.MAX_VALUE;
@@ -113,7 +113,7 @@ class PasswordsTest {
     }
 
     @Test
-    void shouldRefuseOnlyTheGuesserWhenTooManyWait() {
+    void shouldRejectOnlyTheAttackerWhenTheQueueIsFull() {
         PasswordHash hash = hash("right");
         CompletableFuture<Boolean> guess;
         int guesses = 0;
@@ -132,7 +132,7 @@ class PasswordsTest {
     }
 
     @Test
-    void shouldNotHashForACallerThatLeft() {
+    void shouldNotHashForACancelledCall() {
         CompletableFuture<Boolean> login =
                 passwords.matches(new Requester(ClientId.LOCAL, () -> true), "root", "", null);
         assertEquals(EtcdError.TIMED_OUT.text(), failure(login).getStatus().getDescription());

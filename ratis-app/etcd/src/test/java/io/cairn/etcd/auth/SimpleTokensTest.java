@@ -36,7 +36,7 @@ class SimpleTokensTest {
     }
 
     @Test
-    void shouldBeGoodOnEveryPeerAndAfterARestart() {
+    void shouldBeValidOnEveryPeerAndAfterARestart() {
         String token = tokens.issue(KEY, "eve", HASH, 1);
         Principal eve = new Principal("eve", HASH.id());
         assertEquals(eve, identify(tokens, token));
@@ -44,7 +44,7 @@ class SimpleTokensTest {
     }
 
     @Test
-    void shouldEndAWhileAfterTheLastUse() {
+    void shouldExpireAfterTheIdleTimeout() {
         String token = tokens.issue(KEY, "eve", HASH, 1);
         for (int i = 0; i < 10; i++) {
             assertNotNull(identify(tokens, token), "use " + i);
@@ -56,7 +56,7 @@ class SimpleTokensTest {
     }
 
     @Test
-    void shouldAllowForClocksThatDiffer() {
+    void shouldTolerateClockSkew() {
         SimulatedTime ahead = new SimulatedTime();
         SimpleTokens issuer = new SimpleTokens(LIFETIME, ahead);
         ahead.advance(Duration.ofSeconds(200));
@@ -66,7 +66,7 @@ class SimpleTokensTest {
     }
 
     @Test
-    void shouldEndWithThePasswordTheUserAndTheKey() {
+    void shouldBecomeInvalidWhenPasswordUserOrKeyChanges() {
         String token = tokens.issue(KEY, "eve", HASH, 1);
         assertNotNull(identify(tokens, token));
         assertNull(tokens.identify(token, new TokenKey(Bytes.utf8("another")), new FakeUsers(users, 1)));
@@ -79,7 +79,7 @@ class SimpleTokensTest {
     }
 
     @Test
-    void shouldNotBeMadeByOthers() {
+    void shouldRejectForgedTokens() {
         String token = tokens.issue(KEY, "eve", HASH, 1);
         String signature = token.substring(token.indexOf('.'));
         String bobs = tokens.issue(KEY, "bob", HASH, 1);

@@ -13,7 +13,7 @@ class CandidatesTest {
     }
 
     @Test
-    void shouldNameKeysAsEtcd() {
+    void shouldNameKeysLikeEtcd() {
         assertEquals("mylock/14", key("mylock", 20));
         assertEquals("/7fffffffffffffff", key("", Long.MAX_VALUE));
         assertEquals("a/b/-5", key("a/b", -5));

@@ -109,7 +109,7 @@ class ElectionServiceTest {
     }
 
     @Test
-    void shouldElectWhoComesFirstAndThenTheNext() throws Exception {
+    void shouldElectCandidatesInOrderOfArrival() throws Exception {
         CampaignResponse first = campaign(1, "one");
         assertEquals(2, first.getHeader().getRevision());
         assertEquals(
@@ -131,7 +131,7 @@ class ElectionServiceTest {
     }
 
     @Test
-    void shouldProclaimTheNewValueOfWhoCampaignsAgain() {
+    void shouldProclaimTheNewValueOnARepeatedCampaign() {
         campaign(1, "one");
         CampaignResponse again = campaign(1, "uno");
         assertEquals(2, again.getLeader().getRev());
@@ -142,7 +142,7 @@ class ElectionServiceTest {
     }
 
     @Test
-    void shouldProclaimAndResignOnlyForWhoLeads() {
+    void shouldLetOnlyTheLeaderProclaimAndResign() {
         LeaderKey leader = campaign(1, "one").getLeader();
         assertEquals(3, proclaim(leader, "two"));
         assertEquals("two", leader().getKv().getValue().toStringUtf8());
@@ -157,7 +157,7 @@ class ElectionServiceTest {
     }
 
     @Test
-    void shouldTellErrorsAsUnknownWithTheirText() {
+    void shouldReportErrorsAsUnknownWithTheirText() {
         assertEquals("UNKNOWN etcdserver: requested lease not found", error(() -> campaign(7, "x")));
         assertEquals(
                 "UNKNOWN \"leader\" field must be provided",
@@ -170,7 +170,7 @@ class ElectionServiceTest {
     }
 
     @Test
-    void shouldTakeBackTheCandidacyOfAClientThatWent() throws Exception {
+    void shouldWithdrawTheCandidacyOfADisconnectedClient() throws Exception {
         CampaignResponse first = campaign(1, "one");
         Future<CampaignResponse> second = campaignLater(2, "two");
         second.cancel(true);
@@ -180,7 +180,7 @@ class ElectionServiceTest {
     }
 
     @Test
-    void shouldNotElectWhoseLeaseEndedWhileItWaited() throws Exception {
+    void shouldNotElectACandidateWhoseLeaseExpired() throws Exception {
         LeaderKey first = campaign(1, "one").getLeader();
         Future<CampaignResponse> second = campaignLater(2, "two");
         run.revoke(2);
@@ -188,18 +188,18 @@ class ElectionServiceTest {
         run.grant(2);
         Future<CampaignResponse> third = campaignLater(2, "three");
         resign(first);
-        ExecutionException refused =
+        ExecutionException rejected =
                 assertThrows(ExecutionException.class, () -> second.get(SOON_SECONDS, TimeUnit.SECONDS));
         assertEquals(
                 "UNKNOWN: election: not leader",
-                Objects.requireNonNull(refused.getCause()).getMessage());
+                Objects.requireNonNull(rejected.getCause()).getMessage());
         assertEquals(
                 leader().getKv().getCreateRevision(),
                 third.get(SOON_SECONDS, TimeUnit.SECONDS).getLeader().getRev());
     }
 
     @Test
-    void shouldTellAnObserverOfEveryLeaderAndItsValues() throws Exception {
+    void shouldNotifyAnObserverOfEveryLeaderAndValue() throws Exception {
         BlockingQueue<LeaderResponse> seen = new LinkedBlockingQueue<>();
         observe(seen);
         TimeUnit.MILLISECONDS.sleep(NOT_SOON_MILLIS);
@@ -220,7 +220,7 @@ class ElectionServiceTest {
 
     /** The server ends the call, so it is never cancelled. */
     @Test
-    void shouldForgetAnObserverThatWasEndedForWantOfALeader() throws Exception {
+    void shouldReleaseAnObserverEndedByLeaderLoss() throws Exception {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
         Iterator<LeaderResponse> bound = stub().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))

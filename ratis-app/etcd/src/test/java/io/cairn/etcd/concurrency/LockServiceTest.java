@@ -102,7 +102,7 @@ class LockServiceTest {
     }
 
     @Test
-    void shouldLockAtOnceWhenNobodyHasIt() {
+    void shouldAcquireAFreeLockImmediately() {
         run.grant(20);
         LockResponse locked = lock("mylock", 20);
         assertEquals("mylock/14", key(locked));
@@ -114,7 +114,7 @@ class LockServiceTest {
     }
 
     @Test
-    void shouldGrantALeaseToThoseWithoutOne() {
+    void shouldGrantALeaseWhenNoneIsGiven() {
         LockResponse locked = lock("m", 0);
         long lease = Long.parseLong(key(locked).substring(2), 16);
         assertEquals(60, run.ttl(lease));
@@ -122,7 +122,7 @@ class LockServiceTest {
     }
 
     @Test
-    void shouldHandTheLockOnInTheOrderInWhichItWasAskedFor() throws Exception {
+    void shouldGrantTheLockInRequestOrder() throws Exception {
         run.grant(1, 2, 3);
         lock("m", 1);
         Future<LockResponse> second = queue(2);
@@ -136,7 +136,7 @@ class LockServiceTest {
     }
 
     @Test
-    void shouldPassOverOneThatStoppedWaiting() throws Exception {
+    void shouldSkipACancelledWaiter() throws Exception {
         run.grant(1, 2, 3);
         lock("m", 1);
         Future<LockResponse> second = queue(2);
@@ -150,7 +150,7 @@ class LockServiceTest {
 
     /** Its key is then the oldest, so it would hold the lock and never release it. */
     @Test
-    void shouldPassOverOneThatStopsWaitingDuringTheLastRead() throws Exception {
+    void shouldSkipAWaiterThatCancelsDuringTheLastRead() throws Exception {
         run.grant(1, 2, 3);
         lock("m", 1);
         Future<LockResponse> second = queue(2);
@@ -198,7 +198,7 @@ class LockServiceTest {
     }
 
     @Test
-    void shouldTellErrorsAsUnknownWithTheirText() {
+    void shouldReportErrorsAsUnknownWithTheirText() {
         assertEquals("UNKNOWN etcdserver: requested lease not found", error(() -> lock("m", 7)));
         assertEquals("UNKNOWN etcdserver: key is not provided", error(() -> unlock("")));
         run.server.peer.failWith(new UnavailableException(UnavailableException.Reason.TIMED_OUT));

@@ -41,7 +41,7 @@ class FuzzedJsonTest {
     private final Routes routes = new Routes();
 
     @Test
-    void shouldUnderstandOrRefuseWhateverComes() {
+    void shouldParseOrRejectAnyInput() {
         Random random = new Random(SEED);
         Mutations mutations = new Mutations(random);
         List<Route> all = new ArrayList<>(routes.all().values());
@@ -73,7 +73,7 @@ class FuzzedJsonTest {
     /** Ten to the power of a billion takes forever to write out. */
     @ParameterizedTest
     @ValueSource(strings = {"1e999999999", "\"1e999999999\"", "1e-999999999", "-1e999999999", "1E+2147483647"})
-    void shouldRefuseNumbersOfABillionDigitsAtOnce(String number) {
+    void shouldRejectNumbersOfABillionDigitsAtOnce(String number) {
         for (String path : List.of("/v3/cluster/member/remove", "/v3/lease/revoke", "/v3/kv/lease/timetolive")) {
             Route route = routes.find(path);
             assertTimeoutPreemptively(

@@ -111,7 +111,7 @@ class GatewayTest {
     }
 
     @Test
-    void shouldAnswerOnce() throws Exception {
+    void shouldRespondOnceToAUnaryCall() throws Exception {
         HttpResponse<String> put = post("/v3/kv/put", "{\"key\":\"YQ==\",\"lease\":\"5\"}");
         assertEquals("{\"header\":{\"revision\":\"5\"}}", put.body());
         assertEquals(200, put.statusCode());
@@ -125,28 +125,28 @@ class GatewayTest {
     }
 
     @Test
-    void shouldAnswerErrorsAsEtcdDoes() throws Exception {
+    void shouldFormatErrorsLikeEtcd() throws Exception {
         for (Status.Code code : Status.Code.values()) {
             if (code != Status.Code.OK) {
-                HttpResponse<String> refused = post("/v3/kv/put", "{\"lease\":" + -code.value() + "}");
-                assertEquals("{\"code\":" + code.value() + ",\"message\":\"no: " + code + "\"}", refused.body());
-                assertEquals(ProtoJson.httpStatus(code), refused.statusCode());
+                HttpResponse<String> rejected = post("/v3/kv/put", "{\"lease\":" + -code.value() + "}");
+                assertEquals("{\"code\":" + code.value() + ",\"message\":\"no: " + code + "\"}", rejected.body());
+                assertEquals(ProtoJson.httpStatus(code), rejected.statusCode());
             }
         }
-        assertAnswer(404, "{\"code\":5,\"message\":\"Not Found\"}", post("/v3/kv/nothing", "{}"));
-        assertAnswer(400, 3, post("/v3/kv/put", "{\"key\":"));
-        assertAnswer(501, 12, post("/v3/kv/deleterange", "{}"));
+        assertResponse(404, "{\"code\":5,\"message\":\"Not Found\"}", post("/v3/kv/nothing", "{}"));
+        assertResponse(400, 3, post("/v3/kv/put", "{\"key\":"));
+        assertResponse(501, 12, post("/v3/kv/deleterange", "{}"));
         HttpResponse<String> get = client.send(request("/v3/kv/put").GET().build(), BodyHandlers.ofString());
-        assertAnswer(501, "{\"code\":12,\"message\":\"Method Not Allowed\"}", get);
+        assertResponse(501, "{\"code\":12,\"message\":\"Method Not Allowed\"}", get);
         HttpResponse<String> options = client.send(
                 request("/v3/kv/put").method("OPTIONS", BodyPublishers.noBody()).build(), BodyHandlers.ofString());
-        assertAnswer(200, "", options);
+        assertResponse(200, "", options);
     }
 
     @Test
-    void shouldRefuseABodyThatIsTooLarge() throws Exception {
-        HttpResponse<String> refused = post("/v3/kv/put", "{" + " ".repeat(16 << 20) + "}");
-        assertAnswer(429, 8, refused);
+    void shouldRejectABodyThatIsTooLarge() throws Exception {
+        HttpResponse<String> rejected = post("/v3/kv/put", "{" + " ".repeat(16 << 20) + "}");
+        assertResponse(429, 8, rejected);
     }
 
     @Test
@@ -155,22 +155,22 @@ class GatewayTest {
                 .header("Grpc-Timeout", "100m")
                 .POST(BodyPublishers.ofString("{}"))
                 .build();
-        assertAnswer(504, 4, client.send(request, BodyHandlers.ofString()));
+        assertResponse(504, 4, client.send(request, BodyHandlers.ofString()));
     }
 
     @Test
-    void shouldAnswerEachMessageOfABody() throws Exception {
+    void shouldRespondToEachMessageOfABody() throws Exception {
         HttpResponse<String> beats = post("/v3/lease/keepalive", "{\"ID\":7}{\"ID\":\"8\"}");
-        assertAnswer(
+        assertResponse(
                 200, "{\"result\":{\"ID\":\"7\",\"TTL\":\"9\"}}\n{\"result\":{\"ID\":\"8\",\"TTL\":\"9\"}}\n", beats);
         HttpResponse<String> lost = post("/v3/lease/keepalive", "{\"ID\":7}{\"ID\":0}");
         String error = "{\"error\":{\"code\":14,\"message\":\"etcdserver: no leader\"}}\n";
-        assertAnswer(200, "{\"result\":{\"ID\":\"7\",\"TTL\":\"9\"}}\n" + error, lost);
-        assertAnswer(503, error, post("/v3/lease/keepalive", "{}"));
+        assertResponse(200, "{\"result\":{\"ID\":\"7\",\"TTL\":\"9\"}}\n" + error, lost);
+        assertResponse(503, error, post("/v3/lease/keepalive", "{}"));
     }
 
     @Test
-    void shouldStreamUntilTheClientGoes() throws Exception {
+    void shouldStreamUntilTheClientDisconnects() throws Exception {
         HttpResponse<InputStream> stream = watch();
         ServerCallStreamObserver<WatchResponse> watch = next(watches);
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(stream.body(), StandardCharsets.UTF_8))) {
@@ -186,7 +186,7 @@ class GatewayTest {
 
     /** Nothing is sent to these clients, so only the closed connection shows that they are gone. */
     @Test
-    void shouldNoticeAtOnceThatAClientIsGone() throws Exception {
+    void shouldDetectADisconnectImmediately() throws Exception {
         for (String path : List.of("/v3/watch", "/v3/lock/lock")) {
             Socket socket = send(path, path.endsWith("watch") ? CREATE : "{}");
             Context context;
@@ -201,7 +201,7 @@ class GatewayTest {
 
     /** Forwarding the header would cause an uncaught exception. */
     @Test
-    void shouldNotPassOnWhatOnlyGrpcMaySayOfACall() throws Exception {
+    void shouldNotForwardReservedGrpcHeaders() throws Exception {
         HttpRequest request = request("/v3/watch")
                 .header("Grpc-Metadata-Grpc-Timeout", "no timeout")
                 .POST(BodyPublishers.ofString(CREATE))
@@ -213,7 +213,7 @@ class GatewayTest {
     }
 
     @Test
-    void shouldAnswerOthersWhileThousandsWatch() throws Exception {
+    void shouldServeOthersWhileThousandsWatch() throws Exception {
         List<Socket> idle = new ArrayList<>();
         try {
             for (int i = 0; i < WATCHERS; i++) {
@@ -222,7 +222,7 @@ class GatewayTest {
             for (int i = 0; i < WATCHERS; i++) {
                 next(watches);
             }
-            assertAnswer(200, "{\"header\":{\"revision\":\"5\"}}", post("/v3/kv/put", "{\"lease\":5}"));
+            assertResponse(200, "{\"header\":{\"revision\":\"5\"}}", post("/v3/kv/put", "{\"lease\":5}"));
             assertCalls(WATCHERS);
             HttpResponse<String> live = client.send(request("/livez").GET().build(), BodyHandlers.ofString());
             assertEquals(200, live.statusCode());
@@ -235,32 +235,32 @@ class GatewayTest {
     }
 
     @Test
-    void shouldRefuseMoreReadsAndWritesThanItHasPlacesFor() throws Exception {
-        List<Socket> unanswered = new ArrayList<>();
+    void shouldRejectCallsAboveTheConcurrencyLimit() throws Exception {
+        List<Socket> unresponsive = new ArrayList<>();
         try {
             for (int i = 0; i < OpenCalls.WORKING_MAX; i++) {
-                unanswered.add(send("/v3/kv/range", "{}"));
+                unresponsive.add(send("/v3/kv/range", "{}"));
             }
             assertCalls(OpenCalls.WORKING_MAX);
-            assertAnswer(429, 8, post("/v3/kv/put", "{\"lease\":5}"));
+            assertResponse(429, 8, post("/v3/kv/put", "{\"lease\":5}"));
         } finally {
-            for (Socket socket : unanswered) {
+            for (Socket socket : unresponsive) {
                 socket.close();
             }
         }
         assertNoCalls();
-        assertAnswer(200, "{\"header\":{\"revision\":\"5\"}}", post("/v3/kv/put", "{\"lease\":5}"));
+        assertResponse(200, "{\"header\":{\"revision\":\"5\"}}", post("/v3/kv/put", "{\"lease\":5}"));
     }
 
     @Test
-    void shouldAnswerOthersWhileManyLoginsWait() throws Exception {
+    void shouldServeOthersWhileManyLoginsWait() throws Exception {
         List<Socket> logins = new ArrayList<>();
         try {
             for (int i = 0; i < OpenCalls.WORKING_MAX; i++) {
                 logins.add(send("/v3/auth/authenticate", "{}"));
             }
             assertCalls(OpenCalls.WORKING_MAX);
-            assertAnswer(200, "{\"header\":{\"revision\":\"5\"}}", post("/v3/kv/put", "{\"lease\":5}"));
+            assertResponse(200, "{\"header\":{\"revision\":\"5\"}}", post("/v3/kv/put", "{\"lease\":5}"));
         } finally {
             for (Socket socket : logins) {
                 socket.close();
@@ -270,8 +270,8 @@ class GatewayTest {
     }
 
     @Test
-    void shouldCutOffAClientThatDoesNotRead() throws Exception {
-        try (Socket deaf = send("/v3/watch", CREATE)) {
+    void shouldDisconnectAClientThatDoesNotRead() throws Exception {
+        try (Socket stalled = send("/v3/watch", CREATE)) {
             ServerCallStreamObserver<WatchResponse> watch = next(watches);
             Context context = next(contexts);
             WatchResponse large = WatchResponse.newBuilder()
@@ -288,7 +288,7 @@ class GatewayTest {
             }
             assertTrue(context.isCancelled(), "still there after " + sent);
             assertTrue(sent < 64, sent + " MiB were taken for a client that reads nothing");
-            assertTrue(deaf.isConnected());
+            assertTrue(stalled.isConnected());
         }
         assertNoCalls();
     }
@@ -298,13 +298,13 @@ class GatewayTest {
         String get = "{\"key\":\"bGFyZ2U=\"}";
         try (Socket slow = send("/v3/kv/range", get)) {
             slow.setReceiveBufferSize(1 << 20);
-            InputStream answer = slow.getInputStream();
+            InputStream response = slow.getInputStream();
             byte[] some = new byte[PACE_BYTES];
             long read = 0;
             String end = "";
             // Takes about ten seconds in total, longer than any single chunk may take.
             while (!end.endsWith("}\r\n0\r\n\r\n")) {
-                int length = answer.read(some);
+                int length = response.read(some);
                 assertTrue(length > 0, "cut off after " + read);
                 read += length;
                 end += new String(some, 0, length, StandardCharsets.US_ASCII);
@@ -373,12 +373,12 @@ class GatewayTest {
         return HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(60));
     }
 
-    private static void assertAnswer(int status, String body, HttpResponse<String> response) {
+    private static void assertResponse(int status, String body, HttpResponse<String> response) {
         assertEquals(body, response.body());
         assertEquals(status, response.statusCode());
     }
 
-    private static void assertAnswer(int status, int code, HttpResponse<String> response) {
+    private static void assertResponse(int status, int code, HttpResponse<String> response) {
         assertTrue(response.body().startsWith("{\"code\":" + code + ","), response.body());
         assertEquals(status, response.statusCode());
     }
@@ -420,7 +420,7 @@ class GatewayTest {
         }
     }
 
-    /** Never answers a login. */
+    /** Never responds to a login. */
     private final class Logins extends AuthGrpc.AuthImplBase {
         @Override
         public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {

@@ -23,7 +23,7 @@ class ProtoJsonTest {
     private final Routes routes = new Routes();
 
     @Test
-    void shouldPrintAsEtcdDoes() throws IOException {
+    void shouldPrintLikeEtcd() throws IOException {
         RangeResponse response = RangeResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder().setClusterId(-1).setRevision(2))
                 .addKvs(KeyValue.newBuilder()
@@ -41,7 +41,7 @@ class ProtoJsonTest {
     }
 
     @Test
-    void shouldTakeAllSpellings() {
+    void shouldAcceptAllSpellings() {
         RangeRequest expected = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("foo?>"))
                 .setRangeEnd(ByteString.copyFromUtf8("g"))
@@ -59,7 +59,7 @@ class ProtoJsonTest {
     }
 
     @Test
-    void shouldTakeManyMessagesWhereTheMethodDoes() {
+    void shouldAcceptSeveralMessagesOnlyForStreamingMethods() {
         Route keepAlive = route("/v3/lease/keepalive");
         List<Message> requests = ProtoJson.requests(keepAlive, "{\"ID\":7}{\"ID\":\"8\"}\n");
         assertEquals(
@@ -72,7 +72,7 @@ class ProtoJsonTest {
     }
 
     @Test
-    void shouldRefuseWhatIsMalformed() {
+    void shouldRejectMalformedJson() {
         for (String body : List.of(
                 "x",
                 "[]",
@@ -93,7 +93,7 @@ class ProtoJsonTest {
 
     /** Each value, however short, becomes an object of a few hundred bytes. */
     @Test
-    void shouldBoundWhatABodyBecomes() {
+    void shouldBoundTheParsedSizeOfABody() {
         Route txn = route("/v3/kv/txn");
         assertEquals(
                 1,
@@ -102,8 +102,8 @@ class ProtoJsonTest {
         assertMalformed("objects", () -> ProtoJson.requests(txn, "{\"compare\":[" + "{},".repeat(60_000) + "{}]}"));
         assertMalformed("numbers", () -> range("{\"bogus\":[" + "1,".repeat(120_000) + "1]}"));
         String text = "{\"key\":\"" + ",".repeat(120_000) + "\"}";
-        StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, () -> range(text));
-        assertFalse(String.valueOf(refused.getMessage()).contains("values"), refused.getMessage());
+        StatusRuntimeException rejected = assertThrows(StatusRuntimeException.class, () -> range(text));
+        assertFalse(String.valueOf(rejected.getMessage()).contains("values"), rejected.getMessage());
     }
 
     @Test
@@ -114,8 +114,8 @@ class ProtoJsonTest {
     }
 
     private static void assertMalformed(String body, Executable parse) {
-        StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, parse, body);
-        assertEquals(Status.Code.INVALID_ARGUMENT, refused.getStatus().getCode());
+        StatusRuntimeException rejected = assertThrows(StatusRuntimeException.class, parse, body);
+        assertEquals(Status.Code.INVALID_ARGUMENT, rejected.getStatus().getCode());
     }
 
     private List<Message> range(String body) {

@@ -59,8 +59,8 @@ class BrowserFileTest {
         return client.send(request.build(), BodyHandlers.ofString());
     }
 
-    private static String header(HttpResponse<String> answer, String name) {
-        return answer.headers().firstValue(name).orElse("");
+    private static String header(HttpResponse<String> response, String name) {
+        return response.headers().firstValue(name).orElse("");
     }
 
     @Test
@@ -96,7 +96,7 @@ class BrowserFileTest {
     }
 
     @Test
-    void shouldSendAgainOnlyWhatHasChanged() throws Exception {
+    void shouldResendAFileOnlyIfItsEtagDiffers() throws Exception {
         HttpResponse<String> first = get("/page.js");
         assertEquals("no-cache", header(first, "Cache-Control"));
         HttpResponse<String> same = get("/page.js", "If-None-Match", header(first, "ETag"));

@@ -60,92 +60,93 @@ class HttpEndpointsTest {
 
     @Test
     void shouldServeTheStatus() throws Exception {
-        assertAnswer(200, "{\"ready\": true}", get("/status"));
-        assertAnswer(200, "{\"members\": []}", get("/cluster"));
+        assertResponse(200, "{\"ready\": true}", get("/status"));
+        assertResponse(200, "{\"members\": []}", get("/cluster"));
     }
 
     @Test
     void shouldBeReadyWhenThePeerIs() throws Exception {
-        assertAnswer(200, "ok\n", get("/readyz"));
-        assertAnswer(200, "ok\n", get("/livez"));
+        assertResponse(200, "ok\n", get("/readyz"));
+        assertResponse(200, "ok\n", get("/livez"));
         String verbose =
                 "[+]peer ok\n[+]data_corruption ok\n[+]serializable_read ok\n[+]linearizable_read ok\n[+]non_learner ok\nok\n";
-        assertAnswer(200, verbose, get("/readyz?verbose"));
-        assertAnswer(200, "[+]serializable_read ok\nok\n", get("/livez?verbose"));
-        assertAnswer(200, "ok\n", get("/readyz/linearizable_read"));
-        assertAnswer(200, "ok\n", get("/livez/serializable_read"));
+        assertResponse(200, verbose, get("/readyz?verbose"));
+        assertResponse(200, "[+]serializable_read ok\nok\n", get("/livez?verbose"));
+        assertResponse(200, "ok\n", get("/readyz/linearizable_read"));
+        assertResponse(200, "ok\n", get("/livez/serializable_read"));
     }
 
     @Test
-    void shouldSayWhyThePeerIsNotReady() throws Exception {
+    void shouldReportWhyThePeerIsNotReady() throws Exception {
         peer.notReady = "fetching a snapshot";
         peer.role = Role.LISTENER;
         peer.barrier = CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
         String reasons = "[-]peer failed: fetching a snapshot\n[+]data_corruption ok\n[+]serializable_read ok\n"
                 + "[-]linearizable_read failed: NO_LEADER\n[-]non_learner failed: the peer is a learner\n";
-        assertAnswer(503, reasons, get("/readyz"));
-        assertAnswer(200, "ok\n", get("/livez"));
-        assertAnswer(503, "[-]linearizable_read failed: NO_LEADER\n", get("/readyz/linearizable_read"));
-        assertAnswer(200, "ok\n", get("/readyz?exclude=peer&exclude=linearizable_read&exclude=non_learner"));
+        assertResponse(503, reasons, get("/readyz"));
+        assertResponse(200, "ok\n", get("/livez"));
+        assertResponse(503, "[-]linearizable_read failed: NO_LEADER\n", get("/readyz/linearizable_read"));
+        assertResponse(200, "ok\n", get("/readyz?exclude=peer&exclude=linearizable_read&exclude=non_learner"));
     }
 
     @Test
     void shouldNotBeAliveWithoutAState() throws Exception {
         peer.localFails = UnavailableException.Reason.NOT_READY;
-        assertAnswer(503, "[-]serializable_read failed: NOT_READY\n", get("/livez"));
+        assertResponse(503, "[-]serializable_read failed: NOT_READY\n", get("/livez"));
     }
 
     @Test
-    void shouldAnswerHealthAsEtcdDoes() throws Exception {
+    void shouldReportHealthLikeEtcd() throws Exception {
         HttpResponse<String> healthy = get("/health");
-        assertAnswer(200, "{\"health\":\"true\",\"reason\":\"\"}\n", healthy);
+        assertResponse(200, "{\"health\":\"true\",\"reason\":\"\"}\n", healthy);
         assertEquals(
                 "application/json", healthy.headers().firstValue("Content-Type").orElseThrow());
         peer.barrier = CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.TIMED_OUT));
-        assertAnswer(503, "{\"health\":\"false\",\"reason\":\"RANGE ERROR:TIMED_OUT\"}\n", get("/health"));
+        assertResponse(503, "{\"health\":\"false\",\"reason\":\"RANGE ERROR:TIMED_OUT\"}\n", get("/health"));
         peer.leader = 0;
-        assertAnswer(503, "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}\n", get("/health"));
-        assertAnswer(200, "{\"health\":\"true\",\"reason\":\"\"}\n", get("/health?serializable=true"));
-        assertAnswer(503, "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}\n", get("/health?serializable=false"));
+        assertResponse(503, "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}\n", get("/health"));
+        assertResponse(200, "{\"health\":\"true\",\"reason\":\"\"}\n", get("/health?serializable=true"));
+        assertResponse(
+                503, "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}\n", get("/health?serializable=false"));
     }
 
     @Test
-    void shouldNotBeHealthyWhileAnAlarmIsUp() throws Exception {
+    void shouldBeUnhealthyWhileAnAlarmIsActive() throws Exception {
         peer.alarms = List.of(new Alarm(5, Alarm.Type.NOSPACE, true), new Alarm(6, Alarm.Type.CORRUPT, false));
-        assertAnswer(503, "{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}\n", get("/health"));
-        assertAnswer(503, "{\"health\":\"false\",\"reason\":\"ALARM CORRUPT\"}\n", get("/health?exclude=NOSPACE"));
-        assertAnswer(200, "{\"health\":\"true\",\"reason\":\"\"}\n", get("/health?exclude=NOSPACE&exclude=CORRUPT"));
-        assertAnswer(503, "[-]data_corruption failed: ALARM CORRUPT\n", get("/readyz/data_corruption"));
-        assertAnswer(200, "ok\n", get("/readyz?exclude=data_corruption"));
-        assertAnswer(200, "ok\n", get("/livez"));
+        assertResponse(503, "{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}\n", get("/health"));
+        assertResponse(503, "{\"health\":\"false\",\"reason\":\"ALARM CORRUPT\"}\n", get("/health?exclude=NOSPACE"));
+        assertResponse(200, "{\"health\":\"true\",\"reason\":\"\"}\n", get("/health?exclude=NOSPACE&exclude=CORRUPT"));
+        assertResponse(503, "[-]data_corruption failed: ALARM CORRUPT\n", get("/readyz/data_corruption"));
+        assertResponse(200, "ok\n", get("/readyz?exclude=data_corruption"));
+        assertResponse(200, "ok\n", get("/livez"));
     }
 
     @Test
-    void shouldGiveUpOnAReadThatDoesNotCome() throws Exception {
+    void shouldFailReadinessWhenAReadTimesOut() throws Exception {
         peer.barrier = new CompletableFuture<>();
-        assertAnswer(503, "[-]linearizable_read failed: no answer in 3000 ms\n", get("/readyz/linearizable_read"));
+        assertResponse(503, "[-]linearizable_read failed: timed out after 3000 ms\n", get("/readyz/linearizable_read"));
         peer.barrier.complete(null);
     }
 
     @Test
-    void shouldTellVersions() throws Exception {
+    void shouldReportVersions() throws Exception {
         String expected = "{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"cairn\":\""
                 + Version.current() + "\"}\n";
-        assertAnswer(200, expected, get("/version"));
+        assertResponse(200, expected, get("/version"));
     }
 
     @Test
     void shouldShowMetrics() throws Exception {
         registry.counter("some_total").inc();
         HttpResponse<String> metrics = get("/metrics");
-        assertAnswer(200, "# TYPE some_total counter\nsome_total 1\n", metrics);
+        assertResponse(200, "# TYPE some_total counter\nsome_total 1\n", metrics);
         assertEquals(
                 "text/plain; version=0.0.4; charset=utf-8",
                 metrics.headers().firstValue("Content-Type").orElseThrow());
     }
 
     @Test
-    void shouldRefuseOtherPathsAndMethods() throws Exception {
+    void shouldRejectOtherPathsAndMethods() throws Exception {
         for (String path : List.of("/index.html", "/healthz", "/health/", "/metrics/x", "/livez/linearizable_read")) {
             assertEquals(404, get(path).statusCode(), path);
         }
@@ -178,16 +179,16 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void shouldFinishAnAnswerBeforeItStops() throws Exception {
+    void shouldFinishAResponseBeforeStopping() throws Exception {
         peer.barrier = new CompletableFuture<>();
-        CompletableFuture<HttpResponse<String>> answer = client.sendAsync(
+        CompletableFuture<HttpResponse<String>> response = client.sendAsync(
                 HttpRequest.newBuilder(uri("/readyz/linearizable_read")).build(), BodyHandlers.ofString());
         Await.until("the read has begun", () -> peer.barriers.containsKey("linearizable"));
         CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> endpoints.close(Duration.ofSeconds(60)));
         Thread.sleep(100);
         assertFalse(closing.isDone());
         peer.barrier.complete(null);
-        assertAnswer(200, "ok\n", answer.get(60, TimeUnit.SECONDS));
+        assertResponse(200, "ok\n", response.get(60, TimeUnit.SECONDS));
         closing.get(60, TimeUnit.SECONDS);
     }
 
@@ -200,7 +201,7 @@ class HttpEndpointsTest {
         assertFalse(peer.barriers.containsKey("local"));
     }
 
-    private static void assertAnswer(int status, String body, HttpResponse<String> response) {
+    private static void assertResponse(int status, String body, HttpResponse<String> response) {
         assertEquals(body, response.body());
         assertEquals(status, response.statusCode());
     }

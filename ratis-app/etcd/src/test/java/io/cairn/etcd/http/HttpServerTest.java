@@ -38,7 +38,7 @@ class HttpServerTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = new HttpServer(this::answer, budgets, BODY_MAX_BYTES);
+        server = new HttpServer(this::handle, budgets, BODY_MAX_BYTES);
         server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
@@ -47,7 +47,7 @@ class HttpServerTest {
         server.close(Duration.ZERO);
     }
 
-    private void answer(Exchange exchange) {
+    private void handle(Exchange exchange) {
         Request request = exchange.request();
         String echo = request.method() + " " + request.path() + " " + request.parameters() + " "
                 + (request.tooLarge() ? "too large" : new String(request.body(), StandardCharsets.UTF_8)) + "\n";
@@ -61,14 +61,14 @@ class HttpServerTest {
                     exchange.end();
                 }
             }
-            case "/never" -> exchange.whenGone(gone::countDown);
+            case "/never" -> exchange.whenDisconnected(gone::countDown);
             case "/broken" -> throw new IllegalStateException("as the test wants it");
             default -> exchange.send(200, TEXT, body);
         }
     }
 
     @Test
-    void shouldAnswerRequestsThatCameTogetherInTheirOrder() throws Exception {
+    void shouldRespondToPipelinedRequestsInOrder() throws Exception {
         StringBuilder requests = new StringBuilder();
         StringBuilder expected = new StringBuilder();
         for (int i = 0; i < 100; i++) {
@@ -81,7 +81,7 @@ class HttpServerTest {
     }
 
     @Test
-    void shouldEndAConnectionThatSendsTooManyRequestsAhead() throws Exception {
+    void shouldCloseAConnectionThatPipelinesTooManyRequests() throws Exception {
         try (Socket socket = connect("GET /never HTTP/1.1\r\n\r\n" + "GET /x HTTP/1.1\r\n\r\n".repeat(200))) {
             assertEquals(-1, socket.getInputStream().read());
         }
@@ -89,7 +89,7 @@ class HttpServerTest {
     }
 
     @Test
-    void shouldNoticeAtOnceThatAClientIsGone() throws Exception {
+    void shouldDetectADisconnectImmediately() throws Exception {
         try (Socket socket = connect("GET /never HTTP/1.1\r\n\r\n")) {
             assertFalse(gone.await(100, TimeUnit.MILLISECONDS));
             assertTrue(socket.isConnected());
@@ -98,7 +98,7 @@ class HttpServerTest {
     }
 
     @Test
-    void shouldSendNoChunksToClientsThatDoNotKnowThem() throws Exception {
+    void shouldNotUseChunkedEncodingForHttp10() throws Exception {
         String modern = talk("GET /stream?a=1&a=2 HTTP/1.1\r\nConnection: close\r\n\r\n");
         assertTrue(modern.endsWith("\r\n\r\n18\r\nGET /stream {a=[1, 2]} \n\r\n0\r\n\r\n"), modern);
         String old = talk("GET /stream HTTP/1.0\r\n\r\n");
@@ -107,7 +107,7 @@ class HttpServerTest {
     }
 
     @Test
-    void shouldAskForABodyThatIsAnnounced() throws Exception {
+    void shouldHonourExpectContinue() throws Exception {
         String announced = "POST /x HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 2\r\nConnection: close\r\n\r\n";
         try (Socket socket = connect(announced)) {
             byte[] first = socket.getInputStream().readNBytes("HTTP/1.1 100 Continue\r\n".length());
@@ -118,7 +118,7 @@ class HttpServerTest {
     }
 
     @Test
-    void shouldRefuseWhatItCannotRead() throws Exception {
+    void shouldRejectMalformedRequests() throws Exception {
         String close = " HTTP/1.1\r\nConnection: close\r\n";
         assertStatus(200, talk("GET /" + close + "Token: " + "x".repeat(60 << 10) + "\r\n\r\n"));
         assertStatus(431, talk("GET /" + close + "Token: " + "x".repeat(70 << 10) + "\r\n\r\n"));
@@ -139,7 +139,7 @@ class HttpServerTest {
 
     /** Request bodies could fill the heap, and sending one requires no authentication. */
     @Test
-    void shouldLetBodiesWaitWhileTheBudgetIsUsedUp() throws Exception {
+    void shouldLetBodiesWaitWhileTheBudgetIsExhausted() throws Exception {
         int length = 100 << 10;
         String request =
                 "POST /x HTTP/1.1\r\nConnection: close\r\nContent-Length: " + length + "\r\n\r\n" + "x".repeat(length);
@@ -157,7 +157,7 @@ class HttpServerTest {
     }
 
     @Test
-    void shouldRefuseMoreThanAHundredHeaders() throws Exception {
+    void shouldRejectMoreThanAHundredHeaders() throws Exception {
         String head = "GET / HTTP/1.1\r\nConnection: close\r\n";
 
         assertStatus(200, talk(head + "a: b\r\n".repeat(99) + "\r\n"));
@@ -183,7 +183,7 @@ class HttpServerTest {
     }
 
     @Test
-    void shouldCloseConnectionsThatBringNoRequest() {
+    void shouldCloseIdleConnections() {
         EmbeddedChannel idle = new EmbeddedChannel();
         idle.freezeTime();
         budgets.admit(idle, false);
@@ -212,13 +212,13 @@ class HttpServerTest {
     }
 
     private static String rest(Socket socket) throws IOException {
-        InputStream answer = socket.getInputStream();
-        return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+        InputStream response = socket.getInputStream();
+        return new String(response.readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    private static String bodies(String answers) {
+    private static String bodies(String responses) {
         List<String> bodies = new ArrayList<>();
-        for (String line : answers.split("\n")) {
+        for (String line : responses.split("\n")) {
             if (line.startsWith("POST") || line.contains("GET")) {
                 bodies.add(line + "\n");
             }
@@ -226,7 +226,7 @@ class HttpServerTest {
         return String.join("", bodies);
     }
 
-    private static void assertStatus(int status, String answer) {
-        assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), () -> status + " expected: " + answer);
+    private static void assertStatus(int status, String response) {
+        assertTrue(response.startsWith("HTTP/1.1 " + status + " "), () -> status + " expected: " + response);
     }
 }

@@ -33,13 +33,13 @@ class SharedPageTest {
     /** How many times the page has read the clock: once per request. */
     private final AtomicInteger polls = new AtomicInteger();
 
-    private final BlockingQueue<CompletableFuture<String>> asked = new LinkedBlockingQueue<>();
+    private final BlockingQueue<CompletableFuture<String>> requested = new LinkedBlockingQueue<>();
     private final HttpClient client = HttpClient.newHttpClient();
     private HttpServer server;
 
     @BeforeEach
     void start() throws IOException {
-        SharedPage page = new SharedPage(this::ask, () -> {
+        SharedPage page = new SharedPage(this::build, () -> {
             polls.incrementAndGet();
             return nanos.get();
         });
@@ -52,13 +52,13 @@ class SharedPageTest {
         server.close(Duration.ZERO);
     }
 
-    private CompletableFuture<String> ask() {
-        CompletableFuture<String> answer = new CompletableFuture<>();
-        asked.add(answer);
-        return answer;
+    private CompletableFuture<String> build() {
+        CompletableFuture<String> response = new CompletableFuture<>();
+        requested.add(response);
+        return response;
     }
 
-    private CompletableFuture<HttpResponse<String>> look() {
+    private CompletableFuture<HttpResponse<String>> fetch() {
         return client.sendAsync(request().GET().build(), BodyHandlers.ofString());
     }
 
@@ -68,70 +68,70 @@ class SharedPageTest {
                 .timeout(Duration.ofSeconds(60));
     }
 
-    private CompletableFuture<String> nextAsked() throws InterruptedException {
-        CompletableFuture<String> next = asked.poll(60, TimeUnit.SECONDS);
+    private CompletableFuture<String> nextRequested() throws InterruptedException {
+        CompletableFuture<String> next = requested.poll(60, TimeUnit.SECONDS);
         if (next == null) {
-            throw new AssertionError("nobody asked");
+            throw new AssertionError("no build was started");
         }
         return next;
     }
 
     @Test
-    void shouldAskOnceForAHundredPages() throws Exception {
+    void shouldBuildOnceForAHundredRequests() throws Exception {
         List<CompletableFuture<HttpResponse<String>>> pages = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            pages.add(look());
+            pages.add(fetch());
         }
-        nextAsked().complete("{}");
+        nextRequested().complete("{}");
         for (CompletableFuture<HttpResponse<String>> page : pages) {
-            HttpResponse<String> answer = page.get(60, TimeUnit.SECONDS);
-            assertEquals(200, answer.statusCode());
-            assertEquals("{}", answer.body());
+            HttpResponse<String> response = page.get(60, TimeUnit.SECONDS);
+            assertEquals(200, response.statusCode());
+            assertEquals("{}", response.body());
             assertEquals(
-                    "no-store", answer.headers().firstValue("Cache-Control").orElseThrow());
+                    "no-store", response.headers().firstValue("Cache-Control").orElseThrow());
         }
-        assertEquals(0, asked.size());
+        assertEquals(0, requested.size());
     }
 
     @Test
-    void shouldAskAnewAfterASecondButNotWhileItWaits() throws Exception {
-        CompletableFuture<HttpResponse<String>> first = look();
-        CompletableFuture<String> slow = nextAsked();
+    void shouldRebuildAfterASecondButNotDuringABuild() throws Exception {
+        CompletableFuture<HttpResponse<String>> first = fetch();
+        CompletableFuture<String> slow = nextRequested();
         nanos.addAndGet(SECOND);
         int before = polls.get();
-        CompletableFuture<HttpResponse<String>> second = look();
+        CompletableFuture<HttpResponse<String>> second = fetch();
         Await.until("the second has come", () -> polls.get() > before);
         slow.complete("1");
         assertEquals("1", first.get(60, TimeUnit.SECONDS).body());
         assertEquals("1", second.get(60, TimeUnit.SECONDS).body());
-        assertEquals(0, asked.size());
-        CompletableFuture<HttpResponse<String>> third = look();
-        nextAsked().complete("2");
+        assertEquals(0, requested.size());
+        CompletableFuture<HttpResponse<String>> third = fetch();
+        nextRequested().complete("2");
         assertEquals("2", third.get(60, TimeUnit.SECONDS).body());
     }
 
     @Test
-    void shouldSayWhenItCannotTellAndTryAgainLater() throws Exception {
-        CompletableFuture<HttpResponse<String>> first = look();
-        nextAsked().completeExceptionally(new IllegalStateException("as the test wants it"));
+    void shouldReturn503OnFailureAndRetryLater() throws Exception {
+        CompletableFuture<HttpResponse<String>> first = fetch();
+        nextRequested().completeExceptionally(new IllegalStateException("as the test wants it"));
         assertEquals(503, first.get(60, TimeUnit.SECONDS).statusCode());
-        assertEquals(503, look().get(60, TimeUnit.SECONDS).statusCode());
+        assertEquals(503, fetch().get(60, TimeUnit.SECONDS).statusCode());
         nanos.addAndGet(SECOND);
-        CompletableFuture<HttpResponse<String>> later = look();
-        nextAsked().complete("2");
+        CompletableFuture<HttpResponse<String>> later = fetch();
+        nextRequested().complete("2");
         assertEquals("2", later.get(60, TimeUnit.SECONDS).body());
     }
 
     @Test
-    void shouldNotWaitForEverForItsSource() throws Exception {
-        assertEquals(503, look().get(60, TimeUnit.SECONDS).statusCode());
+    void shouldTimeOutWhenTheSourceHangs() throws Exception {
+        assertEquals(503, fetch().get(60, TimeUnit.SECONDS).statusCode());
     }
 
     @Test
-    void shouldOnlyBeRead() throws Exception {
+    void shouldRejectPost() throws Exception {
         HttpResponse<String> post =
                 client.send(request().POST(BodyPublishers.ofString("{}")).build(), BodyHandlers.ofString());
         assertEquals(405, post.statusCode());
-        assertEquals(0, asked.size());
+        assertEquals(0, requested.size());
     }
 }

@@ -22,13 +22,13 @@ class DeepTxnsTest {
     }
 
     @Test
-    void shouldReadTransactionsAsDeepAsEtcdTakesThem() {
-        server.peer.answerWith(new Outcome.Txn(7, true, List.of()));
+    void shouldParseTransactionsUpToEtcdsDepth() {
+        server.peer.respondWith(new Outcome.Txn(7, true, List.of()));
         assertEquals(7, server.kv().txn(nested(129)).getHeader().getRevision());
     }
 
     @Test
-    void shouldRefuseDeeperOnesAsEtcdHoweverDeep() {
+    void shouldRejectDeeperOnesAsEtcdHoweverDeep() {
         String expected = wire(EtcdError.TOO_MANY_OPERATIONS);
         for (int depth : new int[] {130, 149, 150, 151, 400}) {
             assertEquals(expected, error(() -> server.kv().txn(nested(depth))), "depth " + depth);

@@ -100,7 +100,7 @@ class KvErrorsTest {
 
     @ParameterizedTest
     @EnumSource(UnavailableException.Reason.class)
-    void shouldSayInEtcdsWordsWhyAWriteOrReadIsUnavailable(UnavailableException.Reason reason) {
+    void shouldMapUnavailabilityToEtcdsErrors(UnavailableException.Reason reason) {
         server.peer.failWith(new CompletionException(new UnavailableException(reason)));
         assertEquals(UNAVAILABLE.get(reason), error(() -> server.kv().put(put("v"))));
         server.peer.barrier = CompletableFuture.failedFuture(new UnavailableException(reason));
@@ -115,8 +115,8 @@ class KvErrorsTest {
 
     @ParameterizedTest
     @EnumSource(Reason.class)
-    void shouldSayInEtcdsWordsWhyACommandOrReadWasRejected(Reason reason) {
-        server.peer.answerWith(new Outcome.Rejected(3, reason));
+    void shouldMapRejectionsToEtcdsErrors(Reason reason) {
+        server.peer.respondWith(new Outcome.Rejected(3, reason));
         server.peer.onRead = what -> new Outcome.Rejected(3, reason);
         assertEquals(REJECTED.get(reason), error(() -> server.kv().put(put("v"))));
         assertEquals(REJECTED.get(reason), error(() -> server.kv().range(range().build())));
@@ -128,7 +128,7 @@ class KvErrorsTest {
     }
 
     @Test
-    void shouldRefuseRequestsBeforeTheyReachTheLog() {
+    void shouldRejectRequestsBeforeTheyReachTheLog() {
         server.peer.proposed.clear();
         assertEquals(
                 "INVALID_ARGUMENT etcdserver: key is not provided",
@@ -176,21 +176,21 @@ class KvErrorsTest {
     }
 
     @Test
-    void shouldRefuseRequestsOfOneAndAHalfMebibytes() {
-        server.peer.answerWith(new Outcome.Put(3, null));
+    void shouldRejectRequestsOfOneAndAHalfMebibytes() {
+        server.peer.respondWith(new Outcome.Put(3, null));
         PutRequest request = valueOf(1_572_864 - 64);
         assertEquals(3, server.kv().put(request).getHeader().getRevision());
-        String refused = "INVALID_ARGUMENT etcdserver: request is too large";
-        assertEquals(refused, error(() -> server.kv().put(valueOf(1_572_864))));
+        String rejected = "INVALID_ARGUMENT etcdserver: request is too large";
+        assertEquals(rejected, error(() -> server.kv().put(valueOf(1_572_864))));
         RequestOp op = RequestOp.newBuilder().setRequestPut(valueOf(1_572_864)).build();
         assertEquals(
-                refused,
+                rejected,
                 error(() ->
                         server.kv().txn(TxnRequest.newBuilder().addSuccess(op).build())));
     }
 
     @Test
-    void shouldRefuseMessagesOverTheTransportsLimit() {
+    void shouldRejectMessagesOverTheTransportsLimit() {
         int largest = 2_097_152;
         int framing = valueOf(largest - 64).getSerializedSize() - (largest - 64);
         assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> server.kv().put(valueOf(largest - framing))));

@@ -119,7 +119,7 @@ class KvOverStoreTest {
     }
 
     @Test
-    void shouldUndoAWholeTransactionThatAsksForTheFuture() {
+    void shouldRollBackATransactionThatReadsAFutureRevision() {
         put("a", "1");
         TxnRequest request = TxnRequest.newBuilder()
                 .addSuccess(putOp("b"))
@@ -133,7 +133,7 @@ class KvOverStoreTest {
     }
 
     @Test
-    void shouldTakeANegativeRevisionForLatestOnlyOutsideATransaction() {
+    void shouldTreatANegativeRevisionAsLatestOnlyOutsideATransaction() {
         put("a", "1");
         RangeRequest latest =
                 RangeRequest.newBuilder().setKey(bytes("a")).setRevision(-5).build();

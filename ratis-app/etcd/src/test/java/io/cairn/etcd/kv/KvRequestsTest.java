@@ -22,7 +22,7 @@ class KvRequestsTest {
     private static final KeyRange RANGE = KeyRange.single(Bytes.utf8("k"));
 
     @Test
-    void shouldTakeTheUnionThatTheTargetNames() {
+    void shouldAcceptTheUnionThatTheTargetNames() {
         assertCompare(Target.VERSION, 3, base(CompareTarget.VERSION).setVersion(3));
         assertCompare(Target.CREATE, 4, base(CompareTarget.CREATE).setCreateRevision(4));
         assertCompare(Target.MOD, 5, base(CompareTarget.MOD).setModRevision(5));
@@ -40,7 +40,7 @@ class KvRequestsTest {
     }
 
     @Test
-    void shouldPassOnWhatItDoesNotKnow() {
+    void shouldPreserveUnknownEnumValues() {
         assertCompare(Target.UNRECOGNIZED, 0, base(CompareTarget.MOD).setTargetValue(9));
         assertEquals(
                 Result.UNRECOGNIZED,
@@ -65,8 +65,8 @@ class KvRequestsTest {
         assertSame(Bytes.EMPTY, WireBytes.fromWire(ByteString.EMPTY));
         ByteString part = ByteString.copyFromUtf8("a long enough text").substring(2, 6);
         assertEquals(Bytes.utf8("long"), WireBytes.fromWire(part));
-        ByteString pieces = ByteString.copyFrom(new byte[200]).concat(ByteString.copyFrom(new byte[300]));
-        assertEquals(Bytes.unsafeWrap(new byte[500]), WireBytes.fromWire(pieces));
+        ByteString chunks = ByteString.copyFrom(new byte[200]).concat(ByteString.copyFrom(new byte[300]));
+        assertEquals(Bytes.unsafeWrap(new byte[500]), WireBytes.fromWire(chunks));
     }
 
     private static void assertCompare(Target target, long number, io.cairn.api.etcd.Compare.Builder compare) {

@@ -59,7 +59,7 @@ class KvServiceTest {
 
     @Test
     void shouldTurnAPutIntoACommandAndItsOutcomeIntoAResponse() {
-        peer.answerWith(new Outcome.Put(6, KV));
+        peer.respondWith(new Outcome.Put(6, KV));
         PutResponse response = server.kv()
                 .put(PutRequest.newBuilder()
                         .setKey(KEY)
@@ -74,13 +74,13 @@ class KvServiceTest {
 
     @Test
     void shouldLeavePrevKvOutWhenThereIsNone() {
-        peer.answerWith(new Outcome.Put(6, null));
+        peer.respondWith(new Outcome.Put(6, null));
         assertFalse(server.kv().put(put(KEY)).hasPrevKv());
     }
 
     @Test
     void shouldTurnADeleteIntoACommandAndItsOutcomeIntoAResponse() {
-        peer.answerWith(new Outcome.Deleted(6, 1, List.of(KV)));
+        peer.respondWith(new Outcome.Deleted(6, 1, List.of(KV)));
         DeleteRangeRequest request = DeleteRangeRequest.newBuilder()
                 .setKey(KEY)
                 .setRangeEnd(ByteString.copyFrom(new byte[] {0}))
@@ -125,10 +125,10 @@ class KvServiceTest {
     }
 
     @Test
-    void shouldGiveAnswersInsideATransactionOnlyARevision() {
+    void shouldPutOnlyARevisionInNestedHeaders() {
         Outcome nested = new Outcome.Txn(6, true, List.of(new Outcome.Deleted(6, 0, List.of())));
         Outcome range = new Outcome.Range(6, List.of(), false, 0);
-        peer.answerWith(new Outcome.Txn(6, true, List.of(new Outcome.Put(6, null), range, nested)));
+        peer.respondWith(new Outcome.Txn(6, true, List.of(new Outcome.Put(6, null), range, nested)));
         TxnRequest request = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put(KEY)))
                 .build();
@@ -146,7 +146,7 @@ class KvServiceTest {
     }
 
     @Test
-    void shouldAnswerReadOnlyTransactionsFromAView() {
+    void shouldServeReadOnlyTransactionsFromAView() {
         peer.onRead = what -> what instanceof Txn
                 ? new Outcome.Txn(FakePeer.REVISION, true, List.of())
                 : new Outcome.Range(FakePeer.REVISION, List.of(), false, 0);
@@ -167,7 +167,7 @@ class KvServiceTest {
 
     @Test
     void shouldSendTransactionsWithNestedOnesThroughTheLog() {
-        peer.answerWith(new Outcome.Txn(6, true, List.of()));
+        peer.respondWith(new Outcome.Txn(6, true, List.of()));
         RequestOp nested = RequestOp.newBuilder()
                 .setRequestTxn(TxnRequest.newBuilder().addSuccess(rangeOp(true)))
                 .build();
@@ -177,7 +177,7 @@ class KvServiceTest {
 
     @Test
     void shouldCompact() {
-        peer.answerWith(new Outcome.Compacted(8));
+        peer.respondWith(new Outcome.Compacted(8));
         CompactionResponse response = server.kv()
                 .compact(CompactionRequest.newBuilder().setRevision(5).build());
         assertEquals(new Compact(5), peer.proposed.poll());
@@ -187,7 +187,7 @@ class KvServiceTest {
     @Test
     void shouldWaitForDeletionWhenACompactionIsPhysical() throws Exception {
         peer.deleted = new CompletableFuture<>();
-        peer.answerWith(new Outcome.Compacted(8));
+        peer.respondWith(new Outcome.Compacted(8));
         CompactionRequest request =
                 CompactionRequest.newBuilder().setRevision(5).setPhysical(true).build();
         Future<CompactionResponse> first = KVGrpc.newFutureStub(server.channel).compact(request);
@@ -195,7 +195,7 @@ class KvServiceTest {
         assertFalse(first.isDone());
         peer.deleted.complete(null);
         assertEquals(header(8), first.get(60, TimeUnit.SECONDS).getHeader());
-        peer.answerWith(new Outcome.Rejected(8, Reason.COMPACTED));
+        peer.respondWith(new Outcome.Rejected(8, Reason.COMPACTED));
         assertEquals(wire(EtcdError.COMPACTED), error(() -> server.kv().compact(request)));
     }
 
@@ -210,7 +210,7 @@ class KvServiceTest {
     }
 
     @Test
-    void shouldNotReadForACallThatTheClientGaveUp() throws Exception {
+    void shouldNotReadForACancelledCall() throws Exception {
         peer.barrier = new CompletableFuture<>();
         RangeRequest request = RangeRequest.newBuilder().setKey(KEY).build();
         Future<RangeResponse> call = KVGrpc.newFutureStub(server.channel).range(request);

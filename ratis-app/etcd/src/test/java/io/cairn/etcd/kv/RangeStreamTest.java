@@ -66,7 +66,7 @@ class RangeStreamTest {
     }
 
     @Test
-    void shouldMergeToWhatTheUnaryCallAnswers() {
+    void shouldMergeToTheUnaryResponse() {
         fill(KEYS, 10);
         apply(Put.of(Bytes.utf8("k0007"), Bytes.utf8("again")));
         for (RangeRequest request : List.of(
@@ -82,26 +82,26 @@ class RangeStreamTest {
                 all().clearRangeEnd().setKey(ByteString.copyFromUtf8("k0007")).build(),
                 all().clearRangeEnd().build(),
                 all().setKey(ByteString.copyFromUtf8("z")).build())) {
-            List<RangeResponse> pieces = pieces(request);
+            List<RangeResponse> chunks = chunks(request);
             RangeResponse.Builder merged = RangeResponse.newBuilder();
-            pieces.forEach(merged::mergeFrom);
+            chunks.forEach(merged::mergeFrom);
             assertEquals(server.kv().range(request), merged.build(), request.toString());
-            for (RangeResponse piece : pieces.subList(0, pieces.size() - 1)) {
-                assertFalse(piece.hasHeader() || piece.getMore() || piece.getCount() != 0, "not only in the last");
+            for (RangeResponse chunk : chunks.subList(0, chunks.size() - 1)) {
+                assertFalse(chunk.hasHeader() || chunk.getMore() || chunk.getCount() != 0, "not only in the last");
             }
         }
-        assertEquals(10, pieces(all().build()).get(0).getKvsCount());
-        assertEquals(20, pieces(all().build()).get(1).getKvsCount());
+        assertEquals(10, chunks(all().build()).get(0).getKvsCount());
+        assertEquals(20, chunks(all().build()).get(1).getKvsCount());
     }
 
     @Test
-    void shouldKeepPiecesShortWhateverTheValues() {
+    void shouldBoundChunksForAnyValueSize() {
         fill(40, 400_000);
-        List<RangeResponse> pieces = pieces(all().build());
-        for (RangeResponse piece : pieces) {
-            assertTrue(piece.getSerializedSize() < 2 << 20, "a piece of " + piece.getSerializedSize() + " bytes");
+        List<RangeResponse> chunks = chunks(all().build());
+        for (RangeResponse chunk : chunks) {
+            assertTrue(chunk.getSerializedSize() < 2 << 20, "a chunk of " + chunk.getSerializedSize() + " bytes");
         }
-        assertEquals(40, pieces.stream().mapToInt(RangeResponse::getKvsCount).sum());
+        assertEquals(40, chunks.stream().mapToInt(RangeResponse::getKvsCount).sum());
     }
 
     @Test
@@ -127,43 +127,44 @@ class RangeStreamTest {
         Iterator<RangeStreamResponse> stream = server.kv().rangeStream(all().build());
         stream.next();
         int read = settled();
-        assertTrue(read < 20, read + " views for a client that took one piece");
+        assertTrue(read < 20, read + " views for a client that took one chunk");
         server.peer.assertNoViewLeft();
         fill(1, 10);
         apply(new Compact(402));
         StatusRuntimeException compacted =
-                assertThrows(StatusRuntimeException.class, () -> stream.forEachRemaining(piece -> {}));
+                assertThrows(StatusRuntimeException.class, () -> stream.forEachRemaining(chunk -> {}));
         assertEquals(EtcdError.COMPACTED.text(), compacted.getStatus().getDescription());
     }
 
     @Test
-    void shouldRefuseWhatItCannotStream() {
+    void shouldRejectUnsupportedRangeOptions() {
         String sort = "UNIMPLEMENTED RangeStream does not support custom sort orders";
-        assertEquals(sort, refusal(all().setSortOrder(RangeRequest.SortOrder.DESCEND)));
+        assertEquals(sort, rejection(all().setSortOrder(RangeRequest.SortOrder.DESCEND)));
         assertEquals(
                 sort,
-                refusal(all().setSortOrder(RangeRequest.SortOrder.ASCEND).setSortTarget(RangeRequest.SortTarget.MOD)));
+                rejection(
+                        all().setSortOrder(RangeRequest.SortOrder.ASCEND).setSortTarget(RangeRequest.SortTarget.MOD)));
         String filters = "UNIMPLEMENTED RangeStream does not support revision filters";
-        assertEquals(filters, refusal(all().setMinModRevision(1)));
-        assertEquals(filters, refusal(all().setMaxModRevision(1)));
-        assertEquals(filters, refusal(all().setMinCreateRevision(1)));
-        assertEquals(filters, refusal(all().setMaxCreateRevision(1)));
-        assertEquals(TestServer.wire(EtcdError.EMPTY_KEY), refusal(all().clearKey()));
-        assertEquals(TestServer.wire(EtcdError.INVALID_SORT_OPTION), refusal(all().setSortOrderValue(9)));
-        assertEquals(TestServer.wire(EtcdError.FUTURE_REVISION), refusal(all().setRevision(99)));
+        assertEquals(filters, rejection(all().setMinModRevision(1)));
+        assertEquals(filters, rejection(all().setMaxModRevision(1)));
+        assertEquals(filters, rejection(all().setMinCreateRevision(1)));
+        assertEquals(filters, rejection(all().setMaxCreateRevision(1)));
+        assertEquals(TestServer.wire(EtcdError.EMPTY_KEY), rejection(all().clearKey()));
+        assertEquals(TestServer.wire(EtcdError.INVALID_SORT_OPTION), rejection(all().setSortOrderValue(9)));
+        assertEquals(TestServer.wire(EtcdError.FUTURE_REVISION), rejection(all().setRevision(99)));
         server.peer.role = Role.LISTENER;
-        assertEquals(TestServer.wire(EtcdError.LEARNER), refusal(all().setSerializable(true)));
+        assertEquals(TestServer.wire(EtcdError.LEARNER), rejection(all().setSerializable(true)));
     }
 
     /** As in etcd, no sort order means key order, regardless of the sort target. */
     @Test
-    void shouldStreamInTheOrderOfKeysWhereNoneIsAskedFor() {
+    void shouldStreamInKeyOrderByDefault() {
         fill(3, 1);
         fill(1, 1);
         for (RangeRequest.SortTarget target :
                 List.of(RangeRequest.SortTarget.KEY, RangeRequest.SortTarget.MOD, RangeRequest.SortTarget.VALUE)) {
-            List<String> keys = pieces(all().setSortTarget(target).build()).stream()
-                    .flatMap(piece -> piece.getKvsList().stream())
+            List<String> keys = chunks(all().setSortTarget(target).build()).stream()
+                    .flatMap(chunk -> chunk.getKvsList().stream())
                     .map(kv -> kv.getKey().toStringUtf8())
                     .toList();
             assertEquals(List.of("k0000", "k0001", "k0002"), keys, target.name());
@@ -179,14 +180,14 @@ class RangeStreamTest {
         return before;
     }
 
-    private String refusal(RangeRequest.Builder request) {
+    private String rejection(RangeRequest.Builder request) {
         return error(() -> server.kv().rangeStream(request.build()).next());
     }
 
-    private List<RangeResponse> pieces(RangeRequest request) {
-        List<RangeResponse> pieces = new ArrayList<>();
-        server.kv().rangeStream(request).forEachRemaining(piece -> pieces.add(piece.getRangeResponse()));
-        return pieces;
+    private List<RangeResponse> chunks(RangeRequest request) {
+        List<RangeResponse> chunks = new ArrayList<>();
+        server.kv().rangeStream(request).forEachRemaining(chunk -> chunks.add(chunk.getRangeResponse()));
+        return chunks;
     }
 
     private static RangeRequest.Builder all() {

@@ -36,7 +36,7 @@ class SessionSupportTest {
     }
 
     @Test
-    void shouldAskNobodyOnceTheLogHasSessions() {
+    void shouldCallNoMemberOnceTheLogHasSessions() {
         assertTrue(new SessionSupport(1, () -> MEMBERS, calls, () -> true)
                 .confirm()
                 .join());
@@ -44,12 +44,12 @@ class SessionSupportTest {
 
     @Test
     void shouldNotWaitTwiceForASilentMember() {
-        List<CompletableFuture<?>> asked = new ArrayList<>();
-        PeerCalls unanswered =
-                new PeerCalls((address, request, timeout, quick) -> pending(asked), 1, () -> 0, String::valueOf);
-        SessionSupport support = new SessionSupport(1, () -> MEMBERS, unanswered, () -> false);
+        List<CompletableFuture<?>> requested = new ArrayList<>();
+        PeerCalls unresponsive =
+                new PeerCalls((address, request, timeout, quick) -> pending(requested), 1, () -> 0, String::valueOf);
+        SessionSupport support = new SessionSupport(1, () -> MEMBERS, unresponsive, () -> false);
         assertFalse(support.confirm().isDone());
-        asked.forEach(call -> call.completeExceptionally(new TimeoutException()));
+        requested.forEach(call -> call.completeExceptionally(new TimeoutException()));
         assertFalse(support.confirm().getNow(true));
     }
 

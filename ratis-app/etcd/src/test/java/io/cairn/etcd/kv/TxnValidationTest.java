@@ -26,13 +26,13 @@ class TxnValidationTest {
     }
 
     @Test
-    void shouldTakeAsManyOperationsAsItIsTold() {
+    void shouldAllowTheConfiguredNumberOfOperations() {
         assertNull(TxnValidation.check(then(puts(10_000)), 10_000));
         assertEquals(EtcdError.TOO_MANY_OPERATIONS, TxnValidation.check(then(puts(3)), 2));
     }
 
     @Test
-    void shouldAllowAsManyOperationsAsEtcd() {
+    void shouldAllowAsManyOperationsLikeEtcd() {
         assertNull(check(then(puts(128))));
         assertEquals(EtcdError.TOO_MANY_OPERATIONS, check(then(puts(129))));
         assertEquals(
@@ -101,7 +101,7 @@ class TxnValidationTest {
     }
 
     @Test
-    void shouldRefuseTheSameKeyTwiceInABranch() {
+    void shouldRejectTheSameKeyTwiceInABranch() {
         assertDuplicate(put("a"), put("a"));
         assertDuplicate(put("a"), txn(then(put("a"))));
         assertDuplicate(txn(then(put("a"))), txn(then(put("a"))));
@@ -126,7 +126,7 @@ class TxnValidationTest {
     }
 
     @Test
-    void shouldRefuseAPutThatTheSameBranchDeletes() {
+    void shouldRejectAPutThatTheSameBranchDeletes() {
         assertDuplicate(put("b"), delete("a", "c"));
         assertDuplicate(delete("a", "c"), put("b"));
         assertDuplicate(delete("b", ""), put("b"));
@@ -147,7 +147,7 @@ class TxnValidationTest {
     }
 
     @Test
-    void shouldTellReadOnlyTransactionsApart() {
+    void shouldRecognizeReadOnlyTransactions() {
         assertTrue(TxnValidation.isReadOnly(TxnRequest.getDefaultInstance()));
         assertTrue(TxnValidation.isSerializable(TxnRequest.getDefaultInstance()));
         assertTrue(TxnValidation.isReadOnly(then(range(true), range(false))));
@@ -225,7 +225,7 @@ class TxnValidationTest {
 
     /** The proposer could not encode a deeper one, and would never send another write. */
     @Test
-    void shouldRefuseNestingThatTheLogCannotHoldWhateverMaxTxnOpsIs() {
+    void shouldRejectNestingThatTheLogCannotHoldWhateverMaxTxnOpsIs() {
         TxnRequest deepest = TxnRequest.getDefaultInstance();
         for (int depth = 1; depth < BatchCodec.MAX_TXN_DEPTH; depth++) {
             deepest = around(deepest);

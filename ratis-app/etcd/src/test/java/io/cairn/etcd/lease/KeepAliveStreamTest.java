@@ -58,7 +58,7 @@ class KeepAliveStreamTest implements StreamObserver<LeaseKeepAliveResponse> {
         seen.add("end");
     }
 
-    private void ask(long id) {
+    private void renew(long id) {
         requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
     }
 
@@ -73,21 +73,21 @@ class KeepAliveStreamTest implements StreamObserver<LeaseKeepAliveResponse> {
     }
 
     @Test
-    void shouldAnswerEachRenewalInOrderAndUnknownLeasesWithZero() throws Exception {
-        ask(1);
-        ask(2);
+    void shouldRespondInOrderAndWithZeroForUnknownLeases() throws Exception {
+        renew(1);
+        renew(2);
         renewal(2).complete(0L);
         assertNull(seen.poll(NOT_SOON_MILLIS, TimeUnit.MILLISECONDS));
         renewal(1).complete(60L);
         assertEquals("1: 60", next());
         assertEquals("2: 0", next());
-        ask(1);
+        renew(1);
         assertEquals("1: 60", next());
     }
 
     @Test
-    void shouldEndTheStreamAfterTheLastAnswer() throws Exception {
-        ask(1);
+    void shouldEndTheStreamAfterTheLastResponse() throws Exception {
+        renew(1);
         requests.onCompleted();
         assertNull(seen.poll(NOT_SOON_MILLIS, TimeUnit.MILLISECONDS));
         renewal(1).complete(60L);
@@ -96,9 +96,9 @@ class KeepAliveStreamTest implements StreamObserver<LeaseKeepAliveResponse> {
     }
 
     @Test
-    void shouldEndTheStreamWhenNobodyLeads() throws Exception {
-        ask(1);
-        ask(2);
+    void shouldEndTheStreamWithoutALeader() throws Exception {
+        renew(1);
+        renew(2);
         renewal(2).complete(60L);
         renewal(1).completeExceptionally(new UnavailableException(UnavailableException.Reason.NO_LEADER));
         assertEquals("UNAVAILABLE: etcdserver: no leader", next());
@@ -106,9 +106,9 @@ class KeepAliveStreamTest implements StreamObserver<LeaseKeepAliveResponse> {
     }
 
     @Test
-    void shouldServeManyMoreThanMayBeUnderWay() throws Exception {
+    void shouldServeMoreRenewalsThanTheWindowHolds() throws Exception {
         for (long id = 1; id <= 5000; id++) {
-            ask(id);
+            renew(id);
         }
         for (long id = 1; id <= 5000; id++) {
             renewal(id).complete(id);

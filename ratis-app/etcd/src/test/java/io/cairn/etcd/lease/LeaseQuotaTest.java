@@ -37,7 +37,7 @@ class LeaseQuotaTest {
     }
 
     @Test
-    void shouldRefuseOnlyGrantsAndOnlyUntilALeaseEnds() {
+    void shouldRejectOnlyGrantsAndOnlyUntilALeaseEnds() {
         apply(grant(1));
         apply(grant(2), grant(2));
         assertTrue(admits(grant(3)));

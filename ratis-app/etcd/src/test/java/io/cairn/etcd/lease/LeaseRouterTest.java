@@ -35,13 +35,13 @@ class LeaseRouterTest {
     Path directory;
 
     private final ScriptedTransport transport = new ScriptedTransport();
-    private KeeperRun run;
+    private LessorFixture run;
     private AppliedEntries applied;
     private LeaseRouter router;
 
     @BeforeEach
     void open() throws Exception {
-        run = new KeeperRun(directory.resolve("keeper"));
+        run = new LessorFixture(directory.resolve("lessor"));
         applied = new AppliedEntries(directory);
         applied.configuration(List.of(new Participant(2, "2", true)));
         PeerNetwork network =
@@ -50,7 +50,7 @@ class LeaseRouterTest {
                 network,
                 run.log,
                 applied.progress().appliedIndex(),
-                run.keeper,
+                run.lessor,
                 Duration.ofMillis(1500),
                 run.time,
                 run.time.newScheduler());
@@ -73,7 +73,7 @@ class LeaseRouterTest {
 
     private Sent retry() throws Exception {
         assertNull(transport.sent.poll());
-        run.time.advance(LeaseLimits.ASK_AGAIN_AFTER);
+        run.time.advance(LeaseLimits.RETRY_DELAY);
         return transport.next();
     }
 
@@ -83,9 +83,9 @@ class LeaseRouterTest {
         CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
         run.time.advance(LeaseLimits.REQUEST_TIMEOUT.minusMillis(1));
         assertFalse(renewed.isDone());
-        run.time.advance(LeaseLimits.ASK_AGAIN_AFTER);
+        run.time.advance(LeaseLimits.RETRY_DELAY);
         assertTrue(renewed.isDone());
-        assertEquals(UnavailableException.Reason.NO_LEADER, KeeperRun.reason(renewed));
+        assertEquals(UnavailableException.Reason.NO_LEADER, LessorFixture.reason(renewed));
     }
 
     @Test
@@ -94,16 +94,16 @@ class LeaseRouterTest {
         CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
         router.close();
         assertTrue(renewed.isDone());
-        assertEquals(UnavailableException.Reason.STOPPED, KeeperRun.reason(renewed));
+        assertEquals(UnavailableException.Reason.STOPPED, LessorFixture.reason(renewed));
     }
 
     @Test
-    void shouldRoundTheShortestTimeUp() {
+    void shouldRoundTheMinimumTtlUp() {
         assertEquals(2, router.minTtlSeconds());
     }
 
     @Test
-    void shouldAskTheLeaderForAllThatCameMeanwhileInOneCall() throws Exception {
+    void shouldBatchRequestsThatArriveDuringACall() throws Exception {
         run.log.leader = 2;
         CompletableFuture<Long> first = router.renew(5, ClientId.LOCAL);
         Sent call = transport.next();
@@ -121,7 +121,7 @@ class LeaseRouterTest {
     }
 
     @Test
-    void shouldAskAgainWhenTheLeaderIsAnotherAndWhileTheLeaseIsAboutToGo() throws Exception {
+    void shouldRetryAfterALeaderChangeAndWhileTheLeaseIsExpiring() throws Exception {
         run.log.leader = 2;
         CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
         Sent call = transport.next();
@@ -138,7 +138,7 @@ class LeaseRouterTest {
     }
 
     @Test
-    void shouldTellTheTimeLeftOnlyWhenThisPeerHasCaughtUp() throws Exception {
+    void shouldReturnTheTtlOnlyAfterCatchingUp() throws Exception {
         run.log.leader = 2;
         CompletableFuture<OptionalLong> left = router.secondsLeft(5, ClientId.LOCAL);
         CompletableFuture<OptionalLong> unknown = router.secondsLeft(6, ClientId.LOCAL);
@@ -159,7 +159,7 @@ class LeaseRouterTest {
     }
 
     @Test
-    void shouldAskItsOwnKeeperWhenItLeads() throws Exception {
+    void shouldUseTheLocalLessorAsLeader() throws Exception {
         run.log.leader = 1;
         run.lead(1).grant(7, 10);
         CompletableFuture<Long> renewed = router.renew(7, ClientId.LOCAL);
@@ -169,13 +169,13 @@ class LeaseRouterTest {
     }
 
     @Test
-    void shouldSayWhyWhenItCloses() {
+    void shouldFailRequestsAsStoppedWhenClosed() {
         run.log.leader = 2;
         router.renew(5, ClientId.LOCAL);
         CompletableFuture<Long> waiting = router.renew(6, ClientId.LOCAL);
         router.close();
-        assertEquals(UnavailableException.Reason.STOPPED, KeeperRun.reason(waiting));
-        assertEquals(UnavailableException.Reason.STOPPED, KeeperRun.reason(router.renew(7, ClientId.LOCAL)));
+        assertEquals(UnavailableException.Reason.STOPPED, LessorFixture.reason(waiting));
+        assertEquals(UnavailableException.Reason.STOPPED, LessorFixture.reason(router.renew(7, ClientId.LOCAL)));
     }
 
     @Test
@@ -189,7 +189,7 @@ class LeaseRouterTest {
         }
         CompletableFuture<Long> quiet = router.renew(6, new ClientId.User("quiet"));
         assertFalse(quiet.isDone());
-        assertEquals(UnavailableException.Reason.TOO_MANY_REQUESTS, KeeperRun.reason(last));
+        assertEquals(UnavailableException.Reason.TOO_MANY_REQUESTS, LessorFixture.reason(last));
         call.answer(renewed(50L));
         assertTrue(transport.next().request().getLease().getRenewList().contains(6L));
     }

@@ -47,7 +47,7 @@ class LeaseServiceTest {
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build());
     }
 
-    private void grantWhatIsAsked() {
+    private void grantAsRequested() {
         peer.onPropose = command -> {
             LeaseGrant grant = (LeaseGrant) command;
             Lease lease = new Lease(grant.id(), grant.ttlSeconds(), 9);
@@ -63,8 +63,8 @@ class LeaseServiceTest {
     }
 
     @Test
-    void shouldGrantWhatIsAskedButNotLessThanTheMinimum() {
-        grantWhatIsAsked();
+    void shouldGrantTheRequestedTtlButAtLeastTheMinimum() {
+        grantAsRequested();
         LeaseGrantResponse granted = grant(-5, 60);
         assertHeader(12, granted.getHeader());
         assertEquals(-5, granted.getID());
@@ -77,7 +77,7 @@ class LeaseServiceTest {
 
     @Test
     void shouldChooseAnIdBeforeTheLog() {
-        grantWhatIsAsked();
+        grantAsRequested();
         long one = grant(0, 60).getID();
         long other = grant(0, 60).getID();
         assertTrue(one > 0 && other > 0 && one != other, one + " and " + other);
@@ -85,12 +85,12 @@ class LeaseServiceTest {
     }
 
     @Test
-    void shouldRefuseAsEtcd() {
+    void shouldRejectLikeEtcd() {
         assertEquals("OUT_OF_RANGE etcdserver: too large lease TTL", error(() -> grant(1, LeaseService.TTL_MAX + 1)));
         assertTrue(peer.proposed.isEmpty());
-        peer.answerWith(new Outcome.Rejected(3, Reason.LEASE_EXISTS));
+        peer.respondWith(new Outcome.Rejected(3, Reason.LEASE_EXISTS));
         assertEquals("FAILED_PRECONDITION etcdserver: lease already exists", error(() -> grant(1, 60)));
-        peer.answerWith(new Outcome.Rejected(3, Reason.LEASE_NOT_FOUND));
+        peer.respondWith(new Outcome.Rejected(3, Reason.LEASE_NOT_FOUND));
         assertEquals("NOT_FOUND etcdserver: requested lease not found", error(() -> revoke(1)));
         peer.failWith(new UnavailableException(UnavailableException.Reason.TIMED_OUT));
         assertEquals(wire(EtcdError.TIMED_OUT), error(() -> revoke(1)));
@@ -104,13 +104,13 @@ class LeaseServiceTest {
 
     @Test
     void shouldRevoke() {
-        peer.answerWith(new Outcome.Revoked(13, 7));
+        peer.respondWith(new Outcome.Revoked(13, 7));
         assertHeader(13, revoke(7));
         assertEquals(new LeaseRevoke(7), peer.proposed.poll());
     }
 
     @Test
-    void shouldGoOnUntilAllKeysOfALeaseAreGone() {
+    void shouldRevokeInStepsUntilAllKeysAreDeleted() {
         Queue<Outcome> outcomes = new ArrayDeque<>(
                 List.of(new Outcome.Revoking(13, 7), new Outcome.Revoking(14, 7), new Outcome.Revoked(15, 7)));
         peer.onPropose = command -> CompletableFuture.completedFuture(outcomes.remove());
@@ -119,7 +119,7 @@ class LeaseServiceTest {
     }
 
     @Test
-    void shouldNotMissALeaseThatSomebodyElseEndedMeanwhile() {
+    void shouldSucceedWhenAnotherCallerFinishesTheRevocation() {
         Queue<Outcome> outcomes = new ArrayDeque<>(
                 List.of(new Outcome.Revoking(13, 7), new Outcome.Rejected(14, Outcome.Reason.LEASE_NOT_FOUND)));
         peer.onPropose = command -> CompletableFuture.completedFuture(outcomes.remove());
@@ -135,7 +135,7 @@ class LeaseServiceTest {
     }
 
     @Test
-    void shouldTellTheTimeLeft() {
+    void shouldReportTheRemainingTtl() {
         peer.left = CompletableFuture.completedFuture(OptionalLong.of(41));
         peer.leases = List.of(new Lease(7, 60, 9));
         peer.leaseKeys = List.of(Bytes.utf8("a"), Bytes.utf8("b"));
@@ -151,19 +151,19 @@ class LeaseServiceTest {
     }
 
     @Test
-    void shouldTellThatThereIsNoSuchLease() {
+    void shouldReportAnUnknownLease() {
         LeaseTimeToLiveResponse unknown = timeToLive(7, true);
         assertEquals(-1, unknown.getTTL());
         assertEquals(0, unknown.getGrantedTTL());
         assertEquals(7, unknown.getID());
         peer.left = CompletableFuture.completedFuture(OptionalLong.of(41));
-        assertEquals(-1, timeToLive(7, true).getTTL(), "revoked since the leader was asked");
+        assertEquals(-1, timeToLive(7, true).getTTL(), "revoked since the leader responded");
         peer.left = CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
         assertEquals(wire(EtcdError.NO_LEADER), error(() -> timeToLive(7, true)));
     }
 
     @Test
-    void shouldListLeasesAsThisPeerHasThem() {
+    void shouldListLeasesFromLocalState() {
         peer.leases = List.of(new Lease(7, 60, 9), new Lease(-1, 5, 10));
         assertEquals(
                 List.of(7L, -1L),

@@ -60,13 +60,13 @@ class AlarmsTest {
 
     @Test
     void shouldRaiseAndClear() {
-        peer.answerWith(new Outcome.Alarms(9, List.of(NOSPACE)));
+        peer.respondWith(new Outcome.Alarms(9, List.of(NOSPACE)));
         AlarmResponse raised = alarm(AlarmAction.ACTIVATE, 55, AlarmType.NOSPACE);
         assertEquals(new SetAlarm(NOSPACE, true), peer.proposed.poll());
         assertEquals(List.of(wire(55, AlarmType.NOSPACE)), raised.getAlarmsList());
         assertEquals(9, raised.getHeader().getRevision());
         assertEquals(FakePeer.MEMBER, raised.getHeader().getMemberId());
-        peer.answerWith(new Outcome.Alarms(9, List.of()));
+        peer.respondWith(new Outcome.Alarms(9, List.of()));
         assertEquals(0, alarm(AlarmAction.DEACTIVATE, 55, AlarmType.NOSPACE).getAlarmsCount());
         assertEquals(new SetAlarm(NOSPACE, false), peer.proposed.poll());
     }
@@ -88,15 +88,15 @@ class AlarmsTest {
     }
 
     @Test
-    void shouldRefuseAsTheStateMachineDecides() {
+    void shouldRejectAsTheStateMachineDecides() {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(com.google.protobuf.ByteString.copyFromUtf8("k"))
                 .build();
-        peer.answerWith(new Outcome.Rejected(9, Outcome.Reason.NO_SPACE));
+        peer.respondWith(new Outcome.Rejected(9, Outcome.Reason.NO_SPACE));
         assertEquals(
                 "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded",
                 error(() -> server.kv().put(put)));
-        peer.answerWith(new Outcome.Rejected(9, Outcome.Reason.CORRUPT));
+        peer.respondWith(new Outcome.Rejected(9, Outcome.Reason.CORRUPT));
         assertEquals(
                 "DATA_LOSS etcdserver: corrupt cluster", error(() -> server.kv().put(put)));
     }

@@ -44,20 +44,20 @@ class ClusterServiceTest {
                 .memberAdd(add("http://b:2", "http://a:2").toBuilder()
                         .setIsLearner(true)
                         .build());
-        MemberChange.Add asked = (MemberChange.Add) peer.changes.poll();
-        assertTrue(asked.id() != 0);
-        assertEquals(new MemberChange.Add(asked.id(), List.of("http://a:2", "http://b:2"), true), asked);
+        MemberChange.Add requested = (MemberChange.Add) peer.changes.poll();
+        assertTrue(requested.id() != 0);
+        assertEquals(new MemberChange.Add(requested.id(), List.of("http://a:2", "http://b:2"), true), requested);
         assertEquals(0, added.getHeader().getRevision());
         assertEquals(FakePeer.MEMBER, added.getHeader().getMemberId());
-        assertEquals(asked.id(), added.getMember().getID());
+        assertEquals(requested.id(), added.getMember().getID());
         assertEquals("", added.getMember().getName());
-        assertEquals(asked.peerUrls(), added.getMember().getPeerURLsList());
+        assertEquals(requested.peerUrls(), added.getMember().getPeerURLsList());
         assertTrue(added.getMember().getIsLearner());
         assertEquals(1, added.getMembersCount());
     }
 
     @Test
-    void shouldRefuseUrlsThatAreNone() {
+    void shouldRejectInvalidUrls() {
         for (MemberAddRequest request : List.of(
                 add(),
                 add(""),
@@ -75,7 +75,7 @@ class ClusterServiceTest {
     }
 
     @Test
-    void shouldRefuseMoreUrlsThanTheLogTakes() {
+    void shouldRejectUrlsAboveTheRequestLimit() {
         String url = "http://" + "h".repeat(1_572_864) + ":1";
         assertEquals(
                 "INVALID_ARGUMENT etcdserver: request is too large",
@@ -92,7 +92,7 @@ class ClusterServiceTest {
 
     /** Host names typical of containers. */
     @Test
-    void shouldTakeEveryHostThatEtcdTakes() {
+    void shouldAcceptEveryHostThatEtcdAccepts() {
         for (String url :
                 List.of("http://my_peer_2:2380", "https://[::1]:2380", "http://10.0.0.1:1", "http://a.b:65535")) {
             server.cluster().memberAdd(add(url));
@@ -101,7 +101,7 @@ class ClusterServiceTest {
     }
 
     @Test
-    void shouldRemoveEvenThePeerThatIsAsked() {
+    void shouldRemoveThePeerThatServesTheCall() {
         peer.members = List.of(
                 new Member(1, "n1", List.of(), List.of(), true), new Member(2, "n2", List.of(), List.of(), true));
         MemberRemoveResponse removed = server.cluster()
@@ -134,7 +134,7 @@ class ClusterServiceTest {
     }
 
     @Test
-    void shouldMoveNoMemberWhereNobodyCouldCallIt() {
+    void shouldRejectAnUpdateToAnUnusableUrl() {
         assertEquals(
                 "INVALID_ARGUMENT etcdserver: given member URLs are invalid",
                 error(() -> server.cluster()
@@ -146,7 +146,7 @@ class ClusterServiceTest {
     }
 
     @Test
-    void shouldRefuseAsEtcdDoes() {
+    void shouldRejectLikeEtcd() {
         Map<Reason, String> texts = Map.of(
                 Reason.ID_EXISTS, "FAILED_PRECONDITION etcdserver: member ID already exist",
                 Reason.URL_EXISTS, "FAILED_PRECONDITION etcdserver: Peer URLs already exists",

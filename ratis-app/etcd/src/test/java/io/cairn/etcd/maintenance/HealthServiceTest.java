@@ -27,7 +27,7 @@ class HealthServiceTest {
     }
 
     @Test
-    void shouldTellWatchersAtOnce() {
+    void shouldSendTheStatusToWatchersImmediately() {
         assertEquals(ServingStatus.SERVING, health().watch(request("")).next().getStatus());
         assertEquals(
                 ServingStatus.SERVICE_UNKNOWN,

@@ -79,7 +79,7 @@ class MaintenanceRpcTest {
     }
 
     @Test
-    void shouldKnowNothingToDowngradeTo() {
+    void shouldRejectEveryDowngradeTarget() {
         for (DowngradeAction action : new DowngradeAction[] {DowngradeAction.VALIDATE, DowngradeAction.ENABLE}) {
             for (String version : new String[] {"3.5", "3.7.0", "2.0"}) {
                 assertEquals(

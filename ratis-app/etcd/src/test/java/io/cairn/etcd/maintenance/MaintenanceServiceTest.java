@@ -33,7 +33,7 @@ class MaintenanceServiceTest {
     }
 
     @Test
-    void shouldSayHowThisPeerIs() {
+    void shouldReportThisPeersStatus() {
         StatusResponse status = server.maintenance().status(StatusRequest.getDefaultInstance());
         assertEquals(FakePeer.REVISION, status.getHeader().getRevision());
         assertEquals(FakePeer.MEMBER, status.getHeader().getMemberId());
@@ -52,7 +52,7 @@ class MaintenanceServiceTest {
     }
 
     @Test
-    void shouldSayThatThereIsNoLeader() {
+    void shouldReportAMissingLeader() {
         peer.leader = 0;
         peer.role = Role.LISTENER;
         StatusResponse status = server.maintenance().status(StatusRequest.getDefaultInstance());
@@ -74,7 +74,7 @@ class MaintenanceServiceTest {
     }
 
     @Test
-    void shouldRefuseToHashWhatIsGoneOrNotYetThere() {
+    void shouldRejectHashingACompactedOrFutureRevision() {
         peer.onRead = what -> new HashResult.Rejected(Reason.COMPACTED);
         assertEquals(
                 "OUT_OF_RANGE etcdserver: mvcc: required revision has been compacted",

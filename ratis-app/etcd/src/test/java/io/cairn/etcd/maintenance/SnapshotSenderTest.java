@@ -104,14 +104,14 @@ class SnapshotSenderTest {
         MessageDigest sha = MessageDigest.getInstance("SHA-256");
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         long remaining = noise.bytes;
-        for (SnapshotResponse piece : all.subList(0, all.size() - 1)) {
-            assertTrue(piece.getBlob().size() <= 32 << 10);
-            remaining -= piece.getBlob().size();
-            assertEquals(remaining, piece.getRemainingBytes());
-            assertEquals("3.7.0", piece.getVersion());
-            assertFalse(piece.hasHeader());
-            sha.update(piece.getBlob().toByteArray());
-            file.writeBytes(piece.getBlob().toByteArray());
+        for (SnapshotResponse chunk : all.subList(0, all.size() - 1)) {
+            assertTrue(chunk.getBlob().size() <= 32 << 10);
+            remaining -= chunk.getBlob().size();
+            assertEquals(remaining, chunk.getRemainingBytes());
+            assertEquals("3.7.0", chunk.getVersion());
+            assertFalse(chunk.hasHeader());
+            sha.update(chunk.getBlob().toByteArray());
+            file.writeBytes(chunk.getBlob().toByteArray());
         }
         assertEquals(0, remaining);
         SnapshotResponse last = all.get(all.size() - 1);
@@ -132,19 +132,18 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void shouldEndWithoutASumWhenTheFilesAreBad() throws Exception {
+    void shouldEndWithoutAChecksumWhenFilesAreCorrupt() throws Exception {
         Noise noise = offer(1000, 100_000);
-        Iterator<SnapshotResponse> pieces = server.maintenance().snapshot(SnapshotRequest.getDefaultInstance());
+        Iterator<SnapshotResponse> chunks = server.maintenance().snapshot(SnapshotRequest.getDefaultInstance());
         StatusRuntimeException ended = assertThrows(
                 StatusRuntimeException.class,
-                () -> pieces.forEachRemaining(p -> assertTrue(p.getRemainingBytes() > 0, "not the last")));
-        assertEquals(
-                "DATA_LOSS: cairn: x.sst is corrupt; this backup is worth nothing", String.valueOf(ended.getMessage()));
+                () -> chunks.forEachRemaining(p -> assertTrue(p.getRemainingBytes() > 0, "not the last")));
+        assertEquals("DATA_LOSS: cairn: x.sst is corrupt; discard this backup", String.valueOf(ended.getMessage()));
         awaitClosed(noise);
     }
 
     @Test
-    void shouldSayWhyThereIsNone() {
+    void shouldReturnTheReasonWhenNoBackupCanBeMade() {
         peer.backup = CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.STOPPED));
         assertEquals(
                 "UNAVAILABLE there is no connection available",
@@ -154,32 +153,32 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void shouldSayThatTheServerStops() throws Exception {
+    void shouldFailAsUnavailableOnShutdown() throws Exception {
         Noise noise = offer(4 << 20, Long.MAX_VALUE);
-        Iterator<SnapshotResponse> pieces = server.maintenance().snapshot(SnapshotRequest.getDefaultInstance());
-        pieces.next();
+        Iterator<SnapshotResponse> chunks = server.maintenance().snapshot(SnapshotRequest.getDefaultInstance());
+        chunks.next();
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> server.stop(Duration.ofMinutes(1)));
         StatusRuntimeException ended =
-                assertThrows(StatusRuntimeException.class, () -> pieces.forEachRemaining(piece -> {}));
+                assertThrows(StatusRuntimeException.class, () -> chunks.forEachRemaining(chunk -> {}));
         assertEquals("UNAVAILABLE: there is no connection available", String.valueOf(ended.getMessage()));
         awaitClosed(noise);
         stopped.get(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void shouldSayThatTheServerStopsToOneThatWaitsForItsSnapshot() throws Exception {
+    void shouldFailAPendingSnapshotAsUnavailableOnShutdown() throws Exception {
         peer.backup = new CompletableFuture<>();
-        Iterator<SnapshotResponse> pieces = server.maintenance().snapshot(SnapshotRequest.getDefaultInstance());
+        Iterator<SnapshotResponse> chunks = server.maintenance().snapshot(SnapshotRequest.getDefaultInstance());
         server.maintenanceService.endStreams();
         Noise noise = new Noise(1, Long.MAX_VALUE);
         peer.backup.complete(noise);
-        assertEquals("UNAVAILABLE there is no connection available", error(pieces::hasNext));
+        assertEquals("UNAVAILABLE there is no connection available", error(chunks::hasNext));
         awaitClosed(noise);
     }
 
     /** The file starts streaming only after a full pass over the store. */
     @Test
-    void shouldReadNothingForAClientThatHasGone() throws Exception {
+    void shouldStopReadingWhenTheClientDisconnects() throws Exception {
         Noise noise = offer(1, Long.MAX_VALUE);
         noise.isLong = true;
         error(() -> server.maintenance()
@@ -205,7 +204,7 @@ class SnapshotSenderTest {
                             }
 
                             @Override
-                            public void onNext(SnapshotResponse piece) {}
+                            public void onNext(SnapshotResponse chunk) {}
 
                             @Override
                             public void onError(Throwable t) {}

@@ -41,7 +41,7 @@ class OverviewCollectorTest {
                     new Participant(3, "3", true),
                     new Participant(4, "4", false)),
             List.of());
-    private final OverviewCollector survey = new OverviewCollector(
+    private final OverviewCollector collector = new OverviewCollector(
             new PeerNetwork(1, () -> configuration, transport.calls(), service), () -> overview("n1"), peer);
 
     @AfterEach
@@ -62,10 +62,10 @@ class OverviewCollectorTest {
     }
 
     @Test
-    void shouldTellWhatEachMemberAnswersAndWhoIsSilent() throws Exception {
+    void shouldReportEachMembersOverviewOrItsSilence() throws Exception {
         peer.members = List.of(new Member(3, "n3", List.of(), List.of(), true));
         peer.alarms = List.of(new Alarm(1, Alarm.Type.NOSPACE, true), new Alarm(2, Alarm.Type.NOSPACE, true));
-        CompletableFuture<String> json = survey.get();
+        CompletableFuture<String> json = collector.get();
         for (int i = 0; i < 3; i++) {
             ScriptedTransport.Sent sent = transport.next();
             switch (sent.address()) {
@@ -103,31 +103,31 @@ class OverviewCollectorTest {
                                 .build(),
                         MemberOverview.newBuilder()
                                 .setId(4)
-                                .setSilence("answers, but does not say how it is: it is starting, busy, or older than"
+                                .setSilence("is reachable, but reports no status: it is starting, busy, or older than"
                                         + " this peer")
                                 .build()),
                 cluster.getMembersList());
     }
 
     @Test
-    void shouldTellOfItselfBeforeItBelongsToACluster() throws Exception {
+    void shouldReportItselfBeforeJoiningACluster() throws Exception {
         configuration = Configuration.EMPTY;
         peer.localFails = UnavailableException.Reason.NOT_READY;
-        ClusterOverview cluster = parsed(survey.get());
+        ClusterOverview cluster = parsed(collector.get());
         assertEquals(1, cluster.getMembersCount());
         assertEquals("n1", cluster.getMembers(0).getName());
         assertFalse(cluster.getMembers(0).getVoter());
     }
 
     @Test
-    void shouldAnswerOtherPeers() throws Exception {
+    void shouldServeItsOverviewToOtherPeers() throws Exception {
         byte[] request = PeerRequest.newBuilder()
                 .setTarget(1)
                 .setClusterId(CLUSTER)
                 .setOverview(OverviewRequest.getDefaultInstance())
                 .build()
                 .toByteArray();
-        PeerResponse answer = PeerResponse.parseFrom(service.handle(request).get(60, TimeUnit.SECONDS));
-        assertEquals(overview("n1"), PeerOverview.parseFrom(answer.getOverview()));
+        PeerResponse response = PeerResponse.parseFrom(service.handle(request).get(60, TimeUnit.SECONDS));
+        assertEquals(overview("n1"), PeerOverview.parseFrom(response.getOverview()));
     }
 }

@@ -39,7 +39,7 @@ class OwnOverviewTest {
 
     @Test
     void shouldCountAndTimeCallsForKeys() {
-        server.peer.answerWith(new Outcome.Put(FakePeer.REVISION, null));
+        server.peer.respondWith(new Outcome.Put(FakePeer.REVISION, null));
         server.kv().put(PutRequest.newBuilder().setKey(KEY).build());
         server.kv().put(PutRequest.newBuilder().setKey(KEY).build());
         server.kv().range(RangeRequest.newBuilder().setKey(KEY).build());
@@ -54,14 +54,14 @@ class OwnOverviewTest {
     }
 
     @Test
-    void shouldTellHowLongCertificatesAreGood() {
+    void shouldReportDaysUntilCertificatesExpire() {
         Gauge<Object> days = () -> 12.5;
         server.registry.register(MetricName.of("cairn_certificate_days_left", "port", "peer"), days);
         Gauge<Object> quota = () -> 1L << 33;
         server.registry.register("etcd_server_quota_backend_bytes", quota);
-        PeerOverview told = overview.get();
-        assertEquals(Map.of("peer", 12.5), told.getCertificateDaysLeftMap());
-        assertEquals(1L << 33, told.getDbMaxBytes());
-        assertEquals(status, told.getStatus());
+        PeerOverview received = overview.get();
+        assertEquals(Map.of("peer", 12.5), received.getCertificateDaysLeftMap());
+        assertEquals(1L << 33, received.getDbMaxBytes());
+        assertEquals(status, received.getStatus());
     }
 }

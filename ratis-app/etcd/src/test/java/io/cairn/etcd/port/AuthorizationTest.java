@@ -176,7 +176,7 @@ class AuthorizationTest {
     }
 
     @Test
-    void shouldKeepUsersWithinWhatTheyMayDo() {
+    void shouldEnforceEachUsersPermissions() {
         enable();
         Channel eve = as("eve");
         put(eve, "e/1");
@@ -190,7 +190,7 @@ class AuthorizationTest {
 
     /** The JSON gateway calls in-process, and sends "authorization" where gRPC clients send "token". */
     @Test
-    void shouldAskCallersInsideTheProcessAsWell() {
+    void shouldAuthorizeInProcessCallersToo() {
         enable();
         String token = token("eve", "secret-of-eve");
         for (Channel channel : new Channel[] {run.server.inside(), run.server.channel}) {
@@ -225,10 +225,10 @@ class AuthorizationTest {
                 error(() -> patient(AdminGrpc.newBlockingStub(run.server.channel))
                         .probePeers(ProbePeersRequest.getDefaultInstance())));
         for (String user : List.of("eve", "unknown")) {
-            Status refusal = assertThrows(StatusRuntimeException.class, () -> token(user, "wrong"))
+            Status rejection = assertThrows(StatusRuntimeException.class, () -> token(user, "wrong"))
                     .getStatus();
-            assertEquals(Status.Code.UNAVAILABLE, refusal.getCode(), "another peer may know a newer password");
-            assertTrue(refusal.getDescription().contains("user ID or password is invalid"), refusal::toString);
+            assertEquals(Status.Code.UNAVAILABLE, rejection.getCode(), "another peer may know a newer password");
+            assertTrue(rejection.getDescription().contains("user ID or password is invalid"), rejection::toString);
         }
     }
 
@@ -256,14 +256,14 @@ class AuthorizationTest {
     }
 
     @Test
-    void shouldGuardItsOwnService() {
+    void shouldAuthorizeTheAdminService() {
         enable();
         AdminGrpc.AdminBlockingStub eve = patient(AdminGrpc.newBlockingStub(as("eve")));
-        AdminGrpc.AdminBlockingStub nobody = patient(AdminGrpc.newBlockingStub(run.server.channel));
+        AdminGrpc.AdminBlockingStub anonymous = patient(AdminGrpc.newBlockingStub(run.server.channel));
         eve.listSnapshots(ListSnapshotsRequest.getDefaultInstance());
         assertEquals(
                 wire(EtcdError.USER_NAME_EMPTY),
-                error(() -> nobody.listSnapshots(ListSnapshotsRequest.getDefaultInstance())));
+                error(() -> anonymous.listSnapshots(ListSnapshotsRequest.getDefaultInstance())));
         assertEquals(
                 wire(EtcdError.PERMISSION_DENIED),
                 error(() -> eve.createSnapshot(CreateSnapshotRequest.getDefaultInstance())));
@@ -290,7 +290,7 @@ class AuthorizationTest {
 
     /** Membership changes are immediate and bypass the log, so a lagging peer must not decide from stale state. */
     @Test
-    void shouldAskTheOthersBeforeMembersChange() {
+    void shouldAuthorizeMemberChangesLinearizably() {
         enable();
         run.server.peer.tokenKey = () -> null;
         assertEquals(
@@ -328,7 +328,7 @@ class AuthorizationTest {
     }
 
     @Test
-    void shouldLogInWithAnOldTokenButTellNobodyTheStatusWithOne() {
+    void shouldAcceptAStaleTokenForLoginButNotForStatus() {
         enable();
         Channel old = with(run.server.channel, "token", "an.old-one");
         assertFalse(auth(old)
@@ -347,7 +347,7 @@ class AuthorizationTest {
     }
 
     @Test
-    void shouldLetNobodyInWhoHasNoPassword() {
+    void shouldRejectLoginsOfUsersWithoutAPassword() {
         auth(run.server.channel)
                 .userAdd(AuthUserAddRequest.newBuilder()
                         .setName("machine")
@@ -367,11 +367,11 @@ class AuthorizationTest {
 
     @Test
     void shouldEndAnOpenWatchWithItsPermission() {
-        try (WatchClient nobody = WatchClient.of(run.server.channel)) {
-            nobody.create(WatchCreateRequest.newBuilder().setKey(bytes("e")));
-            assertTrue(nobody.next().getCreated());
+        try (WatchClient anonymous = WatchClient.of(run.server.channel)) {
+            anonymous.create(WatchCreateRequest.newBuilder().setKey(bytes("e")));
+            assertTrue(anonymous.next().getCreated());
             enable();
-            assertEnded(nobody.next(), "InvalidArgument desc = etcdserver: user name is empty");
+            assertEnded(anonymous.next(), "InvalidArgument desc = etcdserver: user name is empty");
         }
         Channel root = as("root");
         try (WatchClient eve = WatchClient.of(as("eve"))) {
@@ -454,7 +454,7 @@ class AuthorizationTest {
         String from = " from 127.0.0.1:\\d+";
         assertLinesMatch(
                 List.of(
-                        "refused a login as eve\\?root" + from,
+                        "rejected a login as eve\\?root" + from,
                         "ChangePassword\\[\\w+=eve, \\w+=PasswordHash\\[hidden]] by root" + from,
                         "member 1a: Remove.* by root" + from,
                         "member 1b: MoveLeader by root" + from,

@@ -53,7 +53,7 @@ class ClientErrorLogTest {
     }
 
     @Test
-    void shouldLogOnlyTheFirstUnforeseenFailures() {
+    void shouldLogOnlyTheFirstUnexpectedFailures() {
         ch.qos.logback.classic.Logger log = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(Failures.class);
         Thread test = Thread.currentThread();
         ListAppender<ILoggingEvent> logged = new ListAppender<>() {

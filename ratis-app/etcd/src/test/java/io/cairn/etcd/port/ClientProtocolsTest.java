@@ -38,7 +38,7 @@ class ClientProtocolsTest {
 
     @Test
     void shouldSpeakGrpcAndHttpOnOnePort() throws Exception {
-        server.peer.answerWith(new Outcome.Put(3, null));
+        server.peer.respondWith(new Outcome.Put(3, null));
         for (int i = 0; i < 3; i++) {
             PutRequest put =
                     PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
@@ -55,9 +55,9 @@ class ClientProtocolsTest {
     /** Like etcd, ignores the upgrade request, which curl and the JDK client send on their own. */
     @Test
     void shouldNotChangeToHttp2() throws Exception {
-        HttpResponse<String> answer = send(request("/version").version(Version.HTTP_2));
-        assertEquals(200, answer.statusCode());
-        assertEquals(Version.HTTP_1_1, answer.version());
+        HttpResponse<String> response = send(request("/version").version(Version.HTTP_2));
+        assertEquals(200, response.statusCode());
+        assertEquals(Version.HTTP_1_1, response.version());
     }
 
     @Test
@@ -69,15 +69,15 @@ class ClientProtocolsTest {
                 socket.getOutputStream().flush();
                 Thread.sleep(1);
             }
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            assertTrue(answer.startsWith("HTTP/1.1 200 OK\r\n"), answer);
-            assertTrue(answer.endsWith("\r\n\r\nok\n"), answer);
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            assertTrue(response.startsWith("HTTP/1.1 200 OK\r\n"), response);
+            assertTrue(response.endsWith("\r\n\r\nok\n"), response);
         }
     }
 
     @Test
     @Tag("slow")
-    void shouldCloseAConnectionThatSaysNothing() throws Exception {
+    void shouldCloseAConnectionThatSendsNothing() throws Exception {
         try (Socket silent = connect();
                 Socket halting = connect()) {
             halting.getOutputStream().write('P');

@@ -53,8 +53,8 @@ class ClientServerTest {
     }
 
     @Test
-    void shouldTurnCallsThatRequireALeaderAwayWhenThereIsNone() {
-        server.peer.answerWith(new Outcome.Put(3, null));
+    void shouldRejectCallsThatRequireALeaderWhenThereIsNone() {
+        server.peer.respondWith(new Outcome.Put(3, null));
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
         KVGrpc.KVBlockingStub requiring =
@@ -80,7 +80,7 @@ class ClientServerTest {
         assertEquals(
                 "UNKNOWN cairn: unexpected ClassCastException; see the log of the server",
                 error(() -> server.kv().put(PUT)));
-        server.peer.answerWith(new Outcome.Put(3, null));
+        server.peer.respondWith(new Outcome.Put(3, null));
         assertEquals(3, server.kv().put(PUT).getHeader().getRevision());
         assertTrue(server.stops.isEmpty());
         server.peer.assertNoViewLeft();
@@ -103,7 +103,7 @@ class ClientServerTest {
 
     @Test
     void shouldCountCalls() {
-        server.peer.answerWith(new Outcome.Put(3, null));
+        server.peer.respondWith(new Outcome.Put(3, null));
         server.kv().put(PUT);
         error(() -> server.kv().put(PutRequest.getDefaultInstance()));
         String labels = "{grpc_type=\"unary\",grpc_service=\"etcdserverpb.KV\",grpc_method=\"Put\"";
@@ -119,7 +119,7 @@ class ClientServerTest {
     }
 
     @Test
-    void shouldAnswerWhatIsInFlightBeforeItStops() throws Exception {
+    void shouldFinishCallsInFlightBeforeStopping() throws Exception {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         server.peer.onPropose = command -> outcome;
         Future<PutResponse> inFlight = KVGrpc.newFutureStub(server.channel).put(PUT);
@@ -134,8 +134,8 @@ class ClientServerTest {
 
     /** Clients would keep them open forever, and would treat a cancellation as final. */
     @Test
-    void shouldEndStreamsAndWaitsSoThatClientsGoOnElsewhereWhenItStops() throws Exception {
-        server.peer.answerWith(new Outcome.Put(3, null));
+    void shouldEndStreamsAndWaitingCallsOnShutdown() throws Exception {
+        server.peer.respondWith(new Outcome.Put(3, null));
         List<Ending<?>> endings = new ArrayList<>();
         for (MethodDescriptor<?, ?> method : List.of(
                 WatchGrpc.getWatchMethod(),
@@ -186,7 +186,7 @@ class ClientServerTest {
     }
 
     @Test
-    void shouldKnowEveryErrorOnceByItsText() {
+    void shouldGiveEveryErrorADistinctText() {
         assertEquals(
                 EtcdError.values().length,
                 Arrays.stream(EtcdError.values())

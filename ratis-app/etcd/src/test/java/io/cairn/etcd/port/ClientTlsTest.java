@@ -168,16 +168,16 @@ class ClientTlsTest {
     }
 
     @Test
-    void shouldLetNobodyInWithoutAGoodCertificate() throws Exception {
+    void shouldRejectClientsWithoutAValidCertificate() throws Exception {
         TestServer server = serve(certificates.withClientCertificates(false));
         put(server.channel, "k");
         assertEquals(200, put(http(certificates.client("")), address(server)).statusCode());
         for (Map.Entry<String, @Nullable Issued> bad : badCertificates().entrySet()) {
             ManagedChannel channel = server.channel(grpc(bad.getValue()));
-            Status refusal = assertThrows(StatusRuntimeException.class, () -> put(channel, "k"), bad.getKey())
+            Status rejection = assertThrows(StatusRuntimeException.class, () -> put(channel, "k"), bad.getKey())
                     .getStatus();
             channel.shutdownNow();
-            assertEquals(Status.Code.UNAVAILABLE, refusal.getCode(), bad.getKey());
+            assertEquals(Status.Code.UNAVAILABLE, rejection.getCode(), bad.getKey());
             HttpClient client = http(bad.getValue());
             assertThrows(IOException.class, () -> put(client, address(server)), bad.getKey());
         }
@@ -204,7 +204,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void shouldTakeTheCommonNameForTheUser() throws Exception {
+    void shouldUseTheCommonNameAsTheUser() throws Exception {
         TestServer server = serve(certificates.withClientCertificates(true));
         AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(server.channel);
         for (String user : List.of("root", "eve")) {
@@ -245,8 +245,8 @@ class ClientTlsTest {
         try (Socket plain = new Socket("127.0.0.1", address(server).getPort())) {
             plain.setSoTimeout(3 * SILENT_MILLIS);
             plain.getOutputStream().write("GET /livez HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            String answer = new String(plain.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-            assertTrue(!answer.contains("HTTP"), answer);
+            String response = new String(plain.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+            assertTrue(!response.contains("HTTP"), response);
         }
         ManagedChannel channel = server.channel((SslContext) null);
         assertThrows(StatusRuntimeException.class, () -> put(channel, "k"));
@@ -272,7 +272,7 @@ class ClientTlsTest {
 
     /** Revocation applies to established connections as well as new ones. */
     @Test
-    void shouldPartWithWhomItsAuthorityHasRevoked() throws Exception {
+    void shouldDisconnectRevokedClients() throws Exception {
         TestServer server = serve(certificates.withRevocations());
         Issued lost = certificates.client("lost");
         ManagedChannel channel = server.channel(grpc(lost));
@@ -306,7 +306,7 @@ class ClientTlsTest {
 
     /** The revocation list is still the old CA's, and the port's own key is half replaced. */
     @Test
-    void shouldPartWithTheClientsOfARemovedAuthority() throws Exception {
+    void shouldDisconnectTheClientsOfARemovedAuthority() throws Exception {
         TlsFiles files = certificates.withRevocations();
         Issued old = certificates.client("old");
         certificates.changeAuthority();
@@ -349,7 +349,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void shouldSpeakTheVersionsThatItIsTold() throws Exception {
+    void shouldOfferOnlyTheConfiguredVersions() throws Exception {
         TlsProtocols old = new TlsProtocols(List.of("TLSv1.2"), List.of("TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"));
         live = LiveCredentials.open("client", certificates.withoutClientCertificates());
         SSLEngine engine = new TlsEndpoint(live, old)
@@ -364,7 +364,7 @@ class ClientTlsTest {
 
     /** BoringSSL does not support this suite. */
     @Test
-    void shouldOfferAnySuiteThatItIsToldTo() throws Exception {
+    void shouldOfferEachConfiguredCipherSuite() throws Exception {
         TlsProtocols rare = new TlsProtocols(List.of("TLSv1.2"), List.of("TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA384"));
         live = LiveCredentials.open("client", certificates.withoutClientCertificates());
         SSLEngine engine = new TlsEndpoint(live, rare)
@@ -375,7 +375,7 @@ class ClientTlsTest {
 
     /** The certificate, key and CA are rotated while clients make calls over old and new connections. */
     @Test
-    void shouldTakeNewFilesWithoutAFailedCall() throws Exception {
+    void shouldReloadCertificatesWithoutAFailedCall() throws Exception {
         TestServer server = serve(certificates.withClientCertificates(false));
         Issued client = certificates.client("old");
         SslContext trustsOld = grpc(client);

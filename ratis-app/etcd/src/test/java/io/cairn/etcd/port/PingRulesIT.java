@@ -35,7 +35,7 @@ class PingRulesIT {
      * waits.
      */
     @Test
-    void shouldBearPingsEveryFiveSecondsOnlyWhileThereIsACall() throws Exception {
+    void shouldAllowPingsEveryFiveSecondsOnlyDuringACall() throws Exception {
         ManagedChannel channel = NettyChannelBuilder.forAddress(server.address())
                 .usePlaintext()
                 .keepAliveTime(10, TimeUnit.SECONDS)
@@ -49,7 +49,7 @@ class PingRulesIT {
             for (int i = 0; i < TOO_MANY; i++) {
                 TimeUnit.MILLISECONDS.sleep(5100);
                 connection.ping();
-                assertTrue(connection.answers.tryAcquire(60, TimeUnit.SECONDS), "ping " + i);
+                assertTrue(connection.acks.tryAcquire(60, TimeUnit.SECONDS), "ping " + i);
                 tryToPing(idle);
             }
             assertFalse(connection.goAway.isDone(), () -> "sent away for " + connection.goAway.join());
@@ -61,7 +61,7 @@ class PingRulesIT {
     }
 
     @Test
-    void shouldSendThoseAwayWhoPingFarMoreOften() throws Exception {
+    void shouldSendGoAwayWhenPingsAreTooFrequent() throws Exception {
         try (PingingConnection connection = new PingingConnection(server.address())) {
             connection.call(WATCH);
             for (int i = 0; i < TOO_MANY; i++) {

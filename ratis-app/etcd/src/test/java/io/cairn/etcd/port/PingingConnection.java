@@ -24,7 +24,7 @@ public final class PingingConnection implements AutoCloseable {
     static final String CLOSED = "closed";
 
     /** One permit per acknowledged ping. */
-    final Semaphore answers = new Semaphore(0);
+    final Semaphore acks = new Semaphore(0);
 
     /** The server's reason for closing the connection. */
     public final CompletableFuture<String> goAway = new CompletableFuture<>();
@@ -93,7 +93,7 @@ public final class PingingConnection implements AutoCloseable {
                 if (type == SETTINGS && flags == 0) {
                     send(SETTINGS, ACKNOWLEDGED, 0, new byte[0]);
                 } else if (type == PING && flags == ACKNOWLEDGED) {
-                    answers.release();
+                    acks.release();
                 } else if (type == GO_AWAY) {
                     goAway.complete(new String(payload, 8, length - 8, StandardCharsets.US_ASCII));
                 }

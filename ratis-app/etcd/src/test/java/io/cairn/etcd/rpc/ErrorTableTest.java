@@ -277,11 +277,11 @@ class ErrorTableTest {
                 row(
                         "INVALID_ARGUMENT etcdserver: request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers",
                         t -> {
-                            t.run.server.peer.answerWith(new Outcome.Rejected(3, Outcome.Reason.TOO_LARGE));
+                            t.run.server.peer.respondWith(new Outcome.Rejected(3, Outcome.Reason.TOO_LARGE));
                             t.put(key());
                         }),
                 row("UNKNOWN etcdserver: internal error, the request changed nothing; see the log of the server", t -> {
-                    t.run.server.peer.answerWith(new Outcome.Rejected(3, Outcome.Reason.INTERNAL));
+                    t.run.server.peer.respondWith(new Outcome.Rejected(3, Outcome.Reason.INTERNAL));
                     t.put(key());
                 }));
     }
@@ -289,23 +289,23 @@ class ErrorTableTest {
     private static List<Row> members() {
         return List.of(
                 row("INVALID_ARGUMENT etcdserver: given member URLs are invalid", t -> t.addMember("http://h")),
-                refused("FAILED_PRECONDITION etcdserver: member ID already exist", Reason.ID_EXISTS),
-                refused("FAILED_PRECONDITION etcdserver: Peer URLs already exists", Reason.URL_EXISTS),
-                refused(
+                memberChange("FAILED_PRECONDITION etcdserver: member ID already exist", Reason.ID_EXISTS),
+                memberChange("FAILED_PRECONDITION etcdserver: Peer URLs already exists", Reason.URL_EXISTS),
+                memberChange(
                         "FAILED_PRECONDITION etcdserver: too many learner members in cluster",
                         Reason.TOO_MANY_LEARNERS),
-                refused("NOT_FOUND etcdserver: member not found", Reason.NOT_FOUND),
-                refused("FAILED_PRECONDITION etcdserver: can only promote a learner member", Reason.NOT_A_LEARNER),
-                refused(
+                memberChange("NOT_FOUND etcdserver: member not found", Reason.NOT_FOUND),
+                memberChange("FAILED_PRECONDITION etcdserver: can only promote a learner member", Reason.NOT_A_LEARNER),
+                memberChange(
                         "FAILED_PRECONDITION etcdserver: can only promote a learner member which is in sync with leader",
                         Reason.NOT_IN_SYNC),
-                refused(
+                memberChange(
                         "UNKNOWN etcdserver: re-configuration failed due to not enough started members",
                         Reason.NOT_ENOUGH_STARTED),
-                refused("UNAVAILABLE etcdserver: unhealthy cluster", Reason.UNHEALTHY));
+                memberChange("UNAVAILABLE etcdserver: unhealthy cluster", Reason.UNHEALTHY));
     }
 
-    private static Row refused(String expected, Reason reason) {
+    private static Row memberChange(String expected, Reason reason) {
         return row(expected, t -> {
             t.run.server.peer.changeFails = new MemberChangeException(reason);
             t.addMember("http://h:1");
@@ -346,12 +346,12 @@ class ErrorTableTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    void shouldRefuseInEtcdsWords(Row row) {
+    void shouldRejectWithEtcdsErrors(Row row) {
         assertEquals(row.expected(), error(() -> row.provoke().accept(this)));
     }
 
     @Test
-    void shouldRefuseAClientVersionInEtcdsWords() {
+    void shouldRejectAClientVersionWithEtcdsError() {
         Metadata headers = EveryMethodTest.version(new byte[] {(byte) 0xff});
         assertEquals(
                 "INVALID_ARGUMENT etcdserver: invalid client api version",

@@ -71,7 +71,7 @@ class EveryMethodTest {
 
     @ParameterizedTest
     @MethodSource("methods")
-    void shouldSayThatARequestIsNoProtobuf(MethodDescriptor<?, ?> method) {
+    void shouldRejectMalformedProtobuf(MethodDescriptor<?, ?> method) {
         String end = end(method, new Metadata(), MALFORMED);
         assertTrue(end.startsWith("INTERNAL grpc: error unmarshalling request: "), end);
         assertTrue(server.peer.proposed.isEmpty());
@@ -79,7 +79,7 @@ class EveryMethodTest {
 
     @ParameterizedTest
     @MethodSource("methods")
-    void shouldTurnLearnersClientsAwayButForWhatEtcdServes(MethodDescriptor<?, ?> method) {
+    void shouldRejectOnALearnerWhatEtcdRejects(MethodDescriptor<?, ?> method) {
         server.peer.role = Role.LISTENER;
         if (!FOR_LEARNERS.contains(method.getBareMethodName())) {
             assertEquals(wire(EtcdError.LEARNER), end(method, new Metadata(), RawCalls.EMPTY));
@@ -88,7 +88,7 @@ class EveryMethodTest {
 
     @ParameterizedTest
     @MethodSource("methods")
-    void shouldTurnThoseAwayWhoAskForALeaderWhenThereIsNone(MethodDescriptor<?, ?> method) {
+    void shouldRejectCallsThatRequireALeaderWhenThereIsNone(MethodDescriptor<?, ?> method) {
         server.peer.leader = 0;
         Metadata headers = header("hasleader", "true");
         boolean waits = method.getType() == MethodType.BIDI_STREAMING;
@@ -97,7 +97,7 @@ class EveryMethodTest {
 
     @ParameterizedTest
     @MethodSource("methods")
-    void shouldRefuseAClientVersionThatIsNoText(MethodDescriptor<?, ?> method) {
+    void shouldRejectAClientVersionThatIsNotUtf8(MethodDescriptor<?, ?> method) {
         // The socket's client drops such a header before it is sent; clients of other languages do not.
         Metadata headers = version(new byte[] {'3', (byte) 0xff});
         assertEquals(
@@ -121,13 +121,13 @@ class EveryMethodTest {
 
     @ParameterizedTest
     @MethodSource("quick")
-    void shouldTakeLongTokens(MethodDescriptor<?, ?> method) {
+    void shouldAcceptLongTokens(MethodDescriptor<?, ?> method) {
         String without = end(method, new Metadata(), RawCalls.EMPTY);
         assertEquals(without, end(method, header("token", "t".repeat(32 << 10)), RawCalls.EMPTY));
     }
 
     @Test
-    void shouldSayThatThereIsNoSuchMethod() {
+    void shouldRejectUnknownMethods() {
         MethodDescriptor<?, ?> none = KVGrpc.getRangeMethod().toBuilder()
                 .setFullMethodName("etcdserverpb.KV/Rewind")
                 .build();
@@ -137,7 +137,7 @@ class EveryMethodTest {
 
     @ParameterizedTest
     @MethodSource("quick")
-    void shouldTakeAnyTextForAClientVersion(MethodDescriptor<?, ?> method) {
+    void shouldAcceptAnyTextForAClientVersion(MethodDescriptor<?, ?> method) {
         String without = end(method, new Metadata(), RawCalls.EMPTY);
         assertEquals(without, end(method, header("client-api-version", "none of yours"), RawCalls.EMPTY));
         Metadata umlaut = version("3.6-ä".getBytes(StandardCharsets.UTF_8));
@@ -147,7 +147,7 @@ class EveryMethodTest {
     /** etcd checks only the first value, and only for "true". */
     @ParameterizedTest
     @MethodSource("quick")
-    void shouldServeThoseWithoutALeaderWhoAskForNone(MethodDescriptor<?, ?> method) {
+    void shouldServeWithoutALeaderUnlessOneIsRequired(MethodDescriptor<?, ?> method) {
         String with = end(method, new Metadata(), RawCalls.EMPTY);
         server.peer.leader = 0;
         assertEquals(with, end(method, header("hasleader", "TRUE"), RawCalls.EMPTY));
@@ -158,7 +158,7 @@ class EveryMethodTest {
 
     @ParameterizedTest
     @MethodSource("learnerServes")
-    void shouldServeLearnersClientsWhatEtcdServes(MethodDescriptor<?, ?> method, byte[] request) {
+    void shouldServeOnALearnerWhatEtcdServes(MethodDescriptor<?, ?> method, byte[] request) {
         server.peer.role = Role.LISTENER;
         assertEquals("OK", end(method, new Metadata(), request));
     }

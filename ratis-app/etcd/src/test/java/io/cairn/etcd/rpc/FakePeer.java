@@ -104,7 +104,7 @@ public final class FakePeer
     public volatile LeaderTransfer.Result transfer = LeaderTransfer.Result.DONE;
     public volatile CompletableFuture<Void> defragmented = CompletableFuture.completedFuture(null);
     public volatile CompletableFuture<Backup> backup = new CompletableFuture<>();
-    public volatile CompletableFuture<Kept> kept = new CompletableFuture<>();
+    public volatile CompletableFuture<PinnedFiles> retained = new CompletableFuture<>();
     public volatile List<Alarm> alarms = List.of();
     public volatile BackupStatus backups = BackupStatus.NONE;
     public final Queue<MemberChange> changes = new ConcurrentLinkedQueue<>();
@@ -118,7 +118,7 @@ public final class FakePeer
     public volatile String notReady = "";
     public volatile UnavailableException.@Nullable Reason localFails = null;
 
-    public void answerWith(Outcome outcome) {
+    public void respondWith(Outcome outcome) {
         onPropose = command -> CompletableFuture.completedFuture(outcome);
     }
 
@@ -239,8 +239,8 @@ public final class FakePeer
     }
 
     @Override
-    public CompletableFuture<Kept> keep() {
-        return kept;
+    public CompletableFuture<PinnedFiles> pinFiles() {
+        return retained;
     }
 
     @Override

@@ -127,10 +127,10 @@ class FuzzedRequestsTest {
     Path directory;
 
     @Test
-    void shouldAnswerOrRefuseClearlyWhateverComes() throws Exception {
+    void shouldRespondOrFailCleanlyForAnyRequest() throws Exception {
         Random random = new Random(SEED);
         Mutations mutations = new Mutations(random);
-        int answered = 0;
+        int succeeded = 0;
         StoreServer run = new StoreServer(directory);
         try {
             for (int i = 0; i < CALLS; i++) {
@@ -139,7 +139,7 @@ class FuzzedRequestsTest {
                 boolean clear = end.startsWith(NO_PROTOBUF) || CLEAR.contains(end.split(" ", 2)[0]);
                 assertTrue(
                         clear, "seed " + SEED + ", call " + i + " of " + good.method.getBareMethodName() + ": " + end);
-                answered += end.equals("OK") ? 1 : 0;
+                succeeded += end.equals("OK") ? 1 : 0;
             }
             long before = run.revision();
             run.server.kv().put(PUT);
@@ -148,6 +148,6 @@ class FuzzedRequestsTest {
             run.close();
         }
         assertTrue(run.server.stops.isEmpty(), () -> "stopped by " + run.server.stops);
-        assertTrue(answered > CALLS / 20 && answered < CALLS, "answered " + answered);
+        assertTrue(succeeded > CALLS / 20 && succeeded < CALLS, "succeeded: " + succeeded);
     }
 }

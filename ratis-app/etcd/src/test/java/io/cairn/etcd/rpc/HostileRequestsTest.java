@@ -65,7 +65,7 @@ class HostileRequestsTest {
     }
 
     @Test
-    void shouldExecuteAHundredTransactionsInsideEachOther() {
+    void shouldExecuteAHundredNestedTransactions() {
         TxnRequest txn = TxnRequest.newBuilder().addSuccess(op(put(KEY))).build();
         for (int i = 1; i < 100; i++) {
             txn = TxnRequest.newBuilder()
@@ -99,7 +99,7 @@ class HostileRequestsTest {
 
     /** A request of exactly etcd's maximum size, and one a byte larger. */
     @Test
-    void shouldTakeWhatEtcdTakesAndNotAByteMore() {
+    void shouldEnforceEtcdsSizeLimitExactly() {
         for (int more = 0; more <= 1; more++) {
             PutRequest request = sized(put(KEY), LARGEST + more).build();
             DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
@@ -131,7 +131,7 @@ class HostileRequestsTest {
     }
 
     @Test
-    void shouldTakeNegativeNumbersAsEtcd() {
+    void shouldAcceptNegativeNumbersLikeEtcd() {
         kv().put(put(KEY).build());
         RangeRequest.Builder range = RangeRequest.newBuilder().setKey(KEY);
         assertEquals(1, kv().range(range.setLimit(-1).build()).getKvsCount());
@@ -163,7 +163,7 @@ class HostileRequestsTest {
     }
 
     @Test
-    void shouldTakeAnyNumberForALeaseButEachOnlyOnce() {
+    void shouldAcceptAnyNumberForALeaseButEachOnlyOnce() {
         for (long id : new long[] {Long.MIN_VALUE, -1, 1, Long.MAX_VALUE}) {
             LeaseGrantRequest grant =
                     LeaseGrantRequest.newBuilder().setID(id).setTTL(60).build();
@@ -186,7 +186,7 @@ class HostileRequestsTest {
     }
 
     @Test
-    void shouldTakeUnknownNumbersOfComparesAsEtcd() {
+    void shouldAcceptUnknownNumbersOfComparesLikeEtcd() {
         Compare.Builder compare = Compare.newBuilder().setKey(KEY);
         assertEquals(true, holds(compare.clone().setResultValue(9)));
         assertEquals(true, holds(compare.clone().setTargetValue(9).setVersion(7)));
@@ -200,7 +200,7 @@ class HostileRequestsTest {
     }
 
     @Test
-    void shouldIgnoreWhatAWatchCannotMean() {
+    void shouldIgnoreMeaninglessWatchFields() {
         try (WatchClient watch = WatchClient.of(run.server.channel)) {
             watch.send(WatchRequest.getDefaultInstance());
             for (int i = 0; i < 5000; i++) {

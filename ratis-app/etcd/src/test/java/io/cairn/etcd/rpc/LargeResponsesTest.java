@@ -115,7 +115,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void shouldAnswerRangesInEveryOrder() throws IOException {
+    void shouldServeRangesInEveryOrder() throws IOException {
         start();
         for (SortTarget target : List.of(SortTarget.KEY, SortTarget.MOD, SortTarget.VALUE)) {
             for (SortOrder order : List.of(SortOrder.ASCEND, SortOrder.DESCEND)) {
@@ -145,7 +145,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void shouldAnswerAReadOnlyTransactionAndItsJson() throws Exception {
+    void shouldServeAReadOnlyTransactionAndItsJson() throws Exception {
         start();
         RequestOp all = RequestOp.newBuilder().setRequestRange(ALL).build();
         RequestOp keys = RequestOp.newBuilder()
@@ -210,11 +210,11 @@ class LargeResponsesTest {
     }
 
     @Test
-    void shouldFailOnlyTheCallThatFitsNowhere() throws IOException {
+    void shouldFailOnlyTheCallThatExceedsMemoryAndDisk() throws IOException {
         start(TestBudgets.withDisk(RESPONSE_BYTES, 0));
 
         assertEquals(
-                "RESOURCE_EXHAUSTED cairn: the response fits neither in memory nor on this peer's disk; ask for fewer keys",
+                "RESOURCE_EXHAUSTED cairn: the response fits neither in memory nor on this peer's disk; request fewer keys",
                 error(() -> run.server.kv().range(ALL)));
         assertEquals(
                 15, run.server.kv().range(ALL.toBuilder().setLimit(15).build()).getKvsCount());
@@ -231,7 +231,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void shouldAnswerASmallRangeWhileLargeOnesOccupyTheirThreads() throws IOException {
+    void shouldServeASmallRangeWhileLargeOnesOccupyTheirThreads() throws IOException {
         start(TestBudgets.withDisk(RESPONSE_BYTES, KEYS * VALUE_BYTES * 3L / 2));
         for (int i = 0; i < 20; i++) {
             unread(ALL);
@@ -247,7 +247,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void shouldReturnTheValuesThatADeleteAskedFor() throws IOException {
+    void shouldReturnThePreviousValuesOfADelete() throws IOException {
         start();
 
         DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
@@ -264,14 +264,14 @@ class LargeResponsesTest {
         start();
         WatchCreateRequest.Builder create =
                 WatchCreateRequest.newBuilder().setKey(FROM).setRangeEnd(TO).setPrevKv(true);
-        try (WatchClient whole = WatchClient.of(run.server.channel);
+        try (WatchClient complete = WatchClient.of(run.server.channel);
                 WatchClient fragments = WatchClient.of(run.server.channel)) {
-            whole.create(create).next();
+            complete.create(create).next();
             fragments.create(create.clone().setFragment(true)).next();
 
             run.revoke(LEASE);
 
-            assertTrue(written.equals(previous(whole.next().getEventsList())));
+            assertTrue(written.equals(previous(complete.next().getEventsList())));
             WatchResponse first = fragments.next();
             assertTrue(first.getFragment() && first.getSerializedSize() < 2 << 20);
             List<Event> events = new ArrayList<>(first.getEventsList());
@@ -346,16 +346,16 @@ class LargeResponsesTest {
     }
 
     @Test
-    void shouldBoundWhatWatchersThatNeverReadHold() throws IOException {
+    void shouldBoundTheMemoryOfStalledWatchers() throws IOException {
         start();
-        List<WatchClient> deaf = new ArrayList<>();
+        List<WatchClient> stalled = new ArrayList<>();
         ManagedChannel channel = run.server.channel(1 << 10);
         channels.add(channel);
         for (int i = 0; i < 200; i++) {
-            deaf.add(new WatchClient(channel, new Metadata(), 1)
+            stalled.add(new WatchClient(channel, new Metadata(), 1)
                     .create(WatchCreateRequest.newBuilder().setKey(FROM)));
         }
-        deaf.forEach(WatchClient::next);
+        stalled.forEach(WatchClient::next);
         try (WatchClient quiet = WatchClient.of(run.server.channel)) {
             quiet.create(WatchCreateRequest.newBuilder().setKey(FROM)).next();
             for (int i = 0; i < 5; i++) {

@@ -39,7 +39,7 @@ class MaxStalenessTest {
         return server.kv().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    private static String refusal(Executable call) {
+    private static String rejection(Executable call) {
         return assertThrows(StatusRuntimeException.class, call).getStatus().toString();
     }
 
@@ -52,7 +52,7 @@ class MaxStalenessTest {
     }
 
     @Test
-    void shouldLeaveReadsThatAreNewerAnyway() {
+    void shouldNotAffectLinearizableReads() {
         kv("1500").range(SERIALIZABLE.toBuilder().clearSerializable().build());
         assertEquals(Map.of("linearizable", 1), peer.barriers);
         server.kv().range(SERIALIZABLE);
@@ -60,29 +60,30 @@ class MaxStalenessTest {
     }
 
     @Test
-    void shouldSayWhyItDoesNotAnswer() {
+    void shouldReturnTheReasonWhenTooStale() {
         peer.barrier =
                 CompletableFuture.failedFuture(new TooStaleException(Duration.ofMillis(2100), Duration.ofMillis(1500)));
         assertEquals(
                 "Status{code=UNAVAILABLE, description=cairn: this peer was up to date 2100 ms ago, the read allows 1500"
                         + " ms; ask another peer, or allow more, cause=null}",
-                refusal(() -> kv("1500").range(SERIALIZABLE)));
+                rejection(() -> kv("1500").range(SERIALIZABLE)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-1", "2s", "1.5", "1234567890123"})
-    void shouldTakeOnlyMilliseconds(String bound) {
+    void shouldAcceptOnlyMilliseconds(String bound) {
         assertEquals(
                 "Status{code=INVALID_ARGUMENT, description=cairn: cairn-max-staleness-ms must be a number of"
                         + " milliseconds, cause=null}",
-                refusal(() -> kv(bound).range(SERIALIZABLE)));
+                rejection(() -> kv(bound).range(SERIALIZABLE)));
     }
 
     @Test
-    void shouldNotBeIgnoredWhereItMeansNothing() {
+    void shouldRejectTheBoundOnOtherMethods() {
         assertEquals(
                 "Status{code=INVALID_ARGUMENT, description=cairn: cairn-max-staleness-ms is only for Range and Txn,"
                         + " cause=null}",
-                refusal(() -> kv("1500").put(PutRequest.newBuilder().setKey(KEY).build())));
+                rejection(
+                        () -> kv("1500").put(PutRequest.newBuilder().setKey(KEY).build())));
     }
 }

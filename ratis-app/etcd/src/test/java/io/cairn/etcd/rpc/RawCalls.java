@@ -46,7 +46,7 @@ final class RawCalls {
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
-                    public void onMessage(byte[] answer) {
+                    public void onMessage(byte[] response) {
                         if (watch) {
                             end.complete(Status.OK);
                         }

@@ -104,7 +104,7 @@ class RequestBudgetTest {
         return responses;
     }
 
-    private static void assertAnswered(List<Future<PutResponse>> responses) throws Exception {
+    private static void assertResponded(List<Future<PutResponse>> responses) throws Exception {
         for (Future<PutResponse> response : responses) {
             assertEquals(2, response.get(3, TimeUnit.MINUTES).getHeader().getRevision());
         }
@@ -126,8 +126,8 @@ class RequestBudgetTest {
         assertTrue(
                 server.peer.proposed.size() * valueBytes <= budgets.requests().limit());
         applyAll();
-        assertAnswered(quiet);
-        assertAnswered(flood);
+        assertResponded(quiet);
+        assertResponded(flood);
     }
 
     /** Cutting the windows must not stop the streams that are open already. */
@@ -148,7 +148,7 @@ class RequestBudgetTest {
                 assertTrue(watch.create(create).next().getCreated());
             }
             applyAll();
-            assertAnswered(flood);
+            assertResponded(flood);
         }
     }
 
@@ -168,9 +168,9 @@ class RequestBudgetTest {
                 "they hold the budget",
                 () -> budgets.requests().used() == budgets.requests().limit());
 
-        assertAnswered(flood(connect(), 1, 100));
+        assertResponded(flood(connect(), 1, 100));
         assertTrue(stalled.stream().noneMatch(connection -> connection.goAway.isDone()));
-        assertAnswered(flood(connect(), 1, 1 << 20));
+        assertResponded(flood(connect(), 1, 1 << 20));
         Await.until("one is gone", () -> stalled.stream().anyMatch(connection -> connection.goAway.isDone()));
     }
 
@@ -188,7 +188,7 @@ class RequestBudgetTest {
         Await.pause(ConnectionMemory.STALL_TIMEOUT.plusSeconds(2));
         applyAll();
 
-        assertAnswered(writes);
+        assertResponded(writes);
     }
 
     @Test
@@ -196,14 +196,14 @@ class RequestBudgetTest {
         start();
         CompletableFuture<Long> renewed = new CompletableFuture<>();
         server.peer.onRenew = lease -> renewed;
-        AtomicInteger answers = new AtomicInteger();
+        AtomicInteger responses = new AtomicInteger();
         ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call =
                 connect().newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(LeaseKeepAliveResponse response) {
-                        answers.incrementAndGet();
+                        responses.incrementAndGet();
                     }
                 },
                 new Metadata());
@@ -216,7 +216,7 @@ class RequestBudgetTest {
 
         assertTrue(budgets.buffers().used() < 1 << 20);
         renewed.complete(60L);
-        Await.until("all are answered", () -> answers.get() == renewals);
+        Await.until("all have a response", () -> responses.get() == renewals);
     }
 
     @Test
@@ -230,7 +230,7 @@ class RequestBudgetTest {
             Await.until("it waits", () -> !requests.hasAvailable(1));
         }
 
-        Await.until("nobody waits", () -> requests.hasAvailable(1));
+        Await.until("no request waits", () -> requests.hasAvailable(1));
         requests.release(requests.limit() - (100 << 10));
     }
 
@@ -250,7 +250,7 @@ class RequestBudgetTest {
     }
 
     @Test
-    void shouldRefuseARequestWhoseFieldsWouldNotFit() {
+    void shouldRejectARequestWhoseFieldsWouldNotFit() {
         start();
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = 0; i < 50_000; i++) {
@@ -263,7 +263,7 @@ class RequestBudgetTest {
     @Test
     void shouldAdmitABackupThatListsManyFiles() {
         start();
-        server.peer.kept = CompletableFuture.failedFuture(Status.ABORTED.asRuntimeException());
+        server.peer.retained = CompletableFuture.failedFuture(Status.ABORTED.asRuntimeException());
         BackupFile file = BackupFile.newBuilder().setName("000001.sst").build();
         SaveBackupRequest save = SaveBackupRequest.newBuilder()
                 .addAllHave(Collections.nCopies(1000, file))
@@ -273,7 +273,7 @@ class RequestBudgetTest {
     }
 
     @Test
-    void shouldBoundTheRenewalsThatStreamsHaveUnderWay() {
+    void shouldBoundRenewalsInProgress() {
         start();
         AtomicInteger inProgress = new AtomicInteger();
         server.peer.onRenew = lease -> {
@@ -344,7 +344,7 @@ class RequestBudgetTest {
 
         assertEquals(3, server.peer.proposed.size());
         applyAll();
-        assertAnswered(writes);
+        assertResponded(writes);
     }
 
     @Test
@@ -370,7 +370,7 @@ class RequestBudgetTest {
     }
 
     @Test
-    void shouldRefuseCallsBeyondTheBudgetButNotAConnectionsFirst() {
+    void shouldRejectCallsBeyondTheBudgetButNotAConnectionsFirst() {
         start();
         RangeRequest get = RangeRequest.newBuilder().setKey(KEY).build();
         try (WatchClient watch = WatchClient.of(server.channel)) {
@@ -381,7 +381,7 @@ class RequestBudgetTest {
                 channels.forEach(channel -> writes.addAll(flood(channel, 1, 10)));
             }
 
-            Await.until("some are refused", () -> writes.stream().anyMatch(Future::isDone));
+            Await.until("some are rejected", () -> writes.stream().anyMatch(Future::isDone));
 
             assertEquals(0, server.kv().range(get).getCount());
             assertTrue(server.peer.proposed.size() < 1100);

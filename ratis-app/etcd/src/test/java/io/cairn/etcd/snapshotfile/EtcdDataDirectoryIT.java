@@ -50,12 +50,12 @@ class EtcdDataDirectoryIT {
     private final List<String> warnings = new ArrayList<>();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @MethodSource(RELEASES)
-    void shouldRefuseAnEtcdThatRunsOrWasKilledWithUnsavedWrites(Path release) {
-        try (RealEtcd etcd = new RealEtcd(release, folder, QUICK, HEARTBEAT, "--backend-batch-interval=1h");
+    void shouldRejectAnEtcdThatRunsOrWasKilledWithUnsavedWrites(Path release) {
+        try (RealEtcd etcd = new RealEtcd(release, directory, QUICK, HEARTBEAT, "--backend-batch-interval=1h");
                 EtcdClient client = new EtcdClient(etcd.address())) {
             client.put("only-logged", "yes");
             assertRefused("an etcd is running", "");
@@ -66,7 +66,7 @@ class EtcdDataDirectoryIT {
     /** etcd 3.4 does not record these in its database. */
     @ParameterizedTest
     @MethodSource(RELEASES)
-    void shouldTakeAStoppedEtcdWhoseLastRequestsChangedNoKey(Path release) throws IOException {
+    void shouldAcceptAStoppedEtcdWhoseLastRequestsChangedNoKey(Path release) throws IOException {
         run(release, client -> {
             fill(client);
             changeNoKey(client);
@@ -83,7 +83,7 @@ class EtcdDataDirectoryIT {
     /** Puts an earlier database beside the log, which is what a kill leaves. */
     @ParameterizedTest
     @MethodSource(RELEASES)
-    void shouldNoticeEachKindOfUnsavedChange(Path release) throws IOException {
+    void shouldDetectEachKindOfUnsavedChange(Path release) throws IOException {
         List<Consumer<EtcdClient>> changes = List.of(
                 client -> client.kv().deleteRange(delete("a", "")),
                 client -> client.kv().deleteRange(delete("0", "\0")),
@@ -92,14 +92,14 @@ class EtcdDataDirectoryIT {
                 client -> revoke(client, LEASE),
                 client -> AuthGrpc.newBlockingStub(client.channel())
                         .roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build()));
-        Path database = folder.resolve("etcd/member/snap/db");
+        Path database = directory.resolve("etcd/member/snap/db");
         for (Consumer<EtcdClient> change : changes) {
             run(release, EtcdDataDirectoryIT::fill);
-            Path earlier = Files.copy(database, folder.resolve("earlier"));
+            Path earlier = Files.copy(database, directory.resolve("earlier"));
             run(release, change);
             Files.move(earlier, database, StandardCopyOption.REPLACE_EXISTING);
             assertRefused("could lose writes", "change " + changes.indexOf(change));
-            Files.move(folder.resolve("etcd"), folder.resolve("done-" + changes.indexOf(change)));
+            Files.move(directory.resolve("etcd"), directory.resolve("done-" + changes.indexOf(change)));
         }
     }
 
@@ -107,7 +107,7 @@ class EtcdDataDirectoryIT {
     @MethodSource(RELEASES)
     void shouldWarnOfKeysOfTheV2Api(Path release) throws Exception {
         assumeTrue(release.toString().matches(".*/3\\.[45]/etcd"), "later releases have no v2 API");
-        try (RealEtcd etcd = new RealEtcd(release, folder, QUICK, HEARTBEAT, "--enable-v2", "--snapshot-count=2");
+        try (RealEtcd etcd = new RealEtcd(release, directory, QUICK, HEARTBEAT, "--enable-v2", "--snapshot-count=2");
                 EtcdClient client = new EtcdClient(etcd.address())) {
             HttpRequest put = HttpRequest.newBuilder(URI.create(etcd.address().clientUrl() + "/v2/keys/old?value=1"))
                     .PUT(HttpRequest.BodyPublishers.noBody())
@@ -122,11 +122,11 @@ class EtcdDataDirectoryIT {
         }
         directory().completeDatabase(warnings::add);
         assertTrue(warnings.get(0).contains("such as /old, are not imported"), warnings::toString);
-        assertEquals("/old", V2Keys.in(folder.resolve("etcd/member/snap")).orElseThrow(), "once the log is purged");
+        assertEquals("/old", V2Keys.in(directory.resolve("etcd/member/snap")).orElseThrow(), "once the log is purged");
     }
 
     private void run(Path release, Consumer<EtcdClient> requests) {
-        try (RealEtcd etcd = new RealEtcd(release, folder, QUICK, HEARTBEAT)) {
+        try (RealEtcd etcd = new RealEtcd(release, directory, QUICK, HEARTBEAT)) {
             try (EtcdClient client = new EtcdClient(etcd.address())) {
                 requests.accept(client);
             }
@@ -194,7 +194,7 @@ class EtcdDataDirectoryIT {
     }
 
     private EtcdDataDirectory directory() {
-        return new EtcdDataDirectory(folder.resolve("etcd"));
+        return new EtcdDataDirectory(directory.resolve("etcd"));
     }
 
     private void assertRefused(String reason, String what) {

@@ -133,7 +133,7 @@ class SnapshotFileTest {
     }
 
     @Test
-    void shouldHoldAllButMembers() throws Exception {
+    void shouldContainEverythingExceptMembers() throws Exception {
         fill();
         addUsers();
         try (View saved = store.view();
@@ -182,7 +182,7 @@ class SnapshotFileTest {
     }
 
     @Test
-    void shouldNoticeAnyFlippedByte() throws Exception {
+    void shouldDetectAnyFlippedByte() throws Exception {
         fill();
         Path file = save();
         byte[] good = Files.readAllBytes(file);
@@ -190,13 +190,13 @@ class SnapshotFileTest {
             byte[] bad = good.clone();
             bad[at] ^= 0x01;
             Files.write(file, bad);
-            IOException refusal = assertThrows(IOException.class, () -> read(file, "restored"), "byte " + at);
-            assertTrue(String.valueOf(refusal.getMessage()).endsWith("is damaged: its SHA-256 does not match"));
+            IOException rejection = assertThrows(IOException.class, () -> read(file, "restored"), "byte " + at);
+            assertTrue(String.valueOf(rejection.getMessage()).endsWith("is damaged: its SHA-256 does not match"));
         }
     }
 
     @Test
-    void shouldNoticeThatItIsCutShortOrGoesOn() throws Exception {
+    void shouldDetectTruncationAndTrailingBytes() throws Exception {
         fill();
         Path file = save();
         byte[] good = Files.readAllBytes(file);
@@ -209,12 +209,12 @@ class SnapshotFileTest {
     }
 
     @Test
-    void shouldSayHowToTakeAPlainCopyOfADatabase() throws Exception {
+    void shouldExplainHowToImportAPlainCopyOfADatabase() throws Exception {
         Path file = save();
         byte[] good = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(good, good.length - 32));
-        IOException refusal = assertThrows(IOException.class, () -> read(file, "restored"));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("--skip-hash-check"), refusal.getMessage());
+        IOException rejection = assertThrows(IOException.class, () -> read(file, "restored"));
+        assertTrue(String.valueOf(rejection.getMessage()).contains("--skip-hash-check"), rejection.getMessage());
         read(file, "other", new Options(false, false)).close();
     }
 
@@ -234,20 +234,20 @@ class SnapshotFileTest {
     }
 
     @Test
-    void shouldSayWhatIsWrongWithACompressedFile() throws Exception {
+    void shouldReportWhatIsWrongWithACompressedFile() throws Exception {
         byte[] snapshot = Files.readAllBytes(save());
-        assertRefused(" holds 2 snapshots", zip(snapshot, snapshot));
-        assertRefused(" holds something other than a snapshot", gzip(new byte[100]));
-        assertRefused(" has no SHA-256", gzip(Arrays.copyOf(snapshot, snapshot.length - 32)));
-        assertRefused(" is no database of etcd", Files.writeString(directory.resolve("text"), "some other format"));
+        assertRejected(" holds 2 etcd snapshots", zip(snapshot, snapshot));
+        assertRejected(" does not contain an etcd snapshot", gzip(new byte[100]));
+        assertRejected(" has no SHA-256", gzip(Arrays.copyOf(snapshot, snapshot.length - 32)));
+        assertRejected(" is not an etcd database", Files.writeString(directory.resolve("text"), "some other format"));
         for (Path file : List.of(gzip(snapshot), zip(snapshot))) {
-            byte[] whole = Files.readAllBytes(file);
-            assertRefused(" is damaged or cut short", Files.write(file, Arrays.copyOf(whole, whole.length / 2)));
+            byte[] complete = Files.readAllBytes(file);
+            assertRejected(" is damaged or cut short", Files.write(file, Arrays.copyOf(complete, complete.length / 2)));
         }
     }
 
     @Test
-    void shouldUnpackNoMoreThanThereIsRoomFor() throws Exception {
+    void shouldStopUnpackingAtTheSpaceLimit() throws Exception {
         byte[] snapshot = Files.readAllBytes(save());
         Path target = directory.resolve("unpacked");
         for (Path file : List.of(gzip(snapshot), zip(snapshot))) {
@@ -257,7 +257,7 @@ class SnapshotFileTest {
     }
 
     @Test
-    void shouldHaveTheLeaseOfAMigrationOnlyForOne() throws Exception {
+    void shouldCreateTheMigrationLeaseOnlyForAMigration() throws Exception {
         apply(new LeaseGrant(Lease.MIGRATION.id(), 60));
         Path file = save();
         try (View plain = read(file, "plain");
@@ -267,7 +267,7 @@ class SnapshotFileTest {
         }
     }
 
-    private void assertRefused(String reason, Path file) {
+    private void assertRejected(String reason, Path file) {
         String message =
                 assertThrows(IOException.class, () -> read(file, "refused")).getMessage();
         assertTrue(message.startsWith(file + reason), message);

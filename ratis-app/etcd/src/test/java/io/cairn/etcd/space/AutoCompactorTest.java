@@ -23,7 +23,7 @@ class AutoCompactorTest {
     private final SimulatedTime time = new SimulatedTime();
 
     private final List<Command> proposed = new ArrayList<>();
-    private Function<Command, Outcome> answers = command -> new Outcome.Compacted(1);
+    private Function<Command, Outcome> outcomes = command -> new Outcome.Compacted(1);
     private Duration interval;
     private long revision = 1;
     private boolean authenticates;
@@ -53,7 +53,7 @@ class AutoCompactorTest {
     private CompletableFuture<Outcome> propose(Command command, Requester requester) {
         assertTrue(requester.isCluster(), "must not wait behind clients");
         proposed.add(command);
-        Outcome outcome = answers.apply(command);
+        Outcome outcome = outcomes.apply(command);
         return outcome == null
                 ? CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER))
                 : CompletableFuture.completedFuture(outcome);
@@ -73,7 +73,7 @@ class AutoCompactorTest {
     }
 
     @Test
-    void shouldCompactToWhatWasOnePeriodAgo() {
+    void shouldCompactToTheRevisionOfOnePeriodAgo() {
         keepHours(1);
         polls(10);
         assertEquals(List.of(), revisions(), "nothing is an hour old");
@@ -95,15 +95,15 @@ class AutoCompactorTest {
     }
 
     @Test
-    void shouldLookTenTimesInAShortPeriod() {
-        assertEquals(Duration.ofMinutes(1), new PeriodicRule(Duration.ofMinutes(10), 0).every());
-        assertEquals(Duration.ofMinutes(6), new PeriodicRule(Duration.ofHours(30), 0).every());
+    void shouldPollTenTimesInAShortPeriod() {
+        assertEquals(Duration.ofMinutes(1), new PeriodicRule(Duration.ofMinutes(10), 0).pollInterval());
+        assertEquals(Duration.ofMinutes(6), new PeriodicRule(Duration.ofHours(30), 0).pollInterval());
         keepRevisions(1);
-        assertEquals(Duration.ofMinutes(5), new RevisionRule(1).every());
+        assertEquals(Duration.ofMinutes(5), new RevisionRule(1).pollInterval());
     }
 
     @Test
-    void shouldLeaveItToTheLeaderButKeepTheBooks() {
+    void shouldOnlySampleRevisionsAsAFollower() {
         keepHours(1);
         leads = false;
         polls(15);
@@ -114,11 +114,11 @@ class AutoCompactorTest {
     }
 
     @Test
-    void shouldTryAgainWhatFailed() {
+    void shouldRetryAFailedCompaction() {
         keepHours(1);
-        answers = command -> null;
+        outcomes = command -> null;
         polls(11);
-        answers = command -> new Outcome.Compacted(1);
+        outcomes = command -> new Outcome.Compacted(1);
         polls(1);
         assertEquals(List.of(11L, 21L), revisions());
         polls(1);
@@ -126,9 +126,9 @@ class AutoCompactorTest {
     }
 
     @Test
-    void shouldTakeForDoneWhatSomebodyElseDid() {
+    void shouldTreatAnAlreadyCompactedRevisionAsDone() {
         keepHours(1);
-        answers = command -> new Outcome.Rejected(1, Outcome.Reason.COMPACTED);
+        outcomes = command -> new Outcome.Rejected(1, Outcome.Reason.COMPACTED);
         polls(12);
         assertEquals(List.of(11L), revisions());
     }
@@ -145,7 +145,7 @@ class AutoCompactorTest {
     }
 
     @Test
-    void shouldKeepSoManyRevisions() {
+    void shouldRetainTheConfiguredNumberOfRevisions() {
         keepRevisions(100);
         polls(9);
         assertEquals(List.of(), revisions());

@@ -136,7 +136,7 @@ class QuotaTest {
     }
 
     @Test
-    void shouldRefuseOnlyWhatGrowsWhileAnyPeerHasNoSpace() {
+    void shouldRejectOnlyGrowthWhileAnyPeerHasNoSpace() {
         alarms.add(new Alarm(55, Alarm.Type.NOSPACE, false));
         assertFalse(takes(PUT));
         assertFalse(takes(new Txn(List.of(), List.of(), List.of(PUT))));
@@ -149,7 +149,7 @@ class QuotaTest {
     }
 
     @Test
-    void shouldLetNoMoreThroughThanFits() {
+    void shouldAdmitWritesOnlyUpToTheQuota() {
         int fit = 0;
         while (takes(PUT)) {
             fit++;
@@ -158,7 +158,7 @@ class QuotaTest {
     }
 
     @Test
-    void shouldRaiseTheAlarmForWhatDidNotFit() throws Exception {
+    void shouldRaiseTheAlarmWhenAWriteExceedsTheQuota() throws Exception {
         quota.start();
         Put large = Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[(int) QUOTA]));
         usedAfterDefragmentation = 9_500;
@@ -185,7 +185,7 @@ class QuotaTest {
     }
 
     @Test
-    void shouldGetSpaceBackByRewritingTheFiles() throws Exception {
+    void shouldReclaimSpaceByDefragmenting() throws Exception {
 
         usedAfterDefragmentation = 100;
         used = QUOTA;
@@ -194,7 +194,7 @@ class QuotaTest {
     }
 
     @Test
-    void shouldRefuseAndRaiseTheAlarmWhileTheDiskIsNearlyFull() throws Exception {
+    void shouldRejectAndRaiseTheAlarmWhileTheDiskIsNearlyFull() throws Exception {
         diskRefuses = true;
         assertFalse(takes(PUT), "also before the alarm is up");
 
@@ -209,7 +209,7 @@ class QuotaTest {
     }
 
     @Test
-    void shouldKeepTheAlarmUntilBothTheQuotaAndTheDiskHaveRoom() throws Exception {
+    void shouldKeepTheAlarmUntilBothQuotaAndDiskHaveSpace() throws Exception {
 
         diskRefuses = true;
         used = QUOTA;
@@ -227,7 +227,7 @@ class QuotaTest {
     }
 
     @Test
-    void shouldRewriteFilesForTheDiskOnlyWithRoomForThemAndAfterACompaction() throws Exception {
+    void shouldDefragmentAFullDiskOnlyWithFreeSpaceAndAfterACompaction() throws Exception {
         used = 1000;
         diskRefuses = true;
         diskFree = 1999;
@@ -243,7 +243,7 @@ class QuotaTest {
 
     /** The peer's disk was full and it never came back; the others can write without it. */
     @Test
-    void shouldClearWhatAPeerRaisedItselfThatIsGone() throws Exception {
+    void shouldClearTheAutomaticAlarmOfADownPeer() throws Exception {
         Alarm manual = new Alarm(56, Alarm.Type.NOSPACE, false);
         alarms.add(new Alarm(55, Alarm.Type.NOSPACE, true));
         alarms.add(manual);
@@ -253,7 +253,7 @@ class QuotaTest {
     }
 
     @Test
-    void shouldNotClearWhatAnOperatorOrAnotherPeerRaised() throws Exception {
+    void shouldNotClearManualAlarmsOrThoseOfLivePeers() throws Exception {
         alarms.add(new Alarm(ME, Alarm.Type.NOSPACE, false));
         alarms.add(new Alarm(55, Alarm.Type.NOSPACE, true));
 
@@ -264,7 +264,7 @@ class QuotaTest {
     }
 
     @Test
-    void shouldNotCountWritesThatAFullQueueRefused() {
+    void shouldNotCountWritesThatAFullQueueRejected() {
         Quota flooded = new Quota(
                 ME,
                 QUOTA,
@@ -275,9 +275,9 @@ class QuotaTest {
                 (what, cause) -> stops.add(what));
         Put tenth = Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[Math.toIntExact(QUOTA / 10)]));
         for (int i = 0; i < 20; i++) {
-            Throwable refusal = assertThrows(CompletionException.class, flooded.propose(tenth)::join)
+            Throwable rejection = assertThrows(CompletionException.class, flooded.propose(tenth)::join)
                     .getCause();
-            assertEquals(UnavailableException.Reason.TOO_MANY_REQUESTS, ((UnavailableException) refusal).reason());
+            assertEquals(UnavailableException.Reason.TOO_MANY_REQUESTS, ((UnavailableException) rejection).reason());
         }
     }
 }

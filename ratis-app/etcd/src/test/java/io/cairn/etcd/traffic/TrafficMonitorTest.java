@@ -106,7 +106,7 @@ class TrafficMonitorTest {
     }
 
     @Test
-    void shouldRefuseOneReaderTooManyAndServeTheOthers() {
+    void shouldRejectOneReaderTooManyAndServeTheOthers() {
         for (int id = 0; id < TrafficLimits.RECORDINGS_MAX; id++) {
             traffic.poll(BY_PREFIX.toBuilder().setId(id).build());
         }
@@ -120,9 +120,9 @@ class TrafficMonitorTest {
     @Test
     void shouldForgetAnOldAuthorRatherThanNameAnother() {
         Authors authors = traffic.authors();
-        authors.answered(ANA, put(2));
+        authors.record(ANA, put(2));
         assertEquals("ana", authors.of(2).orElseThrow().getUser());
-        authors.answered(BOB, put(2 + TrafficLimits.AUTHORS));
+        authors.record(BOB, put(2 + TrafficLimits.AUTHORS));
         assertEquals(Optional.empty(), authors.of(2));
         assertEquals(Optional.empty(), authors.of(0));
     }

@@ -20,20 +20,20 @@ class CursorIndexTest {
 
     private Cursor cursor(KeyRange range) {
         WatchSpec spec = new WatchSpec(0, range, 0, true, true, false, false, false);
-        WatchStream stream = new WatchStream(WatchDispatcherTest.NO_PUMP, 1, null, new RecordingReceiver());
+        WatchStream stream = new WatchStream(WatchDispatcherTest.NO_PUMP, 1, null, new RecordingWatchListener());
         return new Cursor(stream, number, spec, number++, 1);
     }
 
-    private Set<Cursor> around(Bytes key) {
+    private Set<Cursor> forEachContaining(Bytes key) {
         List<Cursor> found = new ArrayList<>();
-        index.around(key, found::add);
+        index.forEachContaining(key, found::add);
         Set<Cursor> once = new HashSet<>(found);
         assertEquals(once.size(), found.size(), "each once");
         return once;
     }
 
     @Test
-    void shouldFindWhatComparingAllWouldFind() {
+    void shouldMatchALinearSearch() {
         long seed = Long.getLong("cairn.seed", System.nanoTime());
         System.out.println("CursorIndexTest: -Dcairn.seed=" + seed);
         Random random = new Random(seed);
@@ -48,10 +48,10 @@ class CursorIndexTest {
             Bytes key = key(random);
             Set<Cursor> expected = new HashSet<>(all);
             expected.removeIf(c -> !c.spec().range().contains(key));
-            assertEquals(expected, around(key), "seed " + seed + ", step " + step);
+            assertEquals(expected, forEachContaining(key), "seed " + seed + ", step " + step);
         }
         all.forEach(index::remove);
-        assertEquals(Set.of(), around(key(random)));
+        assertEquals(Set.of(), forEachContaining(key(random)));
     }
 
     private static KeyRange range(Random random) {
@@ -82,7 +82,7 @@ class CursorIndexTest {
         long begin = System.nanoTime();
         cursors.forEach(index::add);
         for (int i = 0; i < count; i++) {
-            assertEquals(1, around(Bytes.utf8("a000000x")).size());
+            assertEquals(1, forEachContaining(Bytes.utf8("a000000x")).size());
         }
         cursors.forEach(index::remove);
         Duration took = Duration.ofNanos(System.nanoTime() - begin);

@@ -40,15 +40,15 @@ class WatchDispatcherTest {
     @TempDir
     Path directory;
 
-    private final RecordingReceiver receiver = new RecordingReceiver();
-    private final WatchStream stream = new WatchStream(NO_PUMP, 1, null, receiver);
+    private final RecordingWatchListener listener = new RecordingWatchListener();
+    private final WatchStream stream = new WatchStream(NO_PUMP, 1, null, listener);
     private LiveStore live;
     private WatchDispatcher dispatcher;
 
     @BeforeEach
     void open() throws Exception {
         live = new LiveStore(directory.resolve("store"));
-        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofHours(1), time), MemoryPlan.DEFAULT);
+        dispatcher = new WatchDispatcher(live::view, new ProgressTimer(Duration.ofHours(1), time), MemoryPlan.DEFAULT);
         dispatcher.open(stream);
     }
 
@@ -78,153 +78,154 @@ class WatchDispatcherTest {
     }
 
     @Test
-    void shouldTellTheEventsOfARevisionTogether() {
+    void shouldDeliverTheEventsOfARevisionTogether() {
         live.apply(put("a", "1"));
         dispatcher.create(stream, ALL);
         dispatcher.create(stream, key("b"));
         live.apply(txn(put("a", "2"), put("b", "1"), delete("a")), put("c", "1"));
         turns();
-        assertEquals(List.of("3 a", "3 b", "3 del a", "4 c"), receiver.events(0));
-        assertEquals(1, receiver.of(0).size(), "revisions that are applied together share a response");
-        assertEquals(3, receiver.of(1).get(0).getHeader().getRevision());
-        assertEquals(4, receiver.of(0).get(0).getHeader().getRevision());
-        assertEquals(List.of("3 b"), receiver.events(1));
+        assertEquals(List.of("3 a", "3 b", "3 del a", "4 c"), listener.events(0));
+        assertEquals(1, listener.of(0).size(), "revisions that are applied together share a response");
+        assertEquals(3, listener.of(1).get(0).getHeader().getRevision());
+        assertEquals(4, listener.of(0).get(0).getHeader().getRevision());
+        assertEquals(List.of("3 b"), listener.events(1));
     }
 
     @Test
-    void shouldBeginInThePastThePresentAndTheFuture() {
+    void shouldStartAtPastCurrentAndFutureRevisions() {
         puts(5);
         dispatcher.create(stream, from(4));
         dispatcher.create(stream, from(0));
         dispatcher.create(stream, from(7));
         dispatcher.create(stream, from(9));
         turns();
-        assertEquals(6, receiver.of(0).get(0).getHeader().getRevision(), "catching up: the store's revision");
+        assertEquals(6, listener.of(0).get(0).getHeader().getRevision(), "catching up: the store's revision");
         puts(3);
         turns();
-        assertEquals(List.of("4 k", "5 k", "6 k", "7 k", "8 k", "9 k"), receiver.events(0));
-        assertEquals(List.of("7 k", "8 k", "9 k"), receiver.events(1));
-        assertEquals(List.of("7 k", "8 k", "9 k"), receiver.events(2));
-        assertEquals(List.of("9 k"), receiver.events(3));
+        assertEquals(List.of("4 k", "5 k", "6 k", "7 k", "8 k", "9 k"), listener.events(0));
+        assertEquals(List.of("7 k", "8 k", "9 k"), listener.events(1));
+        assertEquals(List.of("7 k", "8 k", "9 k"), listener.events(2));
+        assertEquals(List.of("9 k"), listener.events(3));
     }
 
-    /** The feed may still hold undelivered events from before the watch began, which the watch did not request. */
+    /** The broadcaster may still hold undelivered events from before the watch began, which the watch did not request. */
     @Test
-    void shouldNotTellWhatWasThereBeforeTheWatch() {
+    void shouldNotDeliverEventsFromBeforeTheWatch() {
         dispatcher.create(stream, ALL);
         puts(3);
         dispatcher.create(stream, ALL);
         dispatcher.create(stream, from(3));
         turns();
-        assertEquals(List.of("2 k", "3 k", "4 k"), receiver.events(0));
-        assertEquals(List.of(), receiver.events(1));
-        assertEquals(List.of("3 k", "4 k"), receiver.events(2));
+        assertEquals(List.of("2 k", "3 k", "4 k"), listener.events(0));
+        assertEquals(List.of(), listener.events(1));
+        assertEquals(List.of("3 k", "4 k"), listener.events(2));
     }
 
     @Test
-    void shouldKeepWhoDoesNotReadForLaterAndServeTheOthers() {
-        RecordingReceiver reader = new RecordingReceiver();
+    void shouldDeferAStalledStreamAndServeTheOthers() {
+        RecordingWatchListener reader = new RecordingWatchListener();
         WatchStream other = new WatchStream(NO_PUMP, 2, null, reader);
         dispatcher.open(other);
         dispatcher.create(stream, ALL);
         dispatcher.create(other, ALL);
-        receiver.room = 1;
+        listener.capacity = 1;
         puts(1);
         turns();
         puts(9);
         turns();
-        assertEquals(1, receiver.events(0).size());
+        assertEquals(1, listener.events(0).size());
         assertEquals(10, reader.events(0).size());
         assertEquals(1, dispatcher.cursors().slow());
         puts(5);
         turns();
-        receiver.room = Integer.MAX_VALUE;
+        listener.capacity = Integer.MAX_VALUE;
         dispatcher.resume(stream);
         turns();
-        assertEquals(reader.events(0), receiver.events(0));
+        assertEquals(reader.events(0), listener.events(0));
         assertEquals(0, dispatcher.cursors().slow());
     }
 
     /** Events that no longer fit in the window are served from the history. */
     @Test
-    void shouldServeFromTheHistoryWhatTheWindowHasForgotten() {
+    void shouldReadEvictedEventsFromTheHistory() {
         dispatcher.create(stream, ALL);
-        receiver.room = 0;
+        listener.capacity = 0;
         String large = "x".repeat(64 << 10);
         int count = (int) (2 * MemoryPlan.DEFAULT.watchWindowBytes() / large.length());
         for (int i = 0; i < count; i++) {
             live.apply(put("k" + i, large));
             turns();
         }
-        receiver.room = Integer.MAX_VALUE;
+        listener.capacity = Integer.MAX_VALUE;
         dispatcher.resume(stream);
         turns();
-        assertEquals(count, receiver.events(0).size());
-        assertEquals("2 k0", receiver.events(0).get(0));
-        for (WatchResponse response : receiver.of(0)) {
+        assertEquals(count, listener.events(0).size());
+        assertEquals("2 k0", listener.events(0).get(0));
+        for (WatchResponse response : listener.of(0)) {
             assertTrue(response.getSerializedSize() < WatchLimits.PAGE_BYTES + 2 * large.length());
         }
     }
 
     /** A turn sends one page however large the backlog, and also serves the watches that are caught up. */
     @Test
-    void shouldNotLetALongWayHoldUpTheOthers() {
+    void shouldNotDelayOtherWatchesDuringALongCatchUp() {
         puts(3 * WatchLimits.PAGE_REVISIONS);
         dispatcher.create(stream, from(2));
         dispatcher.create(stream, key("a"));
         live.apply(put("a", "1"));
         assertTrue(dispatcher.turn());
-        assertEquals(1, receiver.events(1).size());
-        assertEquals(WatchLimits.PAGE_REVISIONS, receiver.events(0).size());
+        assertEquals(1, listener.events(1).size());
+        assertEquals(WatchLimits.PAGE_REVISIONS, listener.events(0).size());
         turns();
-        assertEquals(3 * WatchLimits.PAGE_REVISIONS + 1, receiver.events(0).size());
+        assertEquals(3 * WatchLimits.PAGE_REVISIONS + 1, listener.events(0).size());
     }
 
     @Test
-    void shouldEndAWatchThatNeedsWhatIsCompacted() {
+    void shouldCancelAWatchThatStartsAtACompactedRevision() {
         puts(9);
         live.apply(new Compact(5));
         dispatcher.create(stream, from(4));
         dispatcher.create(stream, from(5));
         turns();
-        assertEquals(List.of(), receiver.events(0));
-        assertEquals(5, receiver.of(0).get(0).getCompactRevision());
-        assertEquals(0, receiver.of(0).get(0).getHeader().getRevision());
-        assertEquals(List.of("5 k", "6 k", "7 k", "8 k", "9 k", "10 k"), receiver.events(1));
+        assertEquals(List.of(), listener.events(0));
+        assertEquals(5, listener.of(0).get(0).getCompactRevision());
+        assertEquals(0, listener.of(0).get(0).getHeader().getRevision());
+        assertEquals(List.of("5 k", "6 k", "7 k", "8 k", "9 k", "10 k"), listener.events(1));
         dispatcher.create(stream, new WatchSpec(0, KeyRange.all(), -1, true, true, false, false, false));
         assertEquals(
                 "COMPACTED",
-                receiver.responses.get(receiver.responses.size() - 1).getCancelReason());
+                listener.responses.get(listener.responses.size() - 1).getCancelReason());
     }
 
     @Test
     void shouldEndALaggingWatchWhoseEventsWereCompacted() {
         puts(3);
         dispatcher.create(stream, from(2));
-        receiver.room = 0;
+        listener.capacity = 0;
         turns();
         live.apply(new Compact(4));
-        receiver.room = Integer.MAX_VALUE;
+        listener.capacity = Integer.MAX_VALUE;
         dispatcher.resume(stream);
         turns();
-        assertEquals(4, receiver.of(0).get(0).getCompactRevision());
+        assertEquals(4, listener.of(0).get(0).getCompactRevision());
     }
 
     /** All in one entry: the pump sees the compaction before it has seen the writes. */
     @Test
-    void shouldNeverTakeAnEventFromAWatchThatKeepsUp() {
+    void shouldNeverDropAnEventOfASyncedWatch() {
         dispatcher.create(stream, new WatchSpec(0, KeyRange.all(), 0, true, true, true, false, false));
         live.apply(put("a", "1"), put("a", "2"), delete("a"), put("b", "1"), new Compact(5));
-        assertEquals(-1, live.store.collectGarbage(100, dispatcher.feed()::head), "somebody has to see it first");
-        turns();
-        assertEquals(List.of("2 a", "3 a", "4 del a", "5 b"), receiver.events(0));
         assertEquals(
-                "2", receiver.of(0).get(0).getEvents(2).getPrevKv().getValue().toStringUtf8());
-        assertTrue(live.store.collectGarbage(100, dispatcher.feed()::head) > 0);
+                -1, live.store.collectGarbage(100, dispatcher.broadcaster()::head), "a watch has yet to receive it");
+        turns();
+        assertEquals(List.of("2 a", "3 a", "4 del a", "5 b"), listener.events(0));
+        assertEquals(
+                "2", listener.of(0).get(0).getEvents(2).getPrevKv().getValue().toStringUtf8());
+        assertTrue(live.store.collectGarbage(100, dispatcher.broadcaster()::head) > 0);
     }
 
     @Test
-    void shouldGoOnOverAnInstalledSnapshotOrSayThatItCannot() throws Exception {
+    void shouldContinueOrReportCompactionAfterASnapshotInstall() throws Exception {
         try (LiveStore leader = new LiveStore(directory.resolve("leader"))) {
             dispatcher.create(stream, ALL);
             for (LiveStore store : List.of(leader, live)) {
@@ -237,7 +238,7 @@ class WatchDispatcherTest {
             leader.store.writeCheckpoint(directory.resolve("c1"));
             assertTrue(live.store.install(directory.resolve("c1")));
             turns();
-            assertEquals(List.of("2 a", "3 a", "4 a", "5 a", "6 a", "7 a"), receiver.events(0));
+            assertEquals(List.of("2 a", "3 a", "4 a", "5 a", "6 a", "7 a"), listener.events(0));
 
             for (int i = 0; i < 5; i++) {
                 leader.apply(put("a", "w" + i));
@@ -248,67 +249,67 @@ class WatchDispatcherTest {
             assertTrue(live.store.install(directory.resolve("c2")));
             dispatcher.create(stream, from(11));
             turns();
-            assertEquals(6, receiver.events(0).size());
-            assertEquals(10, receiver.of(0).get(receiver.of(0).size() - 1).getCompactRevision());
-            assertEquals(List.of("11 a", "12 a"), receiver.events(1));
+            assertEquals(6, listener.events(0).size());
+            assertEquals(10, listener.of(0).get(listener.of(0).size() - 1).getCompactRevision());
+            assertEquals(List.of("11 a", "12 a"), listener.events(1));
         }
     }
 
     @Test
-    void shouldAnswerProgressOnlyWhenAllWatchesHaveAllThereIs() {
-        dispatcher.askProgress(stream);
+    void shouldSendRequestedProgressOnlyWhenAllWatchesAreSynced() {
+        dispatcher.requestProgress(stream);
         turns();
-        assertEquals(List.of(), receiver.responses, "no watch, no answer");
+        assertEquals(List.of(), listener.responses, "no watch, no response");
         dispatcher.create(stream, ALL);
         puts(2);
-        dispatcher.askProgress(stream);
+        dispatcher.requestProgress(stream);
         turns();
-        List<WatchResponse> told = receiver.of(0);
-        assertEquals(-1, told.get(1).getWatchId(), "after the events");
-        assertEquals(3, told.get(1).getHeader().getRevision());
+        List<WatchResponse> received = listener.of(0);
+        assertEquals(-1, received.get(1).getWatchId(), "after the events");
+        assertEquals(3, received.get(1).getHeader().getRevision());
 
         dispatcher.create(stream, from(10));
-        dispatcher.askProgress(stream);
+        dispatcher.requestProgress(stream);
         turns();
-        assertEquals(2, receiver.of(0).size(), "a watch of the future has not begun");
+        assertEquals(2, listener.of(0).size(), "a watch of the future has not begun");
         puts(7);
         turns();
-        dispatcher.askProgress(stream);
+        dispatcher.requestProgress(stream);
         turns();
         assertEquals(
-                10, receiver.of(1).get(receiver.of(1).size() - 1).getHeader().getRevision());
+                10, listener.of(1).get(listener.of(1).size() - 1).getHeader().getRevision());
 
-        receiver.room = 0;
+        listener.capacity = 0;
         puts(1);
         turns();
-        int before = receiver.responses.size();
-        dispatcher.askProgress(stream);
+        int before = listener.responses.size();
+        dispatcher.requestProgress(stream);
         turns();
-        assertEquals(before, receiver.responses.size(), "somebody is behind");
+        assertEquals(before, listener.responses.size(), "a watch is unsynced");
     }
 
     @Test
-    void shouldTellQuietWatchesFromTimeToTimeHowFarTheyAre() throws Exception {
-        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofMillis(1), time), MemoryPlan.DEFAULT);
+    void shouldSendPeriodicProgressToIdleWatches() throws Exception {
+        dispatcher = new WatchDispatcher(live::view, new ProgressTimer(Duration.ofMillis(1), time), MemoryPlan.DEFAULT);
         dispatcher.open(stream);
         WatchSpec progress = new WatchSpec(0, KeyRange.single(Bytes.utf8("a")), 0, true, true, false, true, false);
         dispatcher.create(stream, progress);
         dispatcher.create(stream, key("a"));
         puts(2);
-        Supplier<List<WatchResponse>> told = () -> receiver.of(0);
-        for (int i = 0; told.get().isEmpty() && i < 1000; i++) {
+        Supplier<List<WatchResponse>> received = () -> listener.of(0);
+        for (int i = 0; received.get().isEmpty() && i < 1000; i++) {
             time.advance(Duration.ofMillis(2));
             turns();
         }
-        assertTrue(told.get().get(0).getHeader().getRevision() <= 3);
-        assertTrue(told.get().stream().allMatch(r -> r.getWatchId() == 0 && r.getEventsCount() == 0));
-        assertEquals(List.of(), receiver.of(1));
+        assertTrue(received.get().get(0).getHeader().getRevision() <= 3);
+        assertTrue(received.get().stream().allMatch(r -> r.getWatchId() == 0 && r.getEventsCount() == 0));
+        assertEquals(List.of(), listener.of(1));
     }
 
     @Test
-    void shouldRefuseWatchesBeyondTheMemoryPlan() {
+    void shouldRejectWatchesBeyondTheMemoryPlan() {
         MemoryPlan tiny = new MemoryPlan(MemoryPlan.LIMIT_MIN, 16 << 10);
-        dispatcher = new WatchDispatcher(live::view, new ProgressClock(Duration.ofHours(1), time), tiny);
+        dispatcher = new WatchDispatcher(live::view, new ProgressTimer(Duration.ofHours(1), time), tiny);
         dispatcher.open(stream);
 
         dispatcher.create(stream, key("k".repeat((int) tiny.watchKeyBytes() + 1)));
@@ -320,7 +321,7 @@ class WatchDispatcherTest {
     }
 
     @Test
-    void shouldGiveIdsAsEtcdDoes() {
+    void shouldAssignIdsLikeEtcd() {
         for (long id : new long[] {7, 7, 0, 0, 2, 0}) {
             dispatcher.create(stream, new WatchSpec(id, KeyRange.all(), 0, true, true, false, false, false));
         }
@@ -328,36 +329,36 @@ class WatchDispatcherTest {
         dispatcher.cancel(stream, 1);
         dispatcher.create(stream, ALL);
         dispatcher.create(stream, new WatchSpec(1, KeyRange.all(), 0, true, true, false, false, false));
-        List<String> answers = new ArrayList<>();
-        for (WatchResponse response : receiver.responses) {
-            answers.add((response.getCreated() ? "" : "canceled ") + response.getWatchId());
+        List<String> ids = new ArrayList<>();
+        for (WatchResponse response : listener.responses) {
+            ids.add((response.getCreated() ? "" : "canceled ") + response.getWatchId());
         }
-        assertEquals(List.of("7", "-1", "0", "1", "2", "3", "canceled 1", "4", "1"), answers);
+        assertEquals(List.of("7", "-1", "0", "1", "2", "3", "canceled 1", "4", "1"), ids);
     }
 
     @Test
-    void shouldLoseOnlyTheStreamWhoseReceiverThrows() {
-        RecordingReceiver other = new RecordingReceiver();
+    void shouldAbortOnlyTheStreamWhoseListenerThrows() {
+        RecordingWatchListener other = new RecordingWatchListener();
         WatchStream second = new WatchStream(NO_PUMP, 2, null, other);
         dispatcher.open(second);
         dispatcher.create(stream, ALL);
         dispatcher.create(stream, ALL);
         dispatcher.create(second, ALL);
-        receiver.broken = true;
+        listener.broken = true;
         puts(2);
         turns();
-        assertEquals(1, receiver.failures.size());
+        assertEquals(1, listener.failures.size());
         assertTrue(stream.isClosed());
         assertEquals(List.of("2 k", "3 k"), other.events(0));
         assertEquals(1, dispatcher.cursors().active());
         dispatcher.stop();
         assertTrue(other.stopped);
-        assertFalse(receiver.stopped);
+        assertFalse(listener.stopped);
     }
 
     @Test
     void shouldForgetAWatchWhoseConfirmationFails() {
-        receiver.broken = true;
+        listener.broken = true;
         dispatcher.create(stream, ALL);
         assertEquals(0, dispatcher.cursors().active());
     }
@@ -369,7 +370,7 @@ class WatchDispatcherTest {
         dispatcher.create(stream, new WatchSpec(0, KeyRange.all(), 0, true, true, true, false, false));
         live.apply(delete("a"), delete("b"));
         turns();
-        assertEquals(2, receiver.of(0).size());
+        assertEquals(2, listener.of(0).size());
     }
 
     @Test
@@ -385,9 +386,9 @@ class WatchDispatcherTest {
         turns();
 
         for (int id = 0; id < watches; id++) {
-            assertEquals(List.of("2 a", "2 b", "2 c", "2 d", "3 e"), receiver.events(id));
+            assertEquals(List.of("2 a", "2 b", "2 c", "2 d", "3 e"), listener.events(id));
         }
-        assertTrue(receiver.openMax <= 65, receiver.openMax + " responses at once");
-        assertEquals(0, receiver.open);
+        assertTrue(listener.openMax <= 65, listener.openMax + " responses at once");
+        assertEquals(0, listener.open);
     }
 }

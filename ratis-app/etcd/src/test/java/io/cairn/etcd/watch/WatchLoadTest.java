@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Many watches, and some that nobody reads. */
+/** Many watches, and some that are never read. */
 class WatchLoadTest {
     private static final int STREAMS = 10;
     private static final int WATCHES = 10_000;
@@ -86,16 +86,16 @@ class WatchLoadTest {
             assertEquals("k" + (11 + 10 * i), own.getEvents(0).getKv().getKey().toStringUtf8());
         }
         // Watches that briefly fall behind get several revisions in one response.
-        int told = streams.get(0).nextEvents(writes * WATCHES / STREAMS).size();
-        assertEquals(writes * WATCHES / STREAMS, told);
+        int received = streams.get(0).nextEvents(writes * WATCHES / STREAMS).size();
+        assertEquals(writes * WATCHES / STREAMS, received);
         assertEquals(0, streams.get(2).responses.size());
         Duration took = Duration.ofNanos(System.nanoTime() - begin);
-        System.out.println(WATCHES + " watches made and " + told + " events told in " + took);
+        System.out.println(WATCHES + " watches made and " + received + " events delivered in " + took);
     }
 
     /** The total written is many times the test's heap; only one client reads. */
     @Test
-    void shouldSpendLittleOnWatchesThatNobodyReads() throws InterruptedException {
+    void shouldUseLittleMemoryForStalledWatches() throws InterruptedException {
         int unread = 20;
         int writes = 1500;
         List<WatchClient> lazy = new ArrayList<>();
@@ -143,15 +143,15 @@ class WatchLoadTest {
      * about a thousand.
      */
     @Test
-    void shouldReadNoFurtherRequestsFromWhoDoesNotRead() throws Exception {
+    void shouldStopReadingRequestsOfAStalledClient() throws Exception {
         ManagedChannel narrow = server.channel(8 << 10);
         WatchClient storm = new WatchClient(narrow, new Metadata(), 0);
         int requests = 5_000;
         for (int i = 0; i < requests; i++) {
             storm.create(key("k" + i));
         }
-        int made = settled();
-        assertTrue(made > 0 && made < requests / 2, () -> "it took " + made);
+        int created = settled();
+        assertTrue(created > 0 && created < requests / 2, () -> "it took " + created);
         WatchClient other = WatchClient.of(server.channel);
         assertTrue(other.create(key("a")).next().getCreated(), "others are served");
         storm.read(Integer.MAX_VALUE);
@@ -163,15 +163,15 @@ class WatchLoadTest {
 
     /** The watch count once it stops growing; a pause shorter than {@link #QUIET} may be a machine stall. */
     private int settled() throws InterruptedException {
-        int made = 0;
+        int created = 0;
         long quietSince = System.nanoTime();
-        while (made == 0 || System.nanoTime() - quietSince < QUIET.toNanos()) {
+        while (created == 0 || System.nanoTime() - quietSince < QUIET.toNanos()) {
             assertTrue(System.nanoTime() - quietSince < NOTHING_AT_ALL.toNanos(), "no watch was made");
             Thread.sleep(20);
             int now = server.pump.watches();
-            quietSince = now == made ? quietSince : System.nanoTime();
-            made = now;
+            quietSince = now == created ? quietSince : System.nanoTime();
+            created = now;
         }
-        return made;
+        return created;
     }
 }

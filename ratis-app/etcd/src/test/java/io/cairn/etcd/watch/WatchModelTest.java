@@ -32,13 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random watches over a store that is also compacted, garbage-collected and replaced by another peer's snapshot, with
- * receivers that pause and resume. The checker verifies every watch against the actual history.
+ * listeners that pause and resume. The checker verifies every watch against the actual history.
  */
 class WatchModelTest {
     private static final int STEPS = 1200;
     private static final Events.Limits ALL = new Events.Limits(Integer.MAX_VALUE, Long.MAX_VALUE);
 
-    private record Open(WatchStream stream, RecordingReceiver receiver, List<Recording> made) {}
+    private record Open(WatchStream stream, RecordingWatchListener listener, List<Recording> created) {}
 
     @TempDir
     Path directory;
@@ -53,19 +53,19 @@ class WatchModelTest {
     private boolean connected = true;
 
     @RepeatedTest(3)
-    void shouldKeepEveryPromise() throws Exception {
+    void shouldHoldAllWatchGuaranteesInRandomRuns() throws Exception {
         long seed = Long.getLong("cairn.seed", System.nanoTime());
         System.out.println("WatchModelTest: -Dcairn.seed=" + seed);
         random = new Random(seed);
         leader = new LiveStore(directory.resolve("leader"));
         peer = new LiveStore(directory.resolve("peer"));
         dispatcher = new WatchDispatcher(
-                peer::view, new ProgressClock(Duration.ofNanos(1000), Clock.SYSTEM), MemoryPlan.DEFAULT);
+                peer::view, new ProgressTimer(Duration.ofNanos(1000), Clock.SYSTEM), MemoryPlan.DEFAULT);
         for (int i = 0; i < 5; i++) {
-            RecordingReceiver receiver = new RecordingReceiver();
-            WatchStream stream = new WatchStream(WatchDispatcherTest.NO_PUMP, i, null, receiver);
+            RecordingWatchListener listener = new RecordingWatchListener();
+            WatchStream stream = new WatchStream(WatchDispatcherTest.NO_PUMP, i, null, listener);
             dispatcher.open(stream);
-            streams.add(new Open(stream, receiver, new ArrayList<>()));
+            streams.add(new Open(stream, listener, new ArrayList<>()));
         }
         for (int step = 0; step < STEPS; step++) {
             step(step);
@@ -79,7 +79,7 @@ class WatchModelTest {
         }
         int checked = 0;
         for (Open open : streams) {
-            for (int id = 0; id < open.made().size(); id++) {
+            for (int id = 0; id < open.created().size(); id++) {
                 check(open, id, "seed " + seed);
                 checked++;
             }
@@ -100,18 +100,18 @@ class WatchModelTest {
             create(open);
         }
         if (oneIn(6)) {
-            open.receiver().room = random.nextInt(4);
+            open.listener().capacity = random.nextInt(4);
         }
         if (oneIn(4)) {
-            open.receiver().room = oneIn(2) ? Integer.MAX_VALUE : 1 + random.nextInt(5);
+            open.listener().capacity = oneIn(2) ? Integer.MAX_VALUE : 1 + random.nextInt(5);
             dispatcher.resume(open.stream());
         }
         if (oneIn(10)) {
-            dispatcher.askProgress(open.stream());
+            dispatcher.requestProgress(open.stream());
         }
         if (oneIn(25)) {
             peer.store.collectGarbage(
-                    20, dispatcher.cursors().active() == 0 ? () -> Long.MAX_VALUE : dispatcher.feed()::head);
+                    20, dispatcher.cursors().active() == 0 ? () -> Long.MAX_VALUE : dispatcher.broadcaster()::head);
         }
         for (int turns = random.nextInt(3); turns > 0; turns--) {
             dispatcher.turn();
@@ -140,7 +140,7 @@ class WatchModelTest {
         try (View view = leader.view()) {
             for (io.cairn.statemachine.Event event :
                     ((Events.Page) view.events(before + 1, Long.MAX_VALUE, ALL)).events()) {
-                truth.add(Event.parseFrom(RecordingReceiver.encode(event, null)));
+                truth.add(Event.parseFrom(RecordingWatchListener.encode(event, null)));
             }
         }
         if (oneIn(30)) {
@@ -187,7 +187,7 @@ class WatchModelTest {
         }
         long from = request.getStartRevision() == 0 ? peer.revision() + 1 : request.getStartRevision();
         dispatcher.create(open.stream(), spec(request.build()));
-        open.made().add(new Recording(request.build(), from, List.of()));
+        open.created().add(new Recording(request.build(), from, List.of()));
     }
 
     private static WatchSpec spec(WatchCreateRequest request) {
@@ -204,29 +204,30 @@ class WatchModelTest {
     }
 
     private void release(Open open) {
-        open.receiver().room = Integer.MAX_VALUE;
+        open.listener().capacity = Integer.MAX_VALUE;
         dispatcher.resume(open.stream());
     }
 
     private void check(Open open, int id, String where) {
-        Recording made = open.made().get(id);
-        List<WatchResponse> told = new ArrayList<>();
+        Recording watch = open.created().get(id);
+        List<WatchResponse> received = new ArrayList<>();
         boolean created = false;
         boolean canceled = false;
-        for (WatchResponse response : open.receiver().responses) {
+        for (WatchResponse response : open.listener().responses) {
             boolean own = response.getWatchId() == id;
             if (own && response.getCreated()) {
                 created = true;
             } else if (own || response.getWatchId() == -1 && created && !canceled) {
                 assertTrue(created, where);
-                told.add(response);
+                received.add(response);
                 canceled |= own && response.getCanceled();
             }
         }
-        Recording recording = new Recording(made.request(), made.from(), told);
+        Recording recording = new Recording(watch.request(), watch.from(), received);
         assertEquals(
                 List.of(),
                 new WatchChecker(truth, compacted).check(recording, truth.last()),
-                () -> where + ", stream " + streams.indexOf(open) + " watch " + id + " of " + made.request() + told);
+                () -> where + ", stream " + streams.indexOf(open) + " watch " + id + " of " + watch.request()
+                        + received);
     }
 }

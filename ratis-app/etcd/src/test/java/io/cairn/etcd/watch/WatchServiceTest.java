@@ -83,7 +83,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldSayThatTheWatchExistsAndThenTellEvents() {
+    void shouldConfirmCreationBeforeDeliveringEvents() {
         live.apply(put("a", "1"));
         WatchResponse created = watch.create(all().setPrevKv(true)).next();
         assertTrue(created.getCreated());
@@ -106,16 +106,16 @@ class WatchServiceTest {
 
     /** Matches etcd 3.4.23, per the API notes and golden vectors. */
     @Test
-    void shouldGiveIdsAsEtcd() {
+    void shouldAssignIdsLikeEtcd() {
         for (long id : new long[] {7, 7, 0, 0, 2, 0}) {
             watch.create(all().setWatchId(id));
         }
         watch.cancel(1).cancel(1).create(all()).create(all().setWatchId(1)).progress();
-        List<String> answers = new ArrayList<>();
-        while (answers.size() < 10) {
+        List<String> ids = new ArrayList<>();
+        while (ids.size() < 10) {
             WatchResponse response = watch.next();
             String what = response.getCreated() ? "created " : response.getCanceled() ? "canceled " : "progress ";
-            answers.add(what + response.getWatchId());
+            ids.add(what + response.getWatchId());
             if (response.getWatchId() == -1 && response.getCreated()) {
                 assertTrue(response.getCanceled());
                 assertEquals("mvcc: duplicate watch ID provided on the WatchStream", response.getCancelReason());
@@ -133,7 +133,7 @@ class WatchServiceTest {
                         "created 4",
                         "created 1",
                         "progress -1"),
-                answers);
+                ids);
     }
 
     /** As in etcd 3.4.23: 1100 revisions, watched from the first, arrive in batches of 1000 and 100. */
@@ -152,7 +152,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldRefuseWhatCannotBeWatched() {
+    void shouldRejectInvalidWatches() {
         WatchResponse empty =
                 watch.create(key("b").setRangeEnd(ByteString.copyFromUtf8("b"))).next();
         assertTrue(empty.getCreated() && empty.getCanceled());
@@ -164,18 +164,18 @@ class WatchServiceTest {
         assertEquals(-1, negative.getWatchId());
         assertEquals("etcdserver: mvcc: required revision has been compacted", negative.getCancelReason());
         watch.send(WatchRequest.getDefaultInstance());
-        assertTrue(watch.cancel(99).create(key("a")).next().getCreated(), "what means nothing has no answer");
+        assertTrue(watch.cancel(99).create(key("a")).next().getCreated(), "cancelling an unknown id gets no response");
     }
 
     @Test
-    void shouldTakeAnEmptyKeyForTheFirst() {
+    void shouldTreatAnEmptyKeyAsTheFirstKey() {
         watch.create(key("")).next();
         live.apply(put("a", "1"), put("\0", "2"));
         assertEquals(List.of("3 put \0"), text(watch.next().getEventsList()));
     }
 
     @Test
-    void shouldCancelWhatIsCompacted() {
+    void shouldCancelACompactedWatch() {
         live.apply(put("a", "1"), put("a", "2"), put("a", "3"), delete("a"), new Compact(5));
         live.collect();
         assertTrue(watch.create(all().setStartRevision(4)).next().getCreated());
@@ -190,18 +190,18 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldLeaveOutWhatIsFilteredAndSendNothingEmpty() {
+    void shouldOmitFilteredEventsAndEmptyResponses() {
         watch.create(all().addFilters(FilterType.NOPUT)).next();
         watch.create(all().addFilters(FilterType.NODELETE)).next();
         live.apply(put("a", "1"));
         live.apply(delete("a"));
         // Either order is fine: events are ordered within a watch, but not across watches.
-        Set<String> told = new HashSet<>();
+        Set<String> received = new HashSet<>();
         for (int i = 0; i < 2; i++) {
             WatchResponse response = watch.next();
-            told.add(response.getWatchId() + ": " + text(response.getEventsList()));
+            received.add(response.getWatchId() + ": " + text(response.getEventsList()));
         }
-        assertEquals(Set.of("1: [2 put a]", "0: [3 del a]"), told);
+        assertEquals(Set.of("1: [2 put a]", "0: [3 del a]"), received);
     }
 
     @Test
@@ -219,7 +219,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldTellProgressOfQuietWatches() {
+    void shouldSendProgressToIdleWatches() {
         live.apply(put("b", "1"));
         watch.create(key("a").setProgressNotify(true)).next();
         WatchResponse progress = watch.next();
@@ -234,36 +234,36 @@ class WatchServiceTest {
         }
     }
 
-    /** A two-megabyte response is split only if the client says it can reassemble fragments. */
+    /** A two-megabyte response is split only if the client declares that it can reassemble fragments. */
     @Test
-    void shouldSendPiecesOnlyToWhoAskedForThem() {
+    void shouldFragmentOnlyOnRequest() {
         int count = 30;
         String value = "x".repeat(100 << 10);
         watch.create(all().setFragment(true)).next();
         watch.create(all()).next();
         live.apply(
                 txn(IntStream.range(0, count).mapToObj(i -> put("k" + i, value)).toArray(Operation[]::new)));
-        List<WatchResponse> pieces = new ArrayList<>();
+        List<WatchResponse> chunks = new ArrayList<>();
         do {
-            pieces.add(watch.next());
-        } while (pieces.get(pieces.size() - 1).getFragment());
-        assertEquals(2, pieces.size());
-        for (WatchResponse piece : pieces) {
-            assertTrue(piece.getSerializedSize() < (2 << 20));
-            assertEquals(0, piece.getWatchId());
-            assertEquals(2, piece.getHeader().getRevision());
+            chunks.add(watch.next());
+        } while (chunks.get(chunks.size() - 1).getFragment());
+        assertEquals(2, chunks.size());
+        for (WatchResponse chunk : chunks) {
+            assertTrue(chunk.getSerializedSize() < (2 << 20));
+            assertEquals(0, chunk.getWatchId());
+            assertEquals(2, chunk.getHeader().getRevision());
         }
         assertEquals(
-                count, pieces.stream().mapToInt(WatchResponse::getEventsCount).sum());
-        WatchResponse whole = watch.next();
-        assertEquals(1, whole.getWatchId());
-        assertEquals(count, whole.getEventsCount());
-        assertFalse(whole.getFragment());
+                count, chunks.stream().mapToInt(WatchResponse::getEventsCount).sum());
+        WatchResponse complete = watch.next();
+        assertEquals(1, complete.getWatchId());
+        assertEquals(count, complete.getEventsCount());
+        assertFalse(complete.getFragment());
     }
 
     /** As in etcd. Scripts send one request and then half-close the stream. */
     @Test
-    void shouldGoOnWhenTheClientHasNothingMoreToAsk() {
+    void shouldKeepDeliveringAfterAHalfClose() {
         watch.create(all()).next();
         watch.halfClose();
         live.apply(put("k", "1"));
@@ -283,7 +283,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldTellClientsThatTheServerStops() {
+    void shouldNotifyClientsOfShutdown() {
         watch.create(all()).next();
         server.pump.close();
         Status end = watch.awaitEnd();
@@ -295,7 +295,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldEndStreamsThatAskForALeaderWhenThereIsNone() {
+    void shouldEndStreamsThatRequireALeaderWhenThereIsNone() {
         Metadata headers = new Metadata();
         headers.put(HAS_LEADER, "true");
         WatchClient bound = new WatchClient(server.channel, headers, Integer.MAX_VALUE);
@@ -310,7 +310,8 @@ class WatchServiceTest {
                 new WatchClient(server.channel, headers, 1).awaitEnd().getDescription());
         awaitWatches(1);
         live.apply(put("a", "1"));
-        assertEquals(List.of("2 put a"), text(watch.next().getEventsList()), "who did not ask goes on");
+        assertEquals(
+                List.of("2 put a"), text(watch.next().getEventsList()), "a stream that requires no leader continues");
     }
 
     /** The Go client reports a watch as permanently ended if the peer it failed over to rejects it. */
@@ -326,7 +327,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldRefuseOnALearner() {
+    void shouldRejectOnALearner() {
         server.peer.role = Role.LISTENER;
         Status end = WatchClient.of(server.channel).awaitEnd();
         assertEquals(EtcdError.LEARNER.text(), end.getDescription());

@@ -60,8 +60,8 @@ public final class BoltFile implements AutoCloseable {
         }
     }
 
-    /** Whether a stream begins as a database does. It must support {@code mark}, and stays where it is. */
-    public static boolean beginsAsOne(InputStream in) throws IOException {
+    /** Whether a stream begins with the magic number of a database. It must support {@code mark}, and stays where it is. */
+    public static boolean hasMagic(InputStream in) throws IOException {
         int bytes = PageFormat.HEADER_BYTES + Integer.BYTES;
         in.mark(bytes);
         ByteBuffer start = ByteBuffer.wrap(in.readNBytes(bytes)).order(ByteOrder.LITTLE_ENDIAN);
@@ -116,16 +116,17 @@ public final class BoltFile implements AutoCloseable {
             first = meta(size);
         }
         if (first == null) {
-            throw new IOException(file + " is no database of etcd: it does not begin like one");
+            throw new IOException(file + " is not an etcd database (invalid header)");
         }
         pageBytes = first.getInt(PageFormat.META_PAGE_BYTES);
         if (pageBytes < SMALLEST_PAGE || pageBytes > LARGEST_PAGE) {
             throw damaged("it has pages of " + pageBytes + " bytes");
         }
         ByteBuffer second = meta(pageBytes);
-        boolean later = second != null
-                && second.getLong(PageFormat.META_TRANSACTION) > first.getLong(PageFormat.META_TRANSACTION);
-        return later ? second : first;
+        return second != null
+                        && second.getLong(PageFormat.META_TRANSACTION) > first.getLong(PageFormat.META_TRANSACTION)
+                ? second
+                : first;
     }
 
     private @Nullable ByteBuffer meta(long at) throws IOException {
@@ -153,7 +154,7 @@ public final class BoltFile implements AutoCloseable {
         ByteBuffer header = read(id, PageFormat.HEADER_BYTES);
         long length = (1L + Integer.toUnsignedLong(header.getInt(PageFormat.OVERFLOW))) * pageBytes;
         if (header.getLong(0) != id || length > (pages - id) * pageBytes || length > Integer.MAX_VALUE) {
-            throw damaged("page " + id + " is not what it should be");
+            throw damaged("page " + id + " has an invalid header");
         }
         visit(read(id, (int) length), depth, visitor);
     }
@@ -178,7 +179,7 @@ public final class BoltFile implements AutoCloseable {
 
     private void visit(ByteBuffer page, int depth, Elements visitor) throws IOException {
         if (depth > DEPTH_MAX) {
-            throw damaged("its pages have no end");
+            throw damaged("its tree is too deep");
         }
         try {
             short flags = page.getShort(PageFormat.FLAGS);
@@ -194,7 +195,7 @@ public final class BoltFile implements AutoCloseable {
                 }
             }
         } catch (IndexOutOfBoundsException e) {
-            throw new IOException(damaged("a page points out of itself").getMessage(), e);
+            throw new IOException(damaged("an element lies outside its page").getMessage(), e);
         }
     }
 

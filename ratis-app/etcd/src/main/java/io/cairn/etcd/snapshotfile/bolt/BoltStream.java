@@ -27,7 +27,7 @@ public final class BoltStream extends InputStream {
     private static final long FIRST_TREE_PAGE = 4;
 
     /** Rows between cancellation checks: a few milliseconds of work. */
-    private static final long ROWS_PER_POLL = 4096;
+    private static final long ROWS_PER_CHECK = 4096;
 
     private final Iterator<Bucket> left;
     private final long pages;
@@ -86,8 +86,8 @@ public final class BoltStream extends InputStream {
             });
             try (Rows rows = bucket.rows()) {
                 for (long row = 0; rows.next(); row++) {
-                    if (row % ROWS_PER_POLL == 0 && !wanted.getAsBoolean()) {
-                        throw new InterruptedIOException("nobody waits for it");
+                    if (row % ROWS_PER_CHECK == 0 && !wanted.getAsBoolean()) {
+                        throw new InterruptedIOException("cancelled");
                     }
                     tree.add(rows.key(), rows.value());
                 }

@@ -123,7 +123,7 @@ class BoltFileTest {
         byte[] good = Files.readAllBytes(write(List.of(sample)));
         Path file = directory.resolve("bad");
         Random random = new Random(5);
-        List<String> refusals = new ArrayList<>();
+        List<String> rejections = new ArrayList<>();
         for (int i = 0; i < 3000; i++) {
             byte[] bad = good.clone();
             int page = random.nextInt(good.length / PageFormat.PAGE_BYTES);
@@ -132,11 +132,11 @@ class BoltFileTest {
             try {
                 read(file, "a");
             } catch (IOException e) {
-                refusals.add(String.valueOf(e.getMessage()));
+                rejections.add(String.valueOf(e.getMessage()));
             }
         }
-        assertTrue(refusals.size() > 300, "refused: " + refusals.size());
-        assertTrue(refusals.stream().allMatch(r -> r.startsWith(file.toString())), refusals::toString);
+        assertTrue(rejections.size() > 300, "refused: " + rejections.size());
+        assertTrue(rejections.stream().allMatch(r -> r.startsWith(file.toString())), rejections::toString);
     }
 
     /** Pages that repeatedly point to the same pages could keep a reader busy forever. */
@@ -153,12 +153,12 @@ class BoltFileTest {
         byte[] empty = new Node(true).encode(child);
         System.arraycopy(empty, 0, file, child * PageFormat.PAGE_BYTES, PageFormat.PAGE_BYTES);
         Path bad = Files.write(directory.resolve("bad"), file);
-        IOException refusal = assertThrows(IOException.class, () -> read(bad, "a"));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("more than once"), refusal.getMessage());
+        IOException rejection = assertThrows(IOException.class, () -> read(bad, "a"));
+        assertTrue(String.valueOf(rejection.getMessage()).contains("more than once"), rejection.getMessage());
     }
 
     @Test
-    void shouldSayThatItIsCutShort() throws IOException {
+    void shouldReportTruncation() throws IOException {
         byte[] good = Files.readAllBytes(write(List.of(Sample.of("a", 2000, 30, 60, new Random(4)))));
         Path file = directory.resolve("bad");
         for (int length = 0; length < good.length; length += 512) {

@@ -21,8 +21,9 @@ public final class WatchForgotten {
             List.of(
                     MethodChange.around("io.cairn.statemachine.store.Store", "swap", WatchForgotten.class),
                     MethodChange.around("io.cairn.etcd.watch.Cursors", "add", Made.class),
-                    MethodChange.around("io.cairn.etcd.watch.Feed", "collect", Silence.class),
-                    MethodChange.around("io.cairn.etcd.watch.WatchDispatcher", "answerProgress", NoProgress.class)));
+                    MethodChange.around("io.cairn.etcd.watch.EventBroadcaster", "collect", Silence.class),
+                    MethodChange.around(
+                            "io.cairn.etcd.watch.WatchDispatcher", "sendRequestedProgress", NoProgress.class)));
 
     private static final AtomicInteger INSTALLS = new AtomicInteger();
 

@@ -30,32 +30,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 
-/** A keeper over a real store, with a scripted clock, log and barrier. */
-final class KeeperRun implements AutoCloseable {
+/** A lessor over a real store, with a scripted clock, log and barrier. */
+final class LessorFixture implements AutoCloseable {
     static final long EXTENSION_SECONDS = 1;
 
     /** A proposed expiry that waits for the test. */
     record Proposed(LeaseExpire command, CompletableFuture<Outcome> outcome) {}
 
     /** A request to the previous leader. */
-    record Asked(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> answers) {}
+    record HandoverRequest(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> results) {}
 
     final ScriptedLog log = new ScriptedLog();
     final SimulatedTime time = new SimulatedTime();
     final Queue<CompletableFuture<Long>> barriers = new ArrayDeque<>();
     final Queue<Proposed> proposed = new ArrayDeque<>();
     final List<String> stops = new ArrayList<>();
-    final Lessor keeper;
+    final Lessor lessor;
     private final Store store;
     /** The previous leader's term, or 0 if unknown. */
     long termBefore;
 
-    final Queue<Asked> asked = new ArrayDeque<>();
+    final Queue<HandoverRequest> handovers = new ArrayDeque<>();
     Runnable whenViewed = () -> {};
     private long index;
     private long sequence;
 
-    KeeperRun(Path directory) throws IOException {
+    LessorFixture(Path directory) throws IOException {
         store = Store.open(directory, new StoreOptions(1 << 20, 1 << 20));
         try (View view = store.view()) {
             index = view.position().index();
@@ -63,12 +63,12 @@ final class KeeperRun implements AutoCloseable {
         Participant self = new Participant(1, "1", true);
         store.applyConfiguration(new Position(1, ++index), new Configuration(List.of(self), List.of()));
         log.term = 1;
-        keeper = new Lessor(
+        lessor = new Lessor(
                 new Lessor.Leadership(
                         log,
                         this::barrier,
                         term -> termBefore,
-                        (term, leases, answers) -> asked.add(new Asked(term, leases, answers))),
+                        (term, leases, results) -> handovers.add(new HandoverRequest(term, leases, results))),
                 this::view,
                 (command, requester) -> propose((LeaseExpire) command, requester),
                 Duration.ofSeconds(EXTENSION_SECONDS),
@@ -95,10 +95,10 @@ final class KeeperRun implements AutoCloseable {
         return outcome;
     }
 
-    KeeperRun lead(long term) {
+    LessorFixture lead(long term) {
         log.term = term;
         log.ready = true;
-        keeper.round();
+        lessor.poll();
         return this;
     }
 
@@ -110,7 +110,7 @@ final class KeeperRun implements AutoCloseable {
     List<Outcome> apply(Command... commands) {
         Position position = new Position(log.term, ++index);
         List<Applied> applied = store.apply(position, List.of(new Batch(1, 1, 1, ++sequence, List.of(commands))));
-        keeper.applied(index, applied);
+        lessor.applied(index, applied);
         return ((Applied.Executed) applied.get(0)).outcomes();
     }
 
@@ -123,8 +123,8 @@ final class KeeperRun implements AutoCloseable {
     }
 
     /** Runs a round and returns the ids of the leases proposed for expiry since the last call. */
-    List<Long> round() {
-        keeper.round();
+    List<Long> poll() {
+        lessor.poll();
         return proposed.stream().map(p -> p.command().id()).toList();
     }
 
@@ -150,7 +150,7 @@ final class KeeperRun implements AutoCloseable {
 
     /** Returns the renewal's result, after completing as many barriers as it needs. */
     long renew(long id) {
-        CompletableFuture<List<Long>> renewed = keeper.renew(List.of(id));
+        CompletableFuture<List<Long>> renewed = lessor.renew(List.of(id));
         while (!barriers.isEmpty()) {
             confirm();
         }

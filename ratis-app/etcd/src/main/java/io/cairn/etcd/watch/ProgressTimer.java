@@ -8,14 +8,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /** Schedules each stream's progress notifications. Pump thread only. */
-final class ProgressClock {
+final class ProgressTimer {
     private final Duration every;
     private final Clock clock;
     private final long origin;
     private final TreeSet<WatchStream> due = new TreeSet<>(
             Comparator.<WatchStream>comparingLong(WatchStream::progressDue).thenComparingLong(WatchStream::number));
 
-    ProgressClock(Duration every, Clock clock) {
+    ProgressTimer(Duration every, Clock clock) {
         this.every = every;
         this.clock = clock;
         this.origin = clock.nanoTime();

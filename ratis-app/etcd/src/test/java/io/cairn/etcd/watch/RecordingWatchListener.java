@@ -9,17 +9,17 @@ import io.cairn.api.etcd.Event.EventType;
 import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.etcd.watch.Receiver.Refusal;
+import io.cairn.etcd.watch.WatchListener.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Records responses, and accepts events for as long as the test allows. */
-final class RecordingReceiver implements Receiver {
+final class RecordingWatchListener implements WatchListener {
     final List<WatchResponse> responses = new ArrayList<>();
     final List<RuntimeException> failures = new ArrayList<>();
     /** Number of batches accepted before it reports not ready. */
-    int room = Integer.MAX_VALUE;
+    int capacity = Integer.MAX_VALUE;
     /** If set, throws on the next events or confirmation. */
     boolean broken;
 
@@ -59,7 +59,7 @@ final class RecordingReceiver implements Receiver {
 
     @Override
     public boolean ready() {
-        return room > 0;
+        return capacity > 0;
     }
 
     @Override
@@ -71,12 +71,12 @@ final class RecordingReceiver implements Receiver {
     }
 
     @Override
-    public void ended(long id, Refusal why, long revision) {
+    public void ended(long id, Rejection why, long revision) {
         add(response(id, revision).setCanceled(true).setCancelReason(why.name()));
     }
 
     @Override
-    public void refused(Refusal why, long revision) {
+    public void rejected(Rejection why, long revision) {
         add(response(-1, revision).setCreated(true).setCanceled(true).setCancelReason(why.name()));
     }
 
@@ -98,7 +98,7 @@ final class RecordingReceiver implements Receiver {
                 try {
                     // Shares the array, which many watches may hold.
                     CodedInputStream in = UnsafeByteOperations.unsafeWrap(
-                                    event.encoded(spec.previous(), RecordingReceiver::encode))
+                                    event.encoded(spec.previous(), RecordingWatchListener::encode))
                             .newCodedInput();
                     in.enableAliasing(true);
                     response.addEvents(Event.parser().parseFrom(in));
@@ -109,7 +109,7 @@ final class RecordingReceiver implements Receiver {
 
             @Override
             public void send() {
-                room--;
+                capacity--;
                 responses.add(response.build());
             }
         };

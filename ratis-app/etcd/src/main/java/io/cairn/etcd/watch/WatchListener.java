@@ -2,9 +2,9 @@ package io.cairn.etcd.watch;
 
 /**
  * One client's stream, as the pump writes to it. All methods are called by the pump's thread and must not block; the
- * receiver must buffer or send what it is given immediately.
+ * listener must buffer or send what it is given immediately.
  */
-public interface Receiver {
+public interface WatchListener {
     /** Whether it accepts events now. After returning false, it must call {@link WatchStream#ready} once it does. */
     boolean ready();
 
@@ -12,7 +12,7 @@ public interface Receiver {
     void created(long id, long revision);
 
     /** The request to create a watch was rejected. */
-    void refused(Refusal why, long revision);
+    void rejected(Rejection why, long revision);
 
     /**
      * Begins a response with a watch's matching events from one or more whole revisions. Several may be open at once.
@@ -39,7 +39,7 @@ public interface Receiver {
     void progressOfAll(long revision);
 
     /** The user lost permission to watch; nothing more follows for that id. */
-    void ended(long id, Refusal why, long revision);
+    void ended(long id, Rejection why, long revision);
 
     /** The client canceled the watch; nothing more follows for that id. */
     void canceled(long id, long revision);
@@ -54,7 +54,7 @@ public interface Receiver {
     void failed(RuntimeException why);
 
     /** Why a watch was rejected or ended. */
-    enum Refusal {
+    enum Rejection {
         /** Authentication is on and the caller is anonymous. */
         NO_USER,
         /** The user or password that the caller logged in with no longer exists. */

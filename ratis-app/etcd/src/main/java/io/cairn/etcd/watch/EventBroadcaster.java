@@ -12,9 +12,9 @@ import java.util.Set;
 /**
  * Delivers new events to caught-up cursors. Reads them page by page from the history of a published view, like any
  * reader: watches see what reads see, and an installed snapshot is just a longer page. A cursor whose stream is not
- * ready falls behind at that event, and the feed continues.
+ * ready falls behind at that event, and the broadcaster continues.
  */
-final class Feed {
+final class EventBroadcaster {
     private final Cursors cursors;
     private final Delivery delivery;
     private final EventWindow window;
@@ -22,7 +22,7 @@ final class Feed {
     private long collectedBytes;
     private volatile long head;
 
-    Feed(Cursors cursors, Delivery delivery, long windowBytes) {
+    EventBroadcaster(Cursors cursors, Delivery delivery, long windowBytes) {
         this.cursors = cursors;
         this.delivery = delivery;
         this.window = new EventWindow(windowBytes);
@@ -37,7 +37,7 @@ final class Feed {
         return window;
     }
 
-    /** Starts after this revision; no cursor is following yet. */
+    /** Starts after this revision; no cursor is synced yet. */
     void start(long revision) {
         head = revision;
         window.reset(revision + 1);
@@ -71,35 +71,35 @@ final class Feed {
         return head < view.revision();
     }
 
-    /** The window cannot hold it, so it starts anew after it. */
+    /** The window cannot hold it, so it restarts after it. */
     private void deliverLarge(View view, long revision) {
         List<Cursor> notReady = new ArrayList<>();
         Set<Cursor> deferred = delivery.large(view, revision, revision, 0, cursor -> {
-            boolean wants = cursor.state() == State.FOLLOWING && cursor.next() <= revision;
-            if (wants && !cursor.stream().receiver().ready()) {
+            boolean wants = cursor.state() == State.SYNCED && cursor.next() <= revision;
+            if (wants && !cursor.stream().listener().ready()) {
                 notReady.add(cursor);
                 return false;
             }
             return wants;
         });
         for (Cursor cursor : notReady) {
-            if (cursor.state() == State.FOLLOWING) {
+            if (cursor.state() == State.SYNCED) {
                 cursor.next(revision);
                 cursors.stall(cursor);
             }
         }
         for (Cursor cursor : deferred) {
-            if (cursor.state() == State.FOLLOWING) {
+            if (cursor.state() == State.SYNCED) {
                 cursor.next(revision);
-                cursors.fallBehind(cursor);
+                cursors.markUnsynced(cursor);
             }
         }
         start(revision);
     }
 
-    /** An installed snapshot starts past the feed's head: watches that needed the gap are ended as compacted. */
+    /** An installed snapshot starts past the broadcaster's head: watches that needed the gap are ended as compacted. */
     private void skipTo(long compacted) {
-        for (Cursor cursor : cursors.following()) {
+        for (Cursor cursor : cursors.synced()) {
             if (cursor.next() < compacted) {
                 delivery.compacted(cursor, compacted);
             }
@@ -110,16 +110,16 @@ final class Feed {
     /** Sends each watch one response, however many revisions it covers: the cost is per response, not per event. */
     private void flush(View view) {
         for (Cursor cursor : touched) {
-            if (cursor.state() != State.FOLLOWING) {
+            if (cursor.state() != State.SYNCED) {
                 continue;
             }
             List<SharedEvent> batch = cursor.batch();
-            if (cursor.stream().receiver().ready()) {
+            if (cursor.stream().listener().ready()) {
                 OptionalLong rest = delivery.batch(
                         cursor, view, batch.get(batch.size() - 1).event().revision(), 0);
-                if (rest.isPresent() && cursor.state() == State.FOLLOWING) {
+                if (rest.isPresent() && cursor.state() == State.SYNCED) {
                     cursor.next(rest.getAsLong());
-                    cursors.fallBehind(cursor);
+                    cursors.markUnsynced(cursor);
                 }
             } else {
                 cursor.next(batch.get(0).event().revision());
@@ -133,12 +133,12 @@ final class Feed {
 
     private void match(RevisionEvents revision) {
         for (SharedEvent event : revision.events()) {
-            cursors.around(event.event().key(), cursor -> collect(cursor, revision.revision(), event));
+            cursors.forEachContaining(event.event().key(), cursor -> collect(cursor, revision.revision(), event));
         }
     }
 
     private void collect(Cursor cursor, long revision, SharedEvent event) {
-        boolean wants = cursor.state() == State.FOLLOWING
+        boolean wants = cursor.state() == State.SYNCED
                 && cursor.next() <= revision
                 && cursor.spec().matches(event.event());
         if (wants) {
