@@ -60,7 +60,8 @@ class FailStopIT {
         assertEquals(FAULT, broken.exitCode(SOON), "exit code of the peer whose log is gone");
         String line = assertOneLine(broken);
         assertTrue(line.startsWith("cairn: stopped: the log was deleted under the running peer: "), line);
-        assertFalse(broken.logged().contains("no snapshot"), broken::tail);
+        assertFalse(broken.logged().contains("snapshot or log purge failed"), broken::tail);
+        assertFalse(broken.logged().contains("final snapshot failed"), broken::tail);
         cluster.others(broken).forEach(p -> p.client().put("others go on", p.name()));
     }
 

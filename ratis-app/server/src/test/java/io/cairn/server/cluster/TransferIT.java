@@ -89,7 +89,7 @@ class TransferIT {
 
     /** Whether a leader logged that another peer is sending to the receiver. */
     private static boolean receivedFromFollower(Cluster cluster, PeerProcess receiver) {
-        String agreed = "which " + receiver.name() + " receives from ";
+        String agreed = "which " + receiver.name() + " is receiving from ";
         return cluster.peers().stream().anyMatch(p -> p.logged().contains(agreed));
     }
 
