@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link StateMachine} command's access to the store. Its changes become visible atomically, as one revision. Valid
- * only on the thread that runs the command, and only until the command returns. A command that exceeds the size limit of a log entry is rejected as a whole, even if it catches the exception.
+ * only on the thread that runs the command, and only until the command returns. A command that exceeds the size limit
+ * of a log entry is rejected as a whole, even if it catches the exception.
  */
 public interface Transaction {
     /** Returns the key's value, or null if the key does not exist. */

@@ -16,7 +16,7 @@ class CoreRulesTest {
             .importPackages("io.cairn.statemachine");
 
     @Test
-    void shouldKnowNeitherRaftNorRpc() {
+    void shouldDependOnNeitherRaftNorRpc() {
         noClasses()
                 .should()
                 .dependOnClassesThat()

@@ -48,7 +48,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     public record Missing(String file, long offset, int length) {}
 
     /** The position of the partial snapshot in the directory; null if none is known. */
-    public static @Nullable Position begun(Path directory) throws IOException {
+    public static @Nullable Position partialPosition(Path directory) throws IOException {
         Manifest earlier = earlier(directory);
         return earlier == null ? null : earlier.info().position();
     }

@@ -56,7 +56,7 @@ final class SnapshotDirectory {
                     snapshots.add(load(directory, name));
                 } catch (CorruptSnapshotException e) {
                     problems.add(new CorruptSnapshotException(e.file(), e.reason() + ", in " + directory, e));
-                    setAside(directory);
+                    quarantine(directory);
                 }
             }
         }
@@ -152,7 +152,7 @@ final class SnapshotDirectory {
         CrashPoint.RETIRED.reached();
     }
 
-    void setAside(Path directory) throws IOException {
+    void quarantine(Path directory) throws IOException {
         Path aside = dir.resolve(directory.getFileName() + CORRUPT);
         DurableFiles.delete(aside);
         DurableFiles.rename(directory, aside);

@@ -165,7 +165,7 @@ public final class SnapshotStore {
      *
      * @throws IOException files linked so far are kept; the rest can be fetched
      */
-    public void lendTo(IncomingSnapshot incoming) throws IOException {
+    public void linkExistingFiles(IncomingSnapshot incoming) throws IOException {
         for (Snapshot snapshot : list()) {
             try (Pin pin = pin(snapshot)) {
                 if (pin != null) {
@@ -197,10 +197,10 @@ public final class SnapshotStore {
     }
 
     /** Quarantines a corrupt snapshot, even if pinned: it is never served again and readers fail. Idempotent. */
-    public void setAside(Snapshot snapshot) throws IOException {
+    public void quarantine(Snapshot snapshot) throws IOException {
         if (list().contains(snapshot)) {
             snapshotIndex.remove(snapshot);
-            directory.setAside(snapshot.directory());
+            directory.quarantine(snapshot.directory());
         }
     }
 

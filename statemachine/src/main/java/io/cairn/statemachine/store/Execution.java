@@ -107,9 +107,9 @@ final class Execution {
                             ? userCommand.by().user()
                             : "",
                     authorize(command));
-        } catch (RejectionException refusal) {
+        } catch (RejectionException rejection) {
             undoTo(savepoint);
-            return new Outcome.Rejected(state.revision(), refusal.reason());
+            return new Outcome.Rejected(state.revision(), rejection.reason());
         } catch (FaultException fault) {
             throw fault;
         } catch (RuntimeException e) {

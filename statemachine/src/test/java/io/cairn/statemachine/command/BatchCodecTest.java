@@ -212,7 +212,7 @@ class BatchCodecTest {
 
     /** Nothing creates nested user commands, and deep nesting would overflow the stack. */
     @Test
-    void shouldRefuseACommandOfTwoUsers() {
+    void shouldRejectANestedUserCommand() {
         UserCommand one = new UserCommand(new Principal("u", 7), new Compact(5));
         assertThrows(IllegalArgumentException.class, () -> new UserCommand(new Principal("v", 8), one));
         String user = "0b" + "0175" + "0000000000000007";
@@ -295,7 +295,7 @@ class BatchCodecTest {
     }
 
     @Test
-    void shouldRefuseEveryTruncation() {
+    void shouldRejectEveryTruncation() {
         byte[] bytes = BatchCodec.encode(EVERYTHING);
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
@@ -325,7 +325,7 @@ class BatchCodecTest {
     }
 
     @Test
-    void shouldTellUnknownFromBroken() {
+    void shouldDistinguishUnknownFromMalformed() {
         byte[] version = BatchCodec.encode(EVERYTHING);
         version[0] = 2;
         assertThrows(UnknownCommandException.class, () -> BatchCodec.decode(version));

@@ -73,7 +73,7 @@ class EntryCodecTest {
     }
 
     @Test
-    void shouldTellANewerFormatFromGarbage() {
+    void shouldDistinguishANewerFormatFromGarbage() {
         byte[] entry = entry();
         entry[0] = 2;
         assertThrows(UnknownCommandException.class, () -> decode(entry));

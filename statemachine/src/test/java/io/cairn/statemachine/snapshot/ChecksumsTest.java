@@ -51,7 +51,7 @@ final class ChecksumsTest {
     }
 
     @Test
-    void shouldKnowTheSameFileUnderAnotherName() throws Exception {
+    void shouldRecognizeTheSameFileUnderAnotherName() throws Exception {
         Snapshot second = Samples.create(snapshots, 1, 2, dir -> {
             Files.createDirectory(dir);
             Files.createLink(dir.resolve("renamed.sst"), live);

@@ -53,7 +53,7 @@ final class FileReuseTest {
     }
 
     @Test
-    void shouldPutALinkInPlaceOfHalfATable() throws Exception {
+    void shouldReplaceAPartialTableWithALink() throws Exception {
         try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, offered.manifest())) {
             incoming.write(TABLE, 0, leader.read(offered, TABLE, 0, 5));
         }
@@ -78,7 +78,7 @@ final class FileReuseTest {
     }
 
     @Test
-    void shouldFetchEverythingWhenTheLenderLostItsTable() throws Exception {
+    void shouldFetchEverythingWhenTheLocalTableIsMissing() throws Exception {
         Files.delete(lender.files().resolve(TABLE));
         assertEquals(Set.of(TABLE, "000013.sst", "CURRENT", "MANIFEST-000005"), fetched());
     }
@@ -87,7 +87,7 @@ final class FileReuseTest {
     private Set<String> fetched() throws IOException {
         Set<String> names = new TreeSet<>();
         try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, offered.manifest())) {
-            own.lendTo(incoming);
+            own.linkExistingFiles(incoming);
             for (Missing next = incoming.nextMissing(100); next != null; next = incoming.nextMissing(100)) {
                 names.add(next.file());
                 incoming.write(

@@ -157,7 +157,7 @@ final class IncomingSnapshotTest {
 
     /** An SST file is half received when a new leader offers a snapshot containing the same file. */
     @Test
-    void shouldGoOnWithWhatAnotherSnapshotSharesAndDropTheRest() throws Exception {
+    void shouldKeepFilesSharedWithAnotherSnapshotAndDropTheRest() throws Exception {
         try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
             fetch(incoming, 2);
         }
@@ -175,7 +175,7 @@ final class IncomingSnapshotTest {
     }
 
     @Test
-    void shouldBeginAnewWhenNobodyKnowsWhatTheFilesAreOf() throws Exception {
+    void shouldStartOverWhenThePartialManifestIsUnreadable() throws Exception {
         fetchAll(directory);
         Snapshot other = Samples.create(leader, 3, 200);
         Samples.flip(directory.resolve("manifest"), 30);
@@ -250,7 +250,7 @@ final class IncomingSnapshotTest {
         Snapshot newer = Samples.create(follower, 3, 101);
         assertThrows(IllegalArgumentException.class, () -> follower.adopt(directory));
         assertTrue(Files.exists(directory));
-        follower.setAside(newer);
+        follower.quarantine(newer);
 
         Snapshot adopted = follower.adopt(directory);
         fetchAll(directory);

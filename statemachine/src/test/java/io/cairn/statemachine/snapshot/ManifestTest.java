@@ -33,7 +33,7 @@ final class ManifestTest {
     }
 
     @Test
-    void shouldRefuseEveryOtherValueOfEveryByte() {
+    void shouldRejectEveryOtherValueOfEveryByte() {
         byte[] good = MANIFEST.encode();
         for (int at = 0; at < good.length; at++) {
             for (int change = 1; change < 256; change++) {
@@ -45,7 +45,7 @@ final class ManifestTest {
     }
 
     @Test
-    void shouldRefuseEveryPrefixAndAnythingAppended() {
+    void shouldRejectEveryPrefixAndAnythingAppended() {
         byte[] good = MANIFEST.encode();
         for (int length = 0; length < good.length; length++) {
             assertCorrupt(Arrays.copyOf(good, length));
@@ -79,7 +79,7 @@ final class ManifestTest {
                 "0000000A 1 a",
                 "00000000 +1 a"
             })
-    void shouldRefuseHostileLinesWithRightChecksums(String line) {
+    void shouldRejectHostileLinesWithRightChecksums(String line) {
         assertCorrupt(sealed(header(1) + "files 1\n" + line + "\n"));
     }
 
@@ -90,7 +90,7 @@ final class ManifestTest {
     }
 
     @Test
-    void shouldRefuseDuplicatesWrongCountsAndSizesThatOverflow() {
+    void shouldRejectDuplicatesWrongCountsAndSizesThatOverflow() {
         assertCorrupt(sealed(header(1) + "files 2\n00000000 1 a\n00000000 1 a\n"));
         assertCorrupt(sealed(header(1) + "files 2\n00000000 1 a\n"));
         assertCorrupt(sealed(header(1) + "files 0\n00000000 1 a\n"));
@@ -102,7 +102,7 @@ final class ManifestTest {
     }
 
     @Test
-    void shouldNameAFormatItDoesNotKnow() {
+    void shouldNameAnUnknownFormat() {
         CorruptSnapshotException e = assertCorrupt(sealed(header(2) + "files 0\n"));
         assertTrue(e.reason().contains("format 2"), e.reason());
     }

@@ -115,7 +115,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void shouldRefuseWhatCannotBeASnapshot() throws Exception {
+    void shouldRejectWhatCannotBeASnapshot() throws Exception {
         List<SnapshotSource> sources = List.of(
                 path -> {},
                 Samples.source(Map.of(".hidden", new byte[1])),
@@ -143,7 +143,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void shouldRemoveAtOpenWhatWasHalfMade() throws Exception {
+    void shouldRemoveIncompleteSnapshotsOnOpen() throws Exception {
         Snapshot whole = Samples.create(snapshots, 3, 100);
         Path tmp = dir.resolve(whole.directory().getFileName().toString().replace("100", "200") + ".tmp");
         Samples.source(Samples.FILES).writeTo(Files.createDirectory(tmp).resolve("files"));
@@ -155,7 +155,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void shouldSetAsideAtOpenWhatIsUnreadableAndSayWhy() throws Exception {
+    void shouldQuarantineAndReportUnreadableSnapshotsOnOpen() throws Exception {
         Snapshot good = Samples.create(snapshots, 3, 100);
         Snapshot flipped = Samples.create(snapshots, 3, 200);
         Snapshot cut = Samples.create(snapshots, 3, 300);
@@ -176,7 +176,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void shouldSetAsideADirectoryThatIsNamedUnlikeItsClaim() throws Exception {
+    void shouldQuarantineADirectoryWhoseNameDoesNotMatchItsManifest() throws Exception {
         Snapshot one = Samples.create(snapshots, 3, 100);
         Files.move(
                 one.directory(),
@@ -190,8 +190,8 @@ final class SnapshotStoreTest {
     void shouldNeverServeAgainWhatWasSetAside() throws Exception {
         Snapshot older = Samples.create(snapshots, 3, 100);
         Snapshot bad = Samples.create(snapshots, 3, 200);
-        snapshots.setAside(bad);
-        snapshots.setAside(bad);
+        snapshots.quarantine(bad);
+        snapshots.quarantine(bad);
         assertEquals(List.of(older), snapshots.list());
         assertNull(snapshots.pin(bad));
         assertThrows(IOException.class, () -> snapshots.read(bad, "CURRENT", 0, 1));
@@ -202,7 +202,7 @@ final class SnapshotStoreTest {
     @Test
     void shouldBoundWhatIsSetAside() throws Exception {
         for (int index = 100; index < 600; index += 100) {
-            snapshots.setAside(Samples.create(snapshots, 3, index));
+            snapshots.quarantine(Samples.create(snapshots, 3, index));
         }
         assertEquals(2, DurableFiles.names(dir).size());
         assertTrue(DurableFiles.names(dir).get(1).contains("500"));

@@ -105,7 +105,7 @@ class AccessTest {
     }
 
     @Test
-    void shouldAskNobodyWhileItIsOff() {
+    void shouldAllowEverythingWhileAuthIsOff() {
         assertNull(reason(Fixture.put("a", "1")));
         assertNull(by(EVE, Fixture.put("a", "1")), "the user of a command does not matter");
         assertNull(by(new Principal("nobody", 7), new DeleteUser("eve")));
@@ -134,7 +134,7 @@ class AccessTest {
 
     /** Such commands were proposed before authentication was enabled, or by a peer that did not know yet. */
     @Test
-    void shouldRefuseWhatClientsWantWithoutSayingWhoTheyAre() {
+    void shouldRejectUnauthenticatedClientCommands() {
         fixture.applyOne(ENABLE);
         assertEquals(Reason.NO_USER, reason(Fixture.put("a", "1")));
         assertEquals(Reason.NO_USER, reason(Fixture.delete("a")));
@@ -174,7 +174,7 @@ class AccessTest {
     }
 
     @Test
-    void shouldLookIntoBothBranchesOfTransactionsAtAnyDepth() {
+    void shouldCheckBothBranchesOfTransactionsAtAnyDepth() {
         fixture.applyOne(ENABLE);
         Operation own = put("e", 0, true);
         Operation foreign = put("a", 0, false);
@@ -202,7 +202,7 @@ class AccessTest {
 
     /** Attaching a key to a lease, or revoking the lease, affects when its other keys are deleted. */
     @Test
-    void shouldAskForEveryKeyOfALease() {
+    void shouldRequirePermissionForEveryKeyOfALease() {
         fixture.apply(new LeaseGrant(7, 10), new LeaseGrant(8, 10), put("a", 7, false), put("e/8", 8, false), ENABLE);
         assertNull(by(EVE, put("e", 8, false)));
         assertEquals(Reason.PERMISSION_DENIED, by(EVE, put("e", 7, false)));
@@ -244,7 +244,7 @@ class AccessTest {
     }
 
     @Test
-    void shouldForgetWhoLoggedInWithAnEarlierPassword() {
+    void shouldInvalidateLoginsWithAnEarlierPassword() {
         fixture.applyOne(ENABLE);
         PasswordHash next = new PasswordHash(Bytes.utf8("$2a$10$the-hash-of-eves-next"));
         assertNull(by(EVE, put("e", 0, false)));
@@ -274,7 +274,7 @@ class AccessTest {
     }
 
     @Test
-    void shouldForgetTheKeyOfItsTokensWhenItIsSwitchedOff() {
+    void shouldDiscardTheTokenKeyWhenAuthIsDisabled() {
         assertNull(fixture.store.tokenKey());
         fixture.applyOne(ENABLE);
         by(ROOT, new EnableAuth(new TokenKey(Bytes.utf8("other"))));

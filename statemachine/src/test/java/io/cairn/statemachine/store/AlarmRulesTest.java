@@ -113,7 +113,7 @@ class AlarmRulesTest {
     }
 
     @Test
-    void shouldDropTheAlarmsOfWhoLeaves() {
+    void shouldDropTheAlarmsOfARemovedMember() {
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(Fixture.ORIGIN, 2));
         raise(2, Type.NOSPACE, true);
         raise(55, Type.NOSPACE, false);

@@ -38,7 +38,7 @@ class AuthModelTest {
     private long revision = 1;
 
     @Test
-    void shouldAnswerAsTheModel(@TempDir Path directory) throws Exception {
+    void shouldMatchTheModel(@TempDir Path directory) throws Exception {
         long seed = Long.getLong("cairn.seed", System.nanoTime());
         System.out.println("AuthModelTest: -Dcairn.seed=" + seed);
         Random random = new Random(seed);

@@ -71,7 +71,7 @@ class AuthRulesTest {
     }
 
     @Test
-    void shouldRefuseWhatEtcdRefuses() {
+    void shouldRejectWhatEtcdRejects() {
         applies(new AddUser("u", true, PasswordHash.NONE));
         applies(new AddRole("r"));
         refuses(Reason.USER_EXISTS, new AddUser("u", false, HASH));
@@ -116,7 +116,7 @@ class AuthRulesTest {
     }
 
     @Test
-    void shouldTakeADeletedRoleFromAllWhoHaveIt() {
+    void shouldRevokeADeletedRoleFromAllUsers() {
         applies(new AddRole("r"));
         applies(new AddUser("u", true, PasswordHash.NONE));
         applies(new GrantRole("u", "r"));
@@ -131,7 +131,7 @@ class AuthRulesTest {
     }
 
     @Test
-    void shouldSeeEarlierCommandsOfTheEntryButNotRefusedOnes() {
+    void shouldSeeEarlierCommandsOfTheEntryButNotRejectedOnes() {
         List<Outcome> outcomes = fixture.apply(
                 new AddUser("u", false, HASH),
                 new AddUser("u", false, HASH),
@@ -166,7 +166,7 @@ class AuthRulesTest {
     }
 
     @Test
-    void shouldKeepHashesButShowThemToNobody() {
+    void shouldStoreHashesButNeverPrintThem() {
         AddUser add = new AddUser("u", false, HASH);
         assertFalse(add.toString().contains("secret"), add.toString());
         assertFalse(new ChangePassword("u", HASH).toString().contains("secret"));

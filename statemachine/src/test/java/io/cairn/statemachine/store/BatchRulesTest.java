@@ -138,7 +138,7 @@ class BatchRulesTest {
     }
 
     @Test
-    void shouldKeepRowsOfThoseWhoMayComeBackWhileAChangeIsUnderWay() {
+    void shouldKeepRowsOfDepartingMembersDuringAJointConfiguration() {
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(ORIGIN, 5));
         assertInstanceOf(Applied.Executed.class, apply(5, 1, 1, 1));
         fixture.store.applyConfiguration(

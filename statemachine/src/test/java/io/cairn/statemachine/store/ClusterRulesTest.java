@@ -87,7 +87,7 @@ class ClusterRulesTest {
     }
 
     @Test
-    void shouldListWhoIsInvitedAndKeepThePlaceWhenItJoins() {
+    void shouldListInvitedMembersAndKeepTheInvitationAfterTheJoin() {
         accept(new AddMember(NEW, URLS, false, 1));
         assertEquals(new Member(NEW, "", URLS, List.of(), true), member(NEW));
         accept(new ClaimMember(NEW, 5));
@@ -102,7 +102,7 @@ class ClusterRulesTest {
     }
 
     @Test
-    void shouldRefuseWhatIsInUse() {
+    void shouldRejectWhatIsInUse() {
         accept(add(NEW, true, "http://b:2380"));
         refuse(Reason.MEMBER_ID_EXISTS, add(NEW, false, "http://x:1"));
         refuse(Reason.MEMBER_ID_EXISTS, add(Fixture.ORIGIN, false, "http://x:1"));
@@ -134,7 +134,7 @@ class ClusterRulesTest {
     }
 
     @Test
-    void shouldTakeBackOnlyWhatNobodyFollowed() {
+    void shouldWithdrawOnlyPendingInvitations() {
         refuse(Reason.MEMBER_NOT_FOUND, new RemoveMember(NEW));
         refuse(Reason.MEMBER_JOINED, new RemoveMember(Fixture.ORIGIN));
         accept(add(NEW, false, "http://b:2380"));
@@ -174,7 +174,7 @@ class ClusterRulesTest {
     }
 
     @Test
-    void shouldKnowTheLastBackupAfterARestart() throws IOException {
+    void shouldKeepTheBackupStatusAcrossARestart() throws IOException {
         assertEquals(BackupStatus.NONE, backups());
         accept(new RecordBackup(new BackupStatus(2000, 60)));
         // After the clock is set back, the latest note still wins.

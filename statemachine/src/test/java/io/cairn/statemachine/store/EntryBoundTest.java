@@ -87,7 +87,7 @@ class EntryBoundTest {
     }
 
     @Test
-    void shouldRefuseADeletionOfTooManyKeysAndGoOnWithTheNextCommand() {
+    void shouldRejectADeletionOfTooManyKeysAndRunTheNextCommand() {
         putKeys("v", 0);
         long revision = fixture.store.revision();
         List<Outcome> outcomes = fixture.apply(new DeleteRange(ALL, false), put("z", "1"));
@@ -117,7 +117,7 @@ class EntryBoundTest {
 
     /** A command that would fit on its own is not too large; its client should retry. */
     @Test
-    void shouldTellWhatIsTooLargeFromWhatCameTogether() {
+    void shouldDistinguishATooLargeCommandFromAFullEntry() {
         putKeys("v", 0);
         List<Outcome> outcomes = fixture.apply(deletion(0, 10), deletion(10, KEYS), delete(key(10)), put(key(11), "w"));
         assertInstanceOf(Outcome.Deleted.class, outcomes.get(0));
@@ -131,7 +131,7 @@ class EntryBoundTest {
     }
 
     @Test
-    void shouldCountThePreviousValuesThatAreAskedFor() {
+    void shouldCountRequestedPreviousValues() {
         putKeys("v".repeat(1000), 0);
         assertRefused(
                 Reason.TOO_LARGE,
@@ -183,7 +183,7 @@ class EntryBoundTest {
     }
 
     @Test
-    void shouldNotCountValuesThatAreNotAskedFor() {
+    void shouldNotCountValuesThatAreNotRequested() {
         putKeys("v".repeat(200), 0);
         Range keysOnly = new Range(ALL, 0, 0, Range.Order.NONE, Range.Target.KEY, true, false, 0, 0, 0, 0);
         Outcome.Txn done = assertInstanceOf(Outcome.Txn.class, fixture.applyOne(txn(put("a", "1"), keysOnly)));

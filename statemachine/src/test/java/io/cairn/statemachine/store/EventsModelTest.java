@@ -30,7 +30,7 @@ class EventsModelTest {
     private boolean collected = true;
 
     @Test
-    void shouldTellTheEventsOfTheModel() throws Exception {
+    void shouldReturnTheEventsOfTheModel() throws Exception {
         long seed = Long.getLong("cairn.seed", System.nanoTime());
         System.out.println("EventsModelTest: -Dcairn.seed=" + seed);
         RandomCommands dice = new RandomCommands(seed);

@@ -40,7 +40,7 @@ class EventsTest {
     }
 
     @Test
-    void shouldTellAllEventsOfARevisionTogetherAndInOrder() throws Exception {
+    void shouldReturnAllEventsOfARevisionTogetherAndInOrder() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {
             fixture.apply(put("a", "1"), put("b", "2"));
             fixture.applyOne(new Txn(List.of(), List.of(put("c", "3"), delete("a"), put("b", "4")), List.of()));
@@ -80,7 +80,7 @@ class EventsTest {
     }
 
     @Test
-    void shouldReturnWholeRevisionsAndSayWhereToGoOn() throws Exception {
+    void shouldReturnCompleteRevisionsAndWhereToResume() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {
             fixture.applyOne(new Txn(
                     List.of(), List.of(put("a", "x".repeat(500)), put("b", "1"), put("c", "1")), List.of()));
@@ -98,7 +98,7 @@ class EventsTest {
     }
 
     @Test
-    void shouldKnowWhatAKeyWasBeforeTheRevision() throws Exception {
+    void shouldReturnThePreviousValueOfAKey() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {
             fixture.apply(put("a", "1"), put("a", "2"), delete("a"), put("a", "3"));
             fixture.applyOne(new Txn(List.of(), List.of(delete("a"), put("x", "9"), delete("x")), List.of()));
@@ -115,7 +115,7 @@ class EventsTest {
 
     /** A caught-up watcher must not lose a revision to a compaction that immediately follows it. */
     @Test
-    void shouldTellWhatIsCompactedUntilGarbageCollectionBegins() throws Exception {
+    void shouldReturnCompactedEventsUntilGarbageCollectionBegins() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {
             fixture.apply(put("a", "1"), put("a", "2"), delete("a"), new Compact(4));
             try (View view = fixture.store.view()) {
@@ -138,7 +138,7 @@ class EventsTest {
     }
 
     @Test
-    void shouldTellTheListenerOfRevisionsCompactionsAndInstalls() throws Exception {
+    void shouldNotifyTheListenerOfRevisionsCompactionsAndInstalls() throws Exception {
         List<String> heard = new ArrayList<>();
         Path checkpoint = directory.resolve("checkpoint");
         try (Fixture other = new Fixture(directory.resolve("other"))) {

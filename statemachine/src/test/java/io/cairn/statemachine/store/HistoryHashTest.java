@@ -88,7 +88,7 @@ class HistoryHashTest {
     }
 
     @Test
-    void shouldRefuseRevisionsOutsideTheWindow() {
+    void shouldRejectRevisionsOutsideTheWindow() {
         fixture.apply(new Compact(4));
         try (View view = fixture.store.view()) {
             assertEquals(new View.HashResult.Rejected(Outcome.Reason.COMPACTED), view.hash(3));

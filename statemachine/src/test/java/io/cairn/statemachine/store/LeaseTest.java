@@ -124,7 +124,7 @@ class LeaseTest {
     }
 
     @Test
-    void shouldRefuseWhatIsThereAndWhatIsNot() {
+    void shouldRejectDuplicateAndMissingLeases() {
         assertEquals(Reason.LEASE_NOT_FOUND, refused(fixture.applyOne(leased("a", 4))));
         assertEquals(
                 Reason.LEASE_NOT_FOUND,
@@ -136,7 +136,7 @@ class LeaseTest {
     }
 
     @Test
-    void shouldLookForTheLeaseBeforeTheKey() {
+    void shouldCheckTheLeaseBeforeTheKey() {
         Put keeping = new Put(Bytes.utf8("none"), Bytes.EMPTY, 4, false, true, false);
         assertEquals(Reason.LEASE_NOT_FOUND, refused(fixture.applyOne(keeping)));
         Txn txn = new Txn(List.of(), List.of(keeping), List.of());

@@ -36,7 +36,7 @@ class ModelTest {
     private Store store;
 
     @Test
-    void shouldAnswerAsTheModel() throws Exception {
+    void shouldMatchTheModel() throws Exception {
         long seed = Long.getLong("cairn.seed", System.nanoTime());
         System.out.println("ModelTest: -Dcairn.seed=" + seed);
         RandomCommands dice = new RandomCommands(seed);

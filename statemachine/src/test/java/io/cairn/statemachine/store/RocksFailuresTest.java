@@ -15,7 +15,7 @@ class RocksFailuresTest {
     private Path directory;
 
     @Test
-    void shouldTakeAWrongManifestNumberForDamage() throws IOException {
+    void shouldTreatAWrongManifestNumberAsDamage() throws IOException {
         Database.open(directory, StoreOptions.DEFAULTS, true).release();
         Path current = directory.resolve("CURRENT");
         Files.writeString(current, Files.readString(current).replace("MANIFEST-0", "MANIFEST-2"));
@@ -25,7 +25,7 @@ class RocksFailuresTest {
     }
 
     @Test
-    void shouldNotTakeALockedStoreForDamaged() throws IOException {
+    void shouldNotTreatALockedStoreAsDamaged() throws IOException {
         Database first = Database.open(directory, StoreOptions.DEFAULTS, true);
         assertThrows(IOException.class, () -> Database.open(directory, StoreOptions.DEFAULTS, false));
         first.release();

@@ -35,7 +35,7 @@ class SeedTest {
     }
 
     @Test
-    void shouldBeginInTheFirstTermWithRevisionsThatNobodySaw() throws Exception {
+    void shouldBeginInTheFirstTermWithUnusedRevisions() throws Exception {
         Path store = store();
         StoredState state = Seed.initialize(store, BEGINNING);
         assertEquals(new StoredState(new Position(1, 2), 102, 102), state);
@@ -59,7 +59,7 @@ class SeedTest {
 
     /** RocksDB flushes on close at the latest, but does not report a failure then. */
     @Test
-    void shouldSayWhenTheDiskDidNotTakeIt() throws Exception {
+    void shouldReportAFailedWrite() throws Exception {
         Path live = Inspection.live(store());
         StoredState before = Store.readState(live);
         Database database = Database.open(live, StoreOptions.DEFAULTS, false);

@@ -129,7 +129,7 @@ class SessionsTest {
     }
 
     @Test
-    void shouldObeyAlarmsButStillAnswerCopies() {
+    void shouldObeyAlarmsButReturnTheOutcomeOfRetries() {
         Outcome first = fixture.applyOne(write(1, PUT));
         fixture.applyOne(new SetAlarm(new Alarm(Fixture.ORIGIN, Alarm.Type.NOSPACE, false), true));
         assertEquals(first, fixture.applyOne(write(1, PUT)));

@@ -214,7 +214,7 @@ class StateMachineTest {
     }
 
     @Test
-    void shouldRejectAllOfACommandThatCatchesItsRefusal() {
+    void shouldRejectAllOfACommandThatCatchesItsRejection() {
         StateMachine machine = catching(keys -> {
             keys.put(A, B);
             keys.put(B, Bytes.unsafeWrap(new byte[(int) ENTRY_BYTES_MAX]));
@@ -242,7 +242,7 @@ class StateMachineTest {
     }
 
     @Test
-    void shouldRefuseATransactionThatOutlivesItsCommand() {
+    void shouldRejectATransactionThatOutlivesItsCommand() {
         List<Transaction> kept = new ArrayList<>();
         run(catching(kept::add));
 

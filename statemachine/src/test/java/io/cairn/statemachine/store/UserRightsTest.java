@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class UserRightsTest {
     /** A lease may have millions of keys and a transaction thousands of puts. The check blocks writes on every peer. */
     @Test
-    void shouldLookAtTheKeysOfALeaseOnceForEachCommand() {
+    void shouldCheckTheKeysOfALeaseOncePerCommand() {
         KeySet all = new KeySet();
         all.add(KeyRange.all());
         List<Long> looked = new ArrayList<>();

@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
@@ -141,7 +140,7 @@ final class DirectoryBackups implements BackupStore {
     public void record(StoredBackup backup, ScrubRecord scrubRecord) throws IOException {
         Path next = temporary();
         Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.write(next, scrubRecord.encode(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        DurableFiles.write(next, scrubRecord.encode());
         replace(root.resolve(backup.name()).resolve(BackupText.VERIFIED), next);
     }
 

@@ -143,8 +143,7 @@ public final class DataDirectory implements AutoCloseable {
         Identity identity = read(file, path);
         if (identity.phase() == Phase.NEW
                 && !(identity.name().equals(name) && identity.token().equals(token))) {
-            // It has not voted or acknowledged anything, and a mistyped name or token may be why its first start was
-            // refused.
+            // It has not voted or acknowledged anything. A mistyped name or token may be why its first start failed.
             return fresh(name, token);
         }
         if (!identity.name().equals(name)) {

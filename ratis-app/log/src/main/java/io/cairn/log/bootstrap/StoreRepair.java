@@ -88,13 +88,13 @@ final class StoreRepair {
         long needed = needed(log);
         Snapshot good = local(bad, needed);
         if (good != null) {
-            setAside(bad);
+            quarantine(bad);
             LOG.warn("the live store is at {}: restoring the snapshot {}", store.position(), good.lastIncluded());
             store.install(good.files());
         } else if (needed > store.position().index()) {
             fetch(store, needed, bad);
         } else {
-            setAside(bad);
+            quarantine(bad);
             LOG.warn(
                     "no snapshot can be used: replaying the log from entry {}",
                     store.position().index() + 1);
@@ -152,7 +152,7 @@ final class StoreRepair {
                     e);
         }
         // Only after the fetch, which reuses their intact files.
-        setAside(bad);
+        quarantine(bad);
         Snapshot fetched = snapshots.adoptIfFinished(directory.incoming());
         if (fetched == null) {
             throw new IOException("the fetched snapshot is older than the local one");
@@ -161,9 +161,9 @@ final class StoreRepair {
         LOG.warn("the store was repaired with the snapshot {} of another peer", fetched.lastIncluded());
     }
 
-    private void setAside(List<Snapshot> bad) throws IOException {
+    private void quarantine(List<Snapshot> bad) throws IOException {
         for (Snapshot snapshot : bad) {
-            snapshots.setAside(snapshot);
+            snapshots.quarantine(snapshot);
         }
     }
 

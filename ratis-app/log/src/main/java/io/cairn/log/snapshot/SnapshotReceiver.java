@@ -110,7 +110,7 @@ final class SnapshotReceiver {
     private SnapshotRequest wanted(long minIndex) throws IOException {
         SnapshotRequest.Builder wanted =
                 SnapshotRequest.newBuilder().setMinIndex(minIndex).setName(name).setRaftTerm(raftTerm.getAsLong());
-        Position partial = IncomingSnapshot.begun(directory);
+        Position partial = IncomingSnapshot.partialPosition(directory);
         if (partial != null) {
             wanted.setResumeTerm(partial.term()).setResumeIndex(partial.index());
         }
@@ -120,7 +120,7 @@ final class SnapshotReceiver {
     private IncomingTransfer begin(long peer, String peerName, Position lastIncluded, IncomingSnapshot incoming) {
         long before = incoming.bytesReceived();
         try {
-            local.lendTo(incoming);
+            local.linkExistingFiles(incoming);
         } catch (IOException e) {
             LOG.warn("could not reuse all local files; fetching the rest: {}", e.toString());
         }

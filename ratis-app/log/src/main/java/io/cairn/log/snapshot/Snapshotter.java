@@ -188,7 +188,7 @@ final class Snapshotter implements SnapshotService.Listener {
         run("could not replace the corrupt snapshot", () -> {
             LOG.error("snapshot {} is corrupt and was set aside: {}", snapshot.lastIncluded(), found.getMessage());
             try {
-                state.snapshots().setAside(snapshot);
+                state.snapshots().quarantine(snapshot);
                 state.store().verify();
                 LOG.warn("the live store is intact; taking a new snapshot");
                 take();

@@ -53,7 +53,7 @@ class CheckedLogTest {
     }
 
     @Test
-    void shouldRefuseAGapThatItsStateDoesNotReachOver() throws Exception {
+    void shouldRejectALogGapBeyondTheAppliedState() throws Exception {
         StartRefusedException refused =
                 assertThrows(StartRefusedException.class, () -> CheckedLog.check(directory, files, GOES_ON_AT - 2));
         assertTrue(String.valueOf(refused.getMessage()).contains("goes on at entry " + GOES_ON_AT));

@@ -84,7 +84,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void shouldLetGoOfTheLockWhenItRefuses() throws Exception {
+    void shouldReleaseTheLockWhenOpeningFails() throws Exception {
         found();
         refusal("n2", "t");
         open("n1", "t").close();
@@ -92,7 +92,7 @@ class DataDirectoryTest {
 
     /** Files without an identity belong to a peer that lost its identity, or to something else. */
     @Test
-    void shouldRefuseADirectoryThatHoldsSomethingElse() throws Exception {
+    void shouldRejectADirectoryThatHoldsSomethingElse() throws Exception {
         Files.createDirectories(folder.resolve("n1/raft"));
         assertTrue(refusal("n1", "t").contains("has no identity but holds raft"));
         assertTrue(refusal("n1", "t").endsWith("Choose another --data-dir"));
@@ -100,14 +100,14 @@ class DataDirectoryTest {
     }
 
     @Test
-    void shouldGoOnAfterACrashBeforeItsFirstIdentity() throws Exception {
+    void shouldStartAfterACrashBeforeItsFirstIdentity() throws Exception {
         Files.createDirectories(folder.resolve("n1"));
         Files.writeString(folder.resolve("n1/identity.tmp"), "half");
         open("n1", "t").close();
     }
 
     @Test
-    void shouldRefuseADamagedIdentity() throws Exception {
+    void shouldRejectADamagedIdentity() throws Exception {
         open("n1", "t").close();
         Files.write(folder.resolve("n1/identity"), new byte[10]);
         refusal("n1", "t");

@@ -53,7 +53,7 @@ class DirectoryResetTest {
     }
 
     @Test
-    void shouldWorkWhereTheRefusalAdvisesIt() throws Exception {
+    void shouldWorkWhereAnErrorRecommendsIt() throws Exception {
         for (boolean lost : List.of(true, false)) {
             member("log").close();
             Files.delete(data.resolve("identity"));
@@ -69,7 +69,7 @@ class DirectoryResetTest {
     }
 
     @Test
-    void shouldRefuseARunningPeerAndAnotherCluster() throws Exception {
+    void shouldRejectARunningPeerAndAnotherCluster() throws Exception {
         DataDirectory running = member("log");
         try (running) {
             assertTrue(refusedReset(CLUSTER).startsWith("another process uses"));
@@ -78,7 +78,7 @@ class DirectoryResetTest {
     }
 
     @Test
-    void shouldRefuseTheFilesOfAnotherProgram() throws Exception {
+    void shouldRejectTheFilesOfAnotherProgram() throws Exception {
         Files.createDirectories(data.resolve("member/wal"));
         Files.createDirectories(data.resolve("raft"));
         assertTrue(refusedReset(CLUSTER).contains("holds no data of a peer"));

@@ -44,7 +44,7 @@ class FoundingTest {
     }
 
     @Test
-    void shouldKnowAFounderByNameAndIdOnly() {
+    void shouldIdentifyAFounderByNameAndIdOnly() {
         assertTrue(Founding.includes(List.of(A, B), founder("a", 1, "moved:1")));
         assertFalse(Founding.includes(List.of(A, B), founder("a", 9, "h:1")), "the same name, wiped");
         assertFalse(Founding.includes(List.of(A, B), founder("c", 1, "h:1")));

@@ -50,7 +50,7 @@ class IdentityFileTest {
 
     /** Only the trailing line break may be missing. */
     @Test
-    void shouldRefuseAFileThatWasCutShort() throws IOException {
+    void shouldRejectATruncatedFile() throws IOException {
         byte[] whole = Files.readAllBytes(path);
         for (int length = 0; length < whole.length; length++) {
             Files.write(path, Arrays.copyOf(whole, length));
@@ -77,7 +77,7 @@ class IdentityFileTest {
     }
 
     @Test
-    void shouldRefuseAFormatItDoesNotKnow() throws IOException {
+    void shouldRejectAnUnknownFormat() throws IOException {
         Files.writeString(path, Files.readString(path).replace("format=1", "format=2"));
         StartRefusedException refused = assertThrows(StartRefusedException.class, file::read);
         assertEquals(true, refused.getMessage().contains("format '2'"), refused.getMessage());

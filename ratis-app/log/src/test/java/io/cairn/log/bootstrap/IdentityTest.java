@@ -24,7 +24,7 @@ class IdentityTest {
     @EnumSource(
             value = Phase.class,
             names = {"JOINING", "LISTED", "STARTED"})
-    void shouldBeginWithWhatItWasToldWhileTheStoreIsOlderThanItself(Phase phase) {
+    void shouldUseTheInitialMembersWhileTheStorePredatesItsJoin(Phase phase) {
         Configuration told = new Configuration(TOLD, List.of());
         Configuration before = new Configuration(
                 List.of(new Participant(1, "h:1", true), new Participant(2, "h:2", true)),

@@ -164,7 +164,7 @@ class JoinServiceTest {
     }
 
     @Test
-    void shouldLetNoSecondDirectoryAnswerForAPlace() {
+    void shouldRejectASecondDirectoryForOneInvitation() {
         invite(false);
         service.handle(invited(7, "n4", Step.CLAIM)).join();
         entries.store()
@@ -180,7 +180,7 @@ class JoinServiceTest {
     }
 
     @Test
-    void shouldTurnAwayWhoseInvitationIsGoneOrWhoseNameIsTaken() {
+    void shouldRejectAJoinerWithAWithdrawnInvitationOrADuplicateName() {
         assertEquals(Refusal.Reason.NOT_FOUND, refusal(invited(7, "n4", Step.LISTEN)));
         invite(false);
         assertEquals(Refusal.Reason.TAKEN, refusal(invited(7, "n2", Step.CLAIM)));
@@ -188,7 +188,7 @@ class JoinServiceTest {
 
     /** It was removed after it had been admitted, so no peer would recognize it as a member. */
     @Test
-    void shouldTakeAListenerOutWhoseInvitationIsGone() {
+    void shouldRemoveAListenerWhoseInvitationWasWithdrawn() {
         log.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
         CompletionException refused = assertThrows(
                 CompletionException.class,
@@ -229,7 +229,7 @@ class JoinServiceTest {
     }
 
     @Test
-    void shouldNotSwapOutAMemberThatStillAnswers() {
+    void shouldNotReplaceAMemberThatStillResponds() {
         log.silentMillis.put(3L, 2999L);
         assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
         log.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
@@ -247,18 +247,18 @@ class JoinServiceTest {
     }
 
     @Test
-    void shouldRefuseAnUnknownName() {
+    void shouldRejectAnUnknownName() {
         assertEquals(Refusal.Reason.NOT_FOUND, refusal(request("n4", NEW, "h:4", Step.LISTEN)));
     }
 
     @Test
-    void shouldKnowALostMemberByItsAddressBeforeItToldItsName() {
+    void shouldIdentifyALostMemberByAddressIfItPublishedNoName() {
         service.handle(request("n3-renamed", NEW, "h:3", Step.LISTEN)).join();
         changedTo(N1, N2, N3, joiner(false));
     }
 
     @Test
-    void shouldGiveNoVoteToWhoIsNoListenerYet() {
+    void shouldNotPromoteAJoinerThatIsNotAListenerYet() {
         assertEquals(Refusal.Reason.NOT_READY, refusal(request("n3", NEW, "h:3", Step.VOTE)));
     }
 
@@ -272,7 +272,7 @@ class JoinServiceTest {
     /** No member could read back a configuration with such an address. */
     @ParameterizedTest
     @ValueSource(strings = {"", "h", "h:", "h:x", "http://h:3", "h 3:3"})
-    void shouldTakeNothingForAnAddressThatIsNone(String address) {
+    void shouldRejectAnInvalidAddress(String address) {
         assertEquals(Refusal.Reason.INVALID, refusal(request("n3", NEW, address, Step.LISTEN)));
     }
 
@@ -287,7 +287,7 @@ class JoinServiceTest {
 
     /** A joiner's catch-up may outlast its requests, so it keeps retrying. */
     @Test
-    void shouldWaitForTheSameChangeWhenAskedAgain() {
+    void shouldWaitForTheSameChangeOnARetry() {
         CompletableFuture<Object> change = new CompletableFuture<>();
         log.reconfiguration = change;
         PeerRequest request = request("n3", NEW, "h:3", Step.LISTEN);
@@ -307,7 +307,7 @@ class JoinServiceTest {
     }
 
     @Test
-    void shouldTellTheJoinerWhyNothingWasChanged() {
+    void shouldReportAFailedChangeToTheJoiner() {
         log.reconfiguration = CompletableFuture.failedFuture(new IOException("already in progress"));
         CompletionException failure = assertThrows(CompletionException.class, () -> join(Step.LISTEN));
         PeerRefusalException refusal = assertInstanceOf(PeerRefusalException.class, failure.getCause());

@@ -127,7 +127,7 @@ class OpenedStateTest {
 
     /** The process died after a transfer: Ratis had purged its log, but the snapshot was not yet opened. */
     @Test
-    void shouldGoOnFromASnapshotThatWasReceivedButNotOpened() throws Exception {
+    void shouldInstallASnapshotThatWasReceivedBeforeACrash() throws Exception {
         storeAt(9, 9);
         try (Stream<Path> snapshots = Files.list(directory.snapshots())) {
             Files.move(snapshots.findFirst().orElseThrow(), directory.incoming());
@@ -201,7 +201,7 @@ class OpenedStateTest {
 
     /** Ratis would spin forever. */
     @Test
-    void shouldRefuseALogThatNothingReaches() throws Exception {
+    void shouldRejectALogThatStartsAfterAllLocalState() throws Exception {
         storeAt(9, 5);
         logFrom(11, 1);
         refuses("the log begins at 11");
@@ -214,7 +214,7 @@ class OpenedStateTest {
     }
 
     @Test
-    void shouldRefuseALogOlderThanTheStore() throws Exception {
+    void shouldRejectALogOlderThanTheStore() throws Exception {
         storeAt(9, 5);
         logFrom(1, 0);
         refuses("the log is older than the store");
@@ -222,7 +222,7 @@ class OpenedStateTest {
 
     /** It may have become a voter again just before it crashed. */
     @Test
-    void shouldRefuseAJoinerWhoseLogIsGoneAfterItAppliedSomething() throws Exception {
+    void shouldRejectAJoinerWhoseLogIsGoneAfterItAppliedSomething() throws Exception {
         storeAt(9, 0);
         directory.join(CLUSTER, TWO);
         refuses("it has lost its votes and acknowledged entries");
@@ -286,7 +286,7 @@ class OpenedStateTest {
     }
 
     @Test
-    void shouldMendADamagedStoreFromItsOwnSnapshot() throws Exception {
+    void shouldRepairADamagedStoreFromALocalSnapshot() throws Exception {
         storeAt(9, 9);
         logFrom(8, 1);
         damage("MANIFEST");
@@ -295,7 +295,7 @@ class OpenedStateTest {
     }
 
     @Test
-    void shouldTrustASuspectStoreThatIsWhole() throws Exception {
+    void shouldKeepASuspectStoreThatIsIntact() throws Exception {
         storeAt(9, 5);
         logFrom(1, 1);
         directory.markSuspect("it was read badly once");
@@ -387,7 +387,7 @@ class OpenedStateTest {
     }
 
     @Test
-    void shouldRefuseALogThatMayHaveLostWhatWasAcknowledged() throws Exception {
+    void shouldRejectALogThatMayHaveLostWhatWasAcknowledged() throws Exception {
         storeAt(2, 0);
         Path log = new WrittenLog(directory.raft(), CLUSTER)
                 .term(1)

@@ -76,7 +76,7 @@ class RestoredFoundersTest {
     }
 
     @Test
-    void shouldSayWhatEachHasIfThereIsNoMajority() {
+    void shouldDescribeEachMembersDataIfThereIsNoMajority() {
         RestoredFounders founders = seenBy(DATA, DATA, OTHER_HASH, null);
 
         assertEquals(Optional.empty(), founders.coordinator());
@@ -87,7 +87,7 @@ class RestoredFoundersTest {
     }
 
     @Test
-    void shouldTellRestoresOfOneBackupApartByTheirOptions() {
+    void shouldDistinguishRestoresOfOneBackupByTheirOptions() {
         RestoredData exact = new RestoredData(DATA.contents(), options(OptionalLong.of(0)), 20);
         RestoredFounders founders = seenBy(DATA, DATA, exact, null);
 

@@ -306,7 +306,7 @@ class FollowerTransferTest {
         AtomicInteger chunks = new AtomicInteger();
         followerIsCut = () -> chunks.incrementAndGet() > 2;
         Sender leader = senders.get(2L);
-        leader.snapshots.setAside(leader.snapshots.newest());
+        leader.snapshots.quarantine(leader.snapshots.newest());
         assertNull(fetch(31), "the leader has none, and that counts");
         followerIsCut = () -> false;
         requests.clear();
@@ -339,7 +339,7 @@ class FollowerTransferTest {
         AtomicInteger chunks = new AtomicInteger();
         followerIsCut = () -> chunks.incrementAndGet() > 2;
         Sender leader = senders.get(2L);
-        leader.snapshots.setAside(leader.snapshots.newest());
+        leader.snapshots.quarantine(leader.snapshots.newest());
         fetch(31);
         followerIsCut = () -> false;
         freeBytes = TransferLimits.CHUNK_BYTES;

@@ -19,7 +19,7 @@ record Unsent(SnapshotStore snapshots, List<Long> wanted, List<String> damagedFi
     public void damaged(Snapshot snapshot, CorruptSnapshotException found) {
         damagedFiles.add(found.file());
         try {
-            snapshots.setAside(snapshot);
+            snapshots.quarantine(snapshot);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -99,7 +99,8 @@ final class EtcdFlags {
     }
 
     /**
-     * Translates a flag that Cairn has under another name, warns about one that has no effect, and rejects one that must not be ignored.
+     * Translates a flag that Cairn has under another name, warns about one that has no effect, and rejects one that
+     * must not be ignored.
      *
      * @param text the flag's value; empty or false is accepted silently
      * @return false if etcd has no such flag

@@ -132,7 +132,7 @@ class BadStartIT {
         Path log = peer.data().resolve("raft");
         Path aside = directory.resolve("log-aside");
         Files.move(log, aside);
-        assertRefused("has forgotten what it promised");
+        assertRefused("has lost its votes and acknowledged entries");
         if (Files.exists(log)) {
             Directories.delete(log);
         }

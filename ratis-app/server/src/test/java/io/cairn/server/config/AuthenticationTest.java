@@ -26,7 +26,7 @@ class AuthenticationTest {
     }
 
     @Test
-    void shouldRefuseWhatMakesNoSense() {
+    void shouldRejectInvalidValues() {
         for (String flag : new String[] {
             "--auth-token=other",
             "--auth-token=jwt,priv-key=k",

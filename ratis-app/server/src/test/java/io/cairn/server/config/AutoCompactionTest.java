@@ -20,7 +20,7 @@ class AutoCompactionTest {
     }
 
     @Test
-    void shouldKeepAnHourUnlessToldOtherwise() throws Exception {
+    void shouldKeepAnHourByDefault() throws Exception {
         assertEquals(periodic(Duration.ofHours(1)), read());
         assertEquals(periodic(Duration.ofHours(24)), read("--auto-compaction-retention=24"));
         assertEquals(periodic(Duration.ofMinutes(90)), read("--auto-compaction-retention=1h30m"));
@@ -40,7 +40,7 @@ class AutoCompactionTest {
     }
 
     @Test
-    void shouldRefuseWhatMakesNoSense() {
+    void shouldRejectInvalidValues() {
         for (String[] flags : new String[][] {
             {"--auto-compaction-mode=sometimes"},
             {"--auto-compaction-mode=revision"},

@@ -46,7 +46,7 @@ final class ConfigMistakesTest {
                 "--initial-cluster-state=old | --initial-cluster-state=old (from the command line): must be existing or new",
                 "--supervise=yes | --supervise=yes (from the command line): must be true or false",
             })
-    void shouldSayInOneLineWhatIsWrongAndWhere(String flag, String message) {
+    void shouldReportTheMistakeAndItsOriginInOneLine(String flag, String message) {
         assertEquals(message, mistake(Map.of(), flag));
     }
 
@@ -61,7 +61,7 @@ final class ConfigMistakesTest {
                 "http://h:1/v3 | 'http://h:1/v3' is not http://HOST:PORT; write for example http://127.0.0.1:2379",
                 "http://a b:1 | 'http://a b:1' is not a URL; write for example http://127.0.0.1:2379",
             })
-    void shouldRefuseAddressesThatCannotWork(String urls, String why) {
+    void shouldRejectAddressesThatCannotWork(String urls, String why) {
         assertEquals(
                 "--listen-peer-urls=" + urls + " (from the command line): " + why,
                 mistake(Map.of(), "--listen-peer-urls", urls));
@@ -79,14 +79,14 @@ final class ConfigMistakesTest {
                 "n1=http://h:1,n2=http://h:1 | http://h:1 appears twice",
                 "n1=http://h:1,,n2=http://i:1 | '' is not NAME=URL",
             })
-    void shouldRefuseFoundersThatCannotMeet(String cluster, String why) {
+    void shouldRejectAnInconsistentInitialCluster(String cluster, String why) {
         assertEquals(
                 "--initial-cluster=" + cluster + " (from the command line): " + why,
                 mistake(Map.of(), "--initial-cluster=" + cluster));
     }
 
     @Test
-    void shouldRefuseToJoinNobody() {
+    void shouldRejectJoiningWithoutAnotherMember() {
         assertEquals(
                 "--initial-cluster=n1=http://127.0.0.1:2380 (default): must name a peer of the existing cluster,"
                         + " since data/n1 holds no member of a Cairn cluster",
@@ -94,7 +94,7 @@ final class ConfigMistakesTest {
     }
 
     @Test
-    void shouldRefuseToAdvertiseEveryAddress() {
+    void shouldRejectAdvertisingAWildcardAddress() {
         assertEquals(
                 "--advertise-client-urls=http://0.0.0.0:2379 (default): others cannot connect to 0.0.0.0; "
                         + "set --advertise-client-urls to an address of this machine",
@@ -110,7 +110,7 @@ final class ConfigMistakesTest {
                 "--disk-reserve-bytes=1GiB | must be at most --disk-refuse-bytes=512MiB",
                 "--disk-warn-bytes=much | not a size; write for example 1048576, 64MiB or 8GiB",
             })
-    void shouldRefuseMarksOfTheDiskInTheWrongOrder(String flag, String why) {
+    void shouldRejectDiskThresholdsInTheWrongOrder(String flag, String why) {
         assertEquals(flag + " (from the command line): " + why, mistake(Map.of(), flag));
     }
 
@@ -119,7 +119,7 @@ final class ConfigMistakesTest {
     }
 
     @Test
-    void shouldNotPromiseToKeepSomebodyOutWhenNobodyIsAsked() {
+    void shouldRejectAllowedNamesWhenNoCertificateIsRequested() {
         String[] secure = {"--listen-client-urls=https://127.0.0.1:2379", "--auto-tls"};
         assertMistake(
                 "--trusted-ca-file= (default): must be set: without it no certificate is requested, and every caller is accepted",
@@ -135,7 +135,7 @@ final class ConfigMistakesTest {
     }
 
     @Test
-    void shouldRefuseTlsWhereThereIsNone() {
+    void shouldRejectTlsWhereThereIsNone() {
         assertMistake(
                 "--listen-metrics-urls=https://127.0.0.1:2381 (from the command line): this port has no TLS;"
                         + " write http://, or use the client port, which serves the same endpoints",
@@ -185,7 +185,7 @@ final class ConfigMistakesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"CAIRN_COMMAND_TIMEOUT", "CAIRN_DIAL_TIMEOUT", "CAIRN_WRITE_OUT", "CAIRN_HEX", "CAIRN_PASSWORD"})
-    void shouldRefuseVariablesThatNothingReads(String variable) {
+    void shouldRejectUnknownVariables(String variable) {
         assertUnknown("unknown environment variable: " + variable + ";", mistake(Map.of(variable, "1")));
     }
 
@@ -208,7 +208,7 @@ final class ConfigMistakesTest {
     /** The log's safety depends on how Ratis is configured. */
     @ParameterizedTest
     @ValueSource(strings = {"raft.server.log.async-flush.enabled", "raft.server.log.unsafe-flush.enabled"})
-    void shouldKnowNoneOfTheSettingsOfRatis(String key) throws Exception {
+    void shouldRejectTheSettingsOfRatis(String key) throws Exception {
         assertUnknown("unknown flag: --" + key, mistake(Map.of(), "--" + key + "=true"));
         Path file = Files.writeString(directory.resolve("peer.properties"), key + "=true\n");
         assertUnknown("unknown key in " + file + ": " + key, mistake(Map.of(), "--config-file=" + file));
@@ -220,7 +220,7 @@ final class ConfigMistakesTest {
     }
 
     @Test
-    void shouldSayThatTheFileDoesNotExist() {
+    void shouldReportAMissingFile() {
         Path absent = directory.resolve("absent");
         assertEquals(
                 "the file " + absent + " named by --config-file does not exist",

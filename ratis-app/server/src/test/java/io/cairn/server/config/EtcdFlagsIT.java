@@ -24,7 +24,7 @@ class EtcdFlagsIT {
 
     @ParameterizedTest
     @MethodSource("io.cairn.testkit.RealEtcd#releases")
-    void shouldKnowEveryFlagOfEtcd(Path etcd) throws Exception {
+    void shouldRecognizeEveryFlagOfEtcd(Path etcd) throws Exception {
         Process help = new ProcessBuilder(etcd.toString(), "--help")
                 .redirectErrorStream(true)
                 .start();

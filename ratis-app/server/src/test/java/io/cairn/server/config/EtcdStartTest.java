@@ -65,7 +65,7 @@ final class EtcdStartTest {
     }
 
     @Test
-    void shouldSayOnceWhatItDoesNotObey() throws Exception {
+    void shouldWarnOnceOfEachIgnoredFlag() throws Exception {
         Path file = Files.writeString(folder.resolve("peer.properties"), "snapshot-keep=3\n");
         Map<String, String> env =
                 Map.of("ETCD_ROOT_PASWORD", "x", "ETCD_SERVICE_HOST", "10.0.0.9", "ETCD_PORT", "tcp://x");
@@ -114,7 +114,7 @@ final class EtcdStartTest {
     }
 
     @Test
-    void shouldKnowWhatZeroMeans() throws ConfigException {
+    void shouldInterpretZeroAsEtcdDoes() throws ConfigException {
         assertEquals(
                 read(Map.of()),
                 read(Map.of(), "--quota-backend-bytes=0", "--auth-token-ttl=0", "--watch-progress-notify-interval=0s"));
@@ -173,7 +173,7 @@ final class EtcdStartTest {
     }
 
     @Test
-    void shouldRefuseWhatWouldBeDangerousToIgnore() throws ConfigException {
+    void shouldRejectWhatWouldBeDangerousToIgnore() throws ConfigException {
         read(Map.of("ETCD_FORCE_NEW_CLUSTER", "false"), "--discovery=");
 
         ConfigException refused = assertThrows(ConfigException.class, () -> read(Map.of(), "--force-new-cluster"));
@@ -232,7 +232,7 @@ final class EtcdStartTest {
     }
 
     @Test
-    void shouldSayWhatIsWrongWithTheFile() throws Exception {
+    void shouldReportMistakesInTheFile() throws Exception {
         Path file = Files.writeString(folder.resolve("etcd.yml"), "- name\n");
         assertTrue(mistake(file).endsWith("'[name]' is not KEY: VALUE"), mistake(file));
         Files.writeString(file, "name: 'x\n");

@@ -45,7 +45,7 @@ final class FuzzedConfigTest {
     private int refused;
 
     @Test
-    void shouldRefuseOrObeyWhateverIsOnTheCommandLine() {
+    void shouldAcceptOrRejectAnyCommandLine() {
         for (int i = 0; i < TRIES; i++) {
             String flag = "--" + GOOD.get(random.nextInt(GOOD.size()));
             read(Map.of(), latin(mutations.of(flag.getBytes(StandardCharsets.ISO_8859_1))));
@@ -54,7 +54,7 @@ final class FuzzedConfigTest {
     }
 
     @Test
-    void shouldRefuseOrObeyWhateverIsInTheEnvironment() {
+    void shouldAcceptOrRejectAnyEnvironment() {
         for (int i = 0; i < TRIES; i++) {
             String[] pair = GOOD.get(random.nextInt(GOOD.size())).split("=", 2);
             byte[] value = mutations.of(pair[1].getBytes(StandardCharsets.ISO_8859_1));
@@ -65,7 +65,7 @@ final class FuzzedConfigTest {
     }
 
     @Test
-    void shouldRefuseOrObeyWhateverIsInTheFile() throws Exception {
+    void shouldAcceptOrRejectAnyFile() throws Exception {
         byte[] good = String.join("\n", GOOD).getBytes(StandardCharsets.UTF_8);
         Path file = directory.resolve("peer.properties");
         for (int i = 0; i < TRIES; i++) {
@@ -77,7 +77,7 @@ final class FuzzedConfigTest {
 
     /** A duration must be usable as a timeout in nanoseconds. */
     @Test
-    void shouldRefuseDurationsThatNobodyWaitsFor() {
+    void shouldRejectExcessiveDurations() {
         for (String setting : List.of(
                 "--auto-compaction-retention=9223372036854775807",
                 "--auto-compaction-retention=9223372036854775807ms",

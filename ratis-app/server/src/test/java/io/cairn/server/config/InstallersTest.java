@@ -199,7 +199,7 @@ final class InstallersTest {
 
     /** The doctor's advice to update the member needs the new address. */
     @Test
-    void shouldKnowThatItsMachineHasANewAddress() throws Exception {
+    void shouldDetectThatItsMachineHasANewAddress() throws Exception {
         PeerConfig config = read(Installer.K3S, "", Optional.of(new PersistedSettings("a", "cairn", "10.9.9.9:2380")));
         assertEquals("https://10.0.0.1:2380", config.log().address().expected().url());
     }
@@ -233,7 +233,7 @@ final class InstallersTest {
             HTTP where gRPC is not | KUBEADM | listen-client-http-urls=https://0.0.0.0:2382 | would serve gRPC too
             a later start on a lost disk | TALOS | initial-cluster-state=existing | /var/lib/etcd holds no member
             """)
-    void shouldRefuseWhatItCannotHonor(String what, Installer installer, String setting, String advice) {
+    void shouldRejectWhatItCannotHonor(String what, Installer installer, String setting, String advice) {
         String message = assertThrows(
                         ConfigException.class,
                         () -> read(installer, installer.founding + " " + setting, Optional.empty()))

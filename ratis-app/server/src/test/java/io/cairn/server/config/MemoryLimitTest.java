@@ -39,7 +39,7 @@ final class MemoryLimitTest {
     }
 
     @Test
-    void shouldRefuseALimitThatCannotWork() {
+    void shouldRejectALimitThatCannotWork() {
         assertEquals(
                 "--memory-limit=255MiB (from the command line): a peer needs at least 256MiB",
                 refusal(NO_CGROUP, "--memory-limit=255MiB"));

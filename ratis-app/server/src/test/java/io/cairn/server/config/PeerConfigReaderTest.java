@@ -20,7 +20,7 @@ final class PeerConfigReaderTest {
     Path directory;
 
     @Test
-    void shouldRunOnePeerOnLoopbackWhenToldNothing() throws ConfigException {
+    void shouldRunOnePeerOnLoopbackByDefault() throws ConfigException {
         PeerConfig config = read();
 
         assertEquals("n1", config.log().name());
@@ -97,7 +97,7 @@ final class PeerConfigReaderTest {
     }
 
     @Test
-    void shouldJoinWithoutBeingAmongThePeersItAsks() throws ConfigException {
+    void shouldJoinWithoutBeingInTheInitialCluster() throws ConfigException {
         PeerConfig config =
                 read("--name=n4", "--initial-cluster-state=existing", "--initial-cluster=n1=http://h1:2380");
 
@@ -105,7 +105,7 @@ final class PeerConfigReaderTest {
     }
 
     @Test
-    void shouldTellWhichAddressesAreOffLoopback() throws ConfigException {
+    void shouldListAddressesExposedWithoutTls() throws ConfigException {
         PeerConfig config = read(
                 "--listen-client-urls=http://0.0.0.0:2379",
                 "--advertise-client-urls=http://10.0.0.1:2379,http://n1.example:2379",
@@ -137,7 +137,7 @@ final class PeerConfigReaderTest {
     }
 
     @Test
-    void shouldAnswerHelpAndVersionInsteadOfStarting() {
+    void shouldPrintHelpAndVersionInsteadOfStarting() {
         String help = PeerConfigReader.helpOrVersion(new String[] {"--name", "--help"})
                 .orElseThrow();
         for (Setting setting : Setting.values()) {

@@ -34,7 +34,7 @@ class TracingTest {
     }
 
     @Test
-    void shouldRefuseWhatMakesNoSense() {
+    void shouldRejectInvalidValues() {
         for (String flag : List.of(
                 "--distributed-tracing-address=host",
                 "--distributed-tracing-address=http://host:1",

@@ -85,7 +85,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldSayWhichIsTheMostAdvanced() throws Exception {
+    void shouldReportTheMostAdvancedDirectory() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         Path n2 = sample.make("n2", 7, 8, 2);
         Path n3 = sample.make("n3", 3, 6, 1);
@@ -106,7 +106,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldSayThatALostMajorityMayHaveKnownMore() throws Exception {
+    void shouldWarnThatALostMajorityMayHaveAcknowledgedMore() throws Exception {
         String report = inspect(sample.make("n1", 5, 9, 1));
         assertEquals("3", value(report, "summary\t", "voters"));
         assertEquals("false", value(report, "summary\t", "majority"));
@@ -115,7 +115,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldMakeAClusterThatHasTheWholeLogAndIsAnother() throws Exception {
+    void shouldCreateANewClusterWithAllEntriesApplied() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         TreeMap<Path, ByteBuffer> before = contents(n1);
         String report = commit("--dir=" + n1);
@@ -214,7 +214,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldTakeALessAdvancedOneOnlyFromWhoKnowsWhatIsLost() throws Exception {
+    void shouldUseALessAdvancedDirectoryOnlyIfTheLossIsConfirmed() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         Path n3 = sample.make("n3", 3, 6, 1);
         String[] both = {"--dir=" + n1, "--dir=" + n3, "--from=" + n3};
@@ -247,7 +247,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldSayHowFarADamagedLogCanBeRead() throws Exception {
+    void shouldReportHowFarADamagedLogCanBeRead() throws Exception {
         Path n1 = sample.make("n1", 2, 9, 1);
         Path log;
         try (Stream<Path> files = Files.walk(n1.resolve("raft"))) {
@@ -267,7 +267,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldRefuseADirectoryThatAPeerRunsOn() throws Exception {
+    void shouldRejectADirectoryThatAPeerRunsOn() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         try (DataDirectory running = SampleSurvivors.locked(n1, "n1", TOKEN)) {
             assertEquals(1, running.identity().incarnation());
@@ -277,7 +277,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldRefuseDirectoriesThatDoNotGoTogether() throws Exception {
+    void shouldRejectInconsistentDirectories() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         Path other = new SampleSurvivors(folder.resolve("other"), "another").make("n2", 5, 9, 1);
         assertTrue(refusal("--dir=" + n1, "--dir=" + other).contains("give directories of one cluster only"));

@@ -144,7 +144,7 @@ class RestoreBackupTest {
 
     /** Checksums cannot detect that the files hold a different state; opening them does. */
     @Test
-    void shouldRefuseAnotherStateThanThePeerHad() throws Exception {
+    void shouldRejectAnotherStateThanThePeerHad() throws Exception {
         Files.write(
                 backup.resolve("state"), new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of()).encode());
         assertThrows(CorruptSnapshotException.class, () -> SampleBackup.run("verify", "--path=" + backup));

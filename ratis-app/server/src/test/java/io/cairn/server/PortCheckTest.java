@@ -11,7 +11,7 @@ import io.cairn.testkit.Ports;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-final class FreePortsTest {
+final class PortCheckTest {
     private final int first = Ports.free();
     private final int second = Ports.free();
 
