@@ -142,7 +142,7 @@ class RaftCallGuardTest {
     void shouldAdmitHeartbeatsButNoEntriesWhileTheDiskIsFull() {
         server.acceptRaftCalls();
         delivered.paused = OWN;
-        assertRefused("no room", RpcMethod.APPEND_ENTRIES, OWN, TERM);
+        assertRefused("not enough disk space", RpcMethod.APPEND_ENTRIES, OWN, TERM);
         send(RpcMethod.HEARTBEAT);
         delivered.paused = LEADER;
         send(RpcMethod.APPEND_ENTRIES);

@@ -10,13 +10,18 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.cairn.log.ratis.IdleFollower;
 import io.cairn.testkit.Await;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.util.AwaitForSignal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 class ApplySignalTest {
@@ -58,6 +63,19 @@ class ApplySignalTest {
                 List.of(Level.WARN),
                 lines.list.stream().map(ILoggingEvent::getLevel).toList());
         assertTrue(lines.list.get(0).getMessage().endsWith("--enable-final-field-mutation=ALL-UNNAMED"));
+    }
+
+    /** Earlier versions do not start with the flag. */
+    @ParameterizedTest
+    @CsvSource({"25, false", "26, true"})
+    void shouldBePermittedByTheScriptsFromJava26On(int java, boolean permitted) throws IOException {
+        ProcessBuilder bash = new ProcessBuilder(
+                "bash", "-c", "source $CAIRN_HOME/scripts/lib/jvm.sh; peer_jvm_flags; echo ${PEER_FLAGS[*]}");
+        bash.environment().putAll(Map.of("CAIRN_HOME", "../..", "JAVA_MAJOR", String.valueOf(java)));
+
+        String flags = new String(bash.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertEquals(permitted, flags.contains("--enable-final-field-mutation=ALL-UNNAMED"), flags);
     }
 
     private static boolean remembers(AwaitForSignal signal) throws InterruptedException {
