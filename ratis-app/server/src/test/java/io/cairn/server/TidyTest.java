@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,29 @@ class TidyTest {
 
     /** Paths specific to the author's machine. */
     private static final Pattern MACHINE = Pattern.compile("\"/(work|root|home|tmp)/");
+
+    /** A sleep of a fixed length. Await's pause without one is a load generator's backoff. */
+    private static final Pattern SLEEP =
+            Pattern.compile("(\\bThread|[A-Z]*SECONDS|MINUTES)\\.sleep\\(|LockSupport\\.park|Await\\.pause\\((?!\\))");
+
+    /** The tests whose subject is the passing of real time, and why. All others wait with Await or simulate time. */
+    private static final Map<String, String> MAY_SLEEP = Map.of(
+            "ClientProtocolsTest.java", "a client sends its request one byte at a time",
+            "EtcdctlIT.java", "etcdctl does not signal that its watch has started",
+            "GatewayTest.java", "clients read slowly or not at all",
+            "LeaseIT.java", "leases age on real peers between renewals and leader changes",
+            "PeerPortTest.java", "an event loop stays busy while the port closes",
+            "PingRulesIT.java", "gRPC measures the time between pings with its own clock",
+            "RequestBudgetTest.java", "requests wait for longer than the stall timeout",
+            "WakeupTest.java", "parking threads is what it tests");
+
+    @Test
+    void shouldSleepOnlyInTestsOfRealTime() throws IOException {
+        List<String> sleeping = having(
+                sources("src/test"),
+                f -> lines(f).stream().anyMatch(l -> SLEEP.matcher(l).find()));
+        assertEquals(new TreeSet<>(MAY_SLEEP.keySet()), new TreeSet<>(sleeping));
+    }
 
     @Test
     void shouldGiveClassesNamesThatSaySomething() throws IOException {
@@ -106,12 +131,18 @@ class TidyTest {
     }
 
     private static List<Path> sources(String below) throws IOException {
+        return sources(below, ".java");
+    }
+
+    /** The files of all modules that are below this directory and have one of the suffixes. */
+    static List<Path> sources(String below, String... suffixes) throws IOException {
         List<Path> found = new ArrayList<>();
         for (String module : modules()) {
             Path directory = Checkout.ROOT.resolve(module).resolve(below);
             if (Files.isDirectory(directory)) {
                 try (Stream<Path> files = Files.walk(directory)) {
-                    files.filter(f -> f.toString().endsWith(".java")).forEach(found::add);
+                    files.filter(f -> Stream.of(suffixes).anyMatch(f.toString()::endsWith))
+                            .forEach(found::add);
                 }
             }
         }

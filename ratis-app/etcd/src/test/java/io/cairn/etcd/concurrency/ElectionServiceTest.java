@@ -2,7 +2,6 @@ package io.cairn.etcd.concurrency;
 
 import static io.cairn.etcd.rpc.TestServer.error;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -22,6 +21,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The real port over a real store. */
 class ElectionServiceTest {
     private static final long SOON_SECONDS = 60;
-    private static final long NOT_SOON_MILLIS = 150;
+    private static final Duration QUIET = Duration.ofMillis(150);
 
     @TempDir
     Path directory;
@@ -80,8 +80,7 @@ class ElectionServiceTest {
         Future<CampaignResponse> later =
                 ElectionGrpc.newFutureStub(run.server.channel).campaign(request(lease, value));
         awaitKeys(List.of("e/1", "e/" + lease));
-        TimeUnit.MILLISECONDS.sleep(NOT_SOON_MILLIS);
-        assertFalse(later.isDone());
+        Await.holds("the campaign waits", QUIET, () -> !later.isDone());
         return later;
     }
 
@@ -202,8 +201,7 @@ class ElectionServiceTest {
     void shouldNotifyAnObserverOfEveryLeaderAndValue() throws Exception {
         BlockingQueue<LeaderResponse> seen = new LinkedBlockingQueue<>();
         observe(seen);
-        TimeUnit.MILLISECONDS.sleep(NOT_SOON_MILLIS);
-        assertEquals(0, seen.size());
+        Await.holds("no leader is reported", QUIET, seen::isEmpty);
         LeaderKey first = campaign(1, "one").getLeader();
         assertEquals("e/1 = one at 2", next(seen));
         proclaim(first, "uno");
@@ -231,8 +229,7 @@ class ElectionServiceTest {
         awaitWatches(0);
         run.server.peer.leader = FakePeer.MEMBER;
         campaign(1, "one");
-        TimeUnit.MILLISECONDS.sleep(NOT_SOON_MILLIS);
-        assertEquals(0, run.server.pump.watches(), "it does not watch the next leader either");
+        Await.holds("it does not watch the next leader either", QUIET, () -> run.server.pump.watches() == 0);
     }
 
     private void awaitWatches(int watches) {

@@ -2,7 +2,6 @@ package io.cairn.etcd.concurrency;
 
 import static io.cairn.etcd.rpc.TestServer.error;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
@@ -16,6 +15,7 @@ import io.cairn.statemachine.command.Operation.DeleteRange;
 import io.cairn.testkit.Await;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The real port over a real store. */
 class LockServiceTest {
     private static final long SOON_SECONDS = 60;
-    private static final long NOT_SOON_MILLIS = 150;
+    private static final Duration QUIET = Duration.ofMillis(150);
 
     @TempDir
     Path directory;
@@ -96,9 +96,8 @@ class LockServiceTest {
         Await.until(key + " is deleted", () -> !run.keys().contains(key));
     }
 
-    private static void assertWaits(Future<?> future) throws Exception {
-        TimeUnit.MILLISECONDS.sleep(NOT_SOON_MILLIS);
-        assertFalse(future.isDone());
+    private static void assertWaits(Future<?> future) {
+        Await.holds("the call waits", QUIET, () -> !future.isDone());
     }
 
     @Test

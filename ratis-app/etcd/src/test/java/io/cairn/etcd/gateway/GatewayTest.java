@@ -284,7 +284,7 @@ class GatewayTest {
                     watch.onNext(large);
                     sent++;
                 }
-                Thread.sleep(1);
+                Await.pause(Duration.ofMillis(1));
             }
             assertTrue(context.isCancelled(), "still there after " + sent);
             assertTrue(sent < 64, sent + " MiB were taken for a client that reads nothing");
@@ -309,7 +309,7 @@ class GatewayTest {
                 read += length;
                 end += new String(some, 0, length, StandardCharsets.US_ASCII);
                 end = end.substring(Math.max(0, end.length() - 16));
-                Thread.sleep(30);
+                Await.pause(Duration.ofMillis(30));
             }
             assertTrue(read > LARGE_BYTES, "only " + read);
         }

@@ -185,8 +185,7 @@ class HttpEndpointsTest {
                 HttpRequest.newBuilder(uri("/readyz/linearizable_read")).build(), BodyHandlers.ofString());
         Await.until("the read has begun", () -> peer.barriers.containsKey("linearizable"));
         CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> endpoints.close(Duration.ofSeconds(60)));
-        Thread.sleep(100);
-        assertFalse(closing.isDone());
+        Await.holds("closing waits for the read", Duration.ofMillis(100), () -> !closing.isDone());
         peer.barrier.complete(null);
         assertResponse(200, "ok\n", response.get(60, TimeUnit.SECONDS));
         closing.get(60, TimeUnit.SECONDS);

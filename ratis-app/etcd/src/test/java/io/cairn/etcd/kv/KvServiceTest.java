@@ -36,6 +36,7 @@ import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.Outcome.Reason;
 import io.cairn.testkit.Await;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -191,8 +192,7 @@ class KvServiceTest {
         CompactionRequest request =
                 CompactionRequest.newBuilder().setRevision(5).setPhysical(true).build();
         Future<CompactionResponse> first = KVGrpc.newFutureStub(server.channel).compact(request);
-        Thread.sleep(100);
-        assertFalse(first.isDone());
+        Await.holds("the call waits for the deletion", Duration.ofMillis(100), () -> !first.isDone());
         peer.deleted.complete(null);
         assertEquals(header(8), first.get(60, TimeUnit.SECONDS).getHeader());
         peer.respondWith(new Outcome.Rejected(8, Reason.COMPACTED));

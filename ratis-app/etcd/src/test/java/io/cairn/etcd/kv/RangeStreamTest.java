@@ -24,9 +24,11 @@ import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
+import io.cairn.testkit.Await;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -126,7 +128,7 @@ class RangeStreamTest {
         fill(400, 100_000);
         Iterator<RangeStreamResponse> stream = server.kv().rangeStream(all().build());
         stream.next();
-        int read = settled();
+        int read = (int) Await.stable("the server stops reading", Duration.ofMillis(300), views::get);
         assertTrue(read < 20, read + " views for a client that took one chunk");
         server.peer.assertNoViewLeft();
         fill(1, 10);
@@ -169,15 +171,6 @@ class RangeStreamTest {
                     .toList();
             assertEquals(List.of("k0000", "k0001", "k0002"), keys, target.name());
         }
-    }
-
-    private int settled() throws InterruptedException {
-        int before = -1;
-        for (int now = views.get(); now != before; now = views.get()) {
-            before = now;
-            Thread.sleep(300);
-        }
-        return before;
     }
 
     private String rejection(RangeRequest.Builder request) {

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -212,14 +211,8 @@ class SnapshotSenderTest {
                             @Override
                             public void onCompleted() {}
                         });
-        // Reading has stopped once two polls in a row see the same position.
-        AtomicLong seen = new AtomicLong();
-        Await.until("the server stops reading", () -> {
-            Await.pause(Duration.ofMillis(300));
-            long at = noise.at;
-            return seen.getAndSet(at) == at && at > 0;
-        });
-        long read = noise.at;
+        Await.until("the server reads", () -> noise.at > 0);
+        long read = Await.stable("the server stops reading", Duration.ofMillis(300), () -> noise.at);
         assertTrue(read > 0 && read < 16 << 20, "read ahead: " + read);
         call.join().cancel("enough", null);
         awaitClosed(noise);

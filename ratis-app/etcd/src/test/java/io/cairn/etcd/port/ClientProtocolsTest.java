@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.statemachine.command.Outcome;
+import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -67,7 +68,7 @@ class ClientProtocolsTest {
             for (byte b : "GET /livez HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII)) {
                 socket.getOutputStream().write(b);
                 socket.getOutputStream().flush();
-                Thread.sleep(1);
+                Await.pause(Duration.ofMillis(1));
             }
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
             assertTrue(response.startsWith("HTTP/1.1 200 OK\r\n"), response);

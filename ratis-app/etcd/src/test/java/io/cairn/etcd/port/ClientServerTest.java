@@ -3,7 +3,6 @@ package io.cairn.etcd.port;
 import static io.cairn.etcd.rpc.TestServer.error;
 import static io.cairn.etcd.rpc.TestServer.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -125,8 +124,7 @@ class ClientServerTest {
         Future<PutResponse> inFlight = KVGrpc.newFutureStub(server.channel).put(PUT);
         Await.until("the put is proposed", () -> !server.peer.proposed.isEmpty());
         CompletableFuture<Void> stopping = CompletableFuture.runAsync(() -> server.close(Duration.ofSeconds(60)));
-        Thread.sleep(100);
-        assertFalse(stopping.isDone());
+        Await.holds("closing waits for the put", Duration.ofMillis(100), () -> !stopping.isDone());
         outcome.complete(new Outcome.Put(3, null));
         assertEquals(3, inFlight.get(60, TimeUnit.SECONDS).getHeader().getRevision());
         stopping.get(60, TimeUnit.SECONDS);

@@ -7,9 +7,11 @@ import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.etcd.rpc.WatchClient;
+import io.cairn.testkit.Await;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +49,7 @@ class PingRulesIT {
                     .next();
             connection.call(WATCH);
             for (int i = 0; i < TOO_MANY; i++) {
-                TimeUnit.MILLISECONDS.sleep(5100);
+                Await.pause(Duration.ofMillis(5100));
                 connection.ping();
                 assertTrue(connection.acks.tryAcquire(60, TimeUnit.SECONDS), "ping " + i);
                 tryToPing(idle);
@@ -65,7 +67,7 @@ class PingRulesIT {
         try (PingingConnection connection = new PingingConnection(server.address())) {
             connection.call(WATCH);
             for (int i = 0; i < TOO_MANY; i++) {
-                TimeUnit.MILLISECONDS.sleep(100);
+                Await.pause(Duration.ofMillis(100));
                 tryToPing(connection);
             }
             assertSentAway(connection);

@@ -29,7 +29,6 @@ class WatchLoadTest {
     private static final int STREAMS = 10;
     private static final int WATCHES = 10_000;
     private static final Duration QUIET = Duration.ofSeconds(2);
-    private static final Duration NOTHING_AT_ALL = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -162,16 +161,8 @@ class WatchLoadTest {
     }
 
     /** The watch count once it stops growing; a pause shorter than {@link #QUIET} may be a machine stall. */
-    private int settled() throws InterruptedException {
-        int created = 0;
-        long quietSince = System.nanoTime();
-        while (created == 0 || System.nanoTime() - quietSince < QUIET.toNanos()) {
-            assertTrue(System.nanoTime() - quietSince < NOTHING_AT_ALL.toNanos(), "no watch was made");
-            Thread.sleep(20);
-            int now = server.pump.watches();
-            quietSince = now == created ? quietSince : System.nanoTime();
-            created = now;
-        }
-        return created;
+    private int settled() {
+        Await.until("a watch is created", () -> server.pump.watches() > 0);
+        return (int) Await.stable("no more watches are created", QUIET, server.pump::watches);
     }
 }

@@ -9,8 +9,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +138,21 @@ public final class Await {
             }
             return elapsed;
         });
+    }
+
+    /** Polls until the counter has not changed for the quiet period, and returns its value. */
+    public static long stable(String what, Duration quiet, LongSupplier counter) {
+        AtomicLong last = new AtomicLong(counter.getAsLong());
+        AtomicLong changed = new AtomicLong(System.nanoTime());
+        until(what, () -> {
+            long before = System.nanoTime();
+            long value = counter.getAsLong();
+            if (last.getAndSet(value) != value) {
+                changed.set(System.nanoTime());
+            }
+            return before - changed.get() >= quiet.toNanos();
+        });
+        return last.get();
     }
 
     /**

@@ -58,6 +58,11 @@ class AwaitTest {
     }
 
     @Test
+    void shouldReturnACounterOnlyAfterItStopsChanging() {
+        assertEquals(5, Await.stable("five", Duration.ofMillis(30), () -> Math.min(5, polls.incrementAndGet())));
+    }
+
+    @Test
     void shouldCheckAConditionForTheWholePeriod() {
         Duration period = Duration.ofMillis(30);
         long start = System.nanoTime();
