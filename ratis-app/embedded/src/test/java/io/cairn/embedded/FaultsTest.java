@@ -20,6 +20,7 @@ import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -142,7 +143,14 @@ class FaultsTest {
     void shouldStopThePeerWhoseStateMachineDiffers() throws Exception {
         try (CairnCluster cluster =
                 CairnCluster.builder().peers(3).stateMachine(new Forgetful()).start()) {
-            cluster.submit(Bytes.utf8("k"));
+            // A new cluster on a loaded machine may lose its leader. Only the first application differs, so retrying is
+            // safe.
+            Await.value(
+                    "the command is applied",
+                    () -> cluster.submit(Bytes.utf8("k"))
+                            .handle((result, failure) -> Optional.ofNullable(failure))
+                            .get(),
+                    Optional::isEmpty);
             Await.until("a peer stops", () -> !stopped(cluster).isEmpty());
             CairnPeer odd = stopped(cluster).get(0);
             String why = odd.stopReason().orElseThrow();
