@@ -56,7 +56,7 @@ class CheckedLogTest {
     void shouldRejectALogGapBeyondTheAppliedState() throws Exception {
         StartRefusedException refused =
                 assertThrows(StartRefusedException.class, () -> CheckedLog.check(directory, files, GOES_ON_AT - 2));
-        assertTrue(String.valueOf(refused.getMessage()).contains("goes on at entry " + GOES_ON_AT));
+        assertTrue(String.valueOf(refused.getMessage()).contains("continues at entry " + GOES_ON_AT));
         assertEquals(1, files.firstIndex());
     }
 

@@ -258,7 +258,7 @@ class LogReaderTest {
         Files.delete(open);
         log.open(0);
         log.from(1).put(1, 1, "a").close();
-        assertTrue(damage("a gap").reason().contains("goes on at entry 7"), damage("a gap")::toString);
+        assertTrue(damage("a gap").reason().contains("continues at entry 7"), damage("a gap")::toString);
     }
 
     @Test
