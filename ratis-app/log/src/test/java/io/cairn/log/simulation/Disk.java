@@ -1,0 +1,28 @@
+package io.cairn.log.simulation;
+
+import io.cairn.statemachine.Position;
+
+/** What survives a crash of a peer. */
+final class Disk {
+    /** @param contents may be ahead of {@code lastIncluded}, since applying goes on while a snapshot is written */
+    record Snapshot(Position lastIncluded, MemoryState.Contents contents) {
+        @Override
+        public String toString() {
+            return "snapshot " + lastIncluded;
+        }
+    }
+
+    final ModelLog log = new ModelLog();
+    long incarnation;
+    long term;
+    int vote;
+
+    /** The newest one. */
+    Snapshot snapshot = new Snapshot(Position.START, MemoryState.Contents.EMPTY);
+
+    /** The store as it was last flushed. */
+    MemoryState.Contents store = MemoryState.Contents.EMPTY;
+
+    /** A snapshot that was received from another peer, before its install. */
+    Snapshot incoming;
+}

@@ -1,0 +1,123 @@
+package io.cairn.log.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Shows that the simulation can fail: without any one of these guards, it finds a violation. */
+@ExtendWith(QuietLog.class)
+class GuardRemovalTest {
+    private static final int SEEDS_MAX = 400;
+
+    /** A piece of production code, what replaces it, and the invariant that must then break. */
+    enum Guard {
+        SKIP_REPEATED_BATCHES(
+                Invariant.WRITES_APPLY_ONCE,
+                "statemachine.store.DedupTable",
+                "batch.sequence() <= row.sequence()",
+                "false"),
+        KEEP_BATCH_IN_FLIGHT_AFTER_TIMEOUT(
+                Invariant.RESPONSES_ARE_TRUE,
+                "log.propose.InFlight",
+                "w.fail(UnavailableException.Reason.TIMED_OUT)",
+                "w.fail(UnavailableException.Reason.NOT_SENT)"),
+        READ_CHECKS_TERMS(
+                Invariant.READS_ARE_NOT_STALE, "log.read.ReadIndex", ".getTerm().getTerm() == term", ".hasTerm()"),
+        READ_NEEDS_READY_LEADER(
+                Invariant.READS_ARE_NOT_STALE,
+                "log.read.ReadIndex",
+                "if (!log.leadsReady())",
+                "if (log.leader() != self)"),
+        READ_WAITS_FOR_APPLY(
+                Invariant.READS_ARE_NOT_STALE,
+                "log.read.LinearizableReads",
+                "applied.reach(index)",
+                "applied.reach(0)"),
+        MATCH_IGNORES_NEXT_INDEX(
+                Invariant.MATCH_INDEX_IS_DURABLE,
+                "log.ratis.rpc.FollowerProgress",
+                "reply.getMatchIndex()",
+                "reply.getServerReply().getSuccess() ? reply.getNextIndex() - 1 : -1"),
+        MATCH_IGNORES_SUCCESSORS_COMMIT(
+                Invariant.MATCH_INDEX_IS_DURABLE,
+                "log.ratis.rpc.FollowerProgress",
+                "Math.min(commit, log.getLastCommittedIndex())",
+                "commit"),
+        MATCH_WAITS_FOR_EARLIER_SYNC(
+                Invariant.MATCH_INDEX_IS_DURABLE, "log.ratis.repair.LogWrites", "if (writing)", "if (false)"),
+        MATCH_WAITS_FOR_INSTALL(
+                Invariant.MATCH_INDEX_IS_DURABLE,
+                "log.ratis.rpc.FollowerProgress",
+                "// The follower is still fetching.",
+                "follower.setSnapshotIndex(log.getStartIndex()); appender.getLeaderState().onFollowerSuccessAppendEntries(follower);"),
+        COMMIT_NEEDS_PREVIOUS_ENTRY(
+                Invariant.COMMITTED_ENTRIES_NEVER_CHANGE,
+                "log.ratis.rpc.FollowerProgress",
+                ".setLeaderCommit(RaftLog.INVALID_LOG_INDEX)",
+                ".setLeaderCommit(log.getLastCommittedIndex())"),
+        NEXT_INDEX_PASSES_FOLLOWERS_COMMIT(
+                Invariant.CLUSTER_RECOVERS,
+                "log.ratis.rpc.FollowerProgress",
+                "Math.max(match, commit) + 1",
+                "reply.getMatchIndex() + 1"),
+        ABANDON_INSTALL_OF_FORMER_LEADER(
+                Invariant.CLUSTER_RECOVERS,
+                "log.ratis.repair.InstallReplies",
+                "install == null || install.isFrom(leader.toByteString(), term)",
+                "true"),
+        HOLD_LOG_DURING_TRANSFER(
+                Invariant.HELD_LOG_IS_KEPT,
+                "log.snapshot.SnapshotSchedule",
+                "limit = Math.min(limit, hold.index());",
+                ""),
+        PURGE_BEFORE_LOG_IS_FULL(
+                Invariant.CLUSTER_RECOVERS,
+                "log.snapshot.SnapshotSchedule",
+                "snapshot -> policy.isUrgent(logBytes)",
+                "snapshot -> false"),
+        HOLDS_GIVE_WAY(
+                Invariant.LOG_IS_BOUNDED,
+                "log.snapshot.SnapshotSchedule",
+                "policy.overridesHolds(logBytes) ?",
+                "false ?");
+
+        final Invariant invariant;
+        final String type;
+        final String original;
+        final String replacement;
+
+        Guard(Invariant invariant, String type, String original, String replacement) {
+            this.invariant = invariant;
+            this.type = type;
+            this.original = original;
+            this.replacement = replacement;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldFindAViolationWithoutTheGuard(Guard guard, @TempDir Path scratch) throws Exception {
+        ClassLoader mutant = MutantLoader.replacing(guard.type, guard.original, guard.replacement, scratch);
+        Method search = mutant.loadClass(getClass().getName()).getDeclaredMethod("firstViolation");
+        search.setAccessible(true);
+
+        String found = (String) search.invoke(null);
+
+        System.out.println(guard + ": " + found);
+        assertTrue(found.startsWith(guard.invariant.name()), found);
+    }
+
+    /** Runs among the mutant's classes, so it can return nothing of Cairn's own types. */
+    static String firstViolation() throws InterruptedException, ExecutionException {
+        Simulation.Result failure = Campaign.run(1, SEEDS_MAX, 1).failure();
+        return failure == null
+                ? "no violation in " + SEEDS_MAX + " seeds"
+                : failure.violated() + " in seed " + failure.seed() + ": " + failure.violation();
+    }
+}

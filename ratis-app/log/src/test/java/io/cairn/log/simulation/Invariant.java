@@ -1,0 +1,14 @@
+package io.cairn.log.simulation;
+
+/** What must hold in every run. docs/simulation.md defines each. */
+enum Invariant {
+    COMMITTED_ENTRIES_NEVER_CHANGE,
+    MATCH_INDEX_IS_DURABLE,
+    WRITES_APPLY_ONCE,
+    RESPONSES_ARE_TRUE,
+    READS_ARE_NOT_STALE,
+    LOG_IS_BOUNDED,
+    HELD_LOG_IS_KEPT,
+    NO_PEER_FAILS,
+    CLUSTER_RECOVERS
+}

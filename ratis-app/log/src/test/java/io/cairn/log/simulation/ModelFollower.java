@@ -1,0 +1,187 @@
+package io.cairn.log.simulation;
+
+import io.cairn.log.ratis.convert.RaftIds;
+import io.cairn.log.ratis.repair.InstallReplies;
+import io.cairn.log.ratis.repair.SimulatedLogWrites;
+import io.cairn.statemachine.Position;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * Models how Ratis 3.3.0 handles a leader's requests, including the quirks that Cairn guards against. The guards in
+ * front of it, LogWrites and {@link InstallReplies}, are real. Indices count from 0.
+ */
+final class ModelFollower {
+    private static final long NONE = RaftLog.INVALID_LOG_INDEX;
+    private static final int THREAD_SWITCH_MICROS = 200;
+
+    /** Far more than other stalls, since a heartbeat holds nothing up. */
+    private static final double HEARTBEAT_STALLS = 0.2;
+
+    private final SimulatedPeer peer;
+    private final ModelRaft raft;
+    private final ModelLog log;
+    private final SimulatedLogWrites writes = new SimulatedLogWrites();
+    private final InstallReplies installReplies;
+
+    /** The install in progress; null if there is none. */
+    private CompletableFuture<TermIndex> installing;
+
+    private Position installed = Position.START;
+
+    ModelFollower(SimulatedPeer peer) {
+        this.peer = peer;
+        this.raft = peer.raft;
+        this.log = peer.disk.log;
+        this.installReplies = new InstallReplies(peer.applier);
+    }
+
+    void leaderChanged(int leader, long term) {
+        installReplies.leaderChanged(RaftIds.peerId(leader), term);
+    }
+
+    CompletableFuture<AppendEntriesReplyProto> append(int leader, AppendEntriesRequestProto request)
+            throws IOException {
+        if (request.getEntriesCount() == 0) {
+            return handle(leader, request);
+        }
+        writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
+        return handle(leader, request).whenComplete((reply, failure) -> writes.end());
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> handle(int leader, AppendEntriesRequestProto request) {
+        AppendEntriesReplyProto.Builder reply = AppendEntriesReplyProto.newBuilder()
+                .setTerm(raft.term())
+                .setFollowerCommit(raft.commitIndex())
+                .setMatchIndex(NONE);
+        if (request.getLeaderTerm() < raft.term()) {
+            return CompletableFuture.completedFuture(reply.setResult(AppendResult.NOT_LEADER)
+                    .setNextIndex(log.next())
+                    .build());
+        }
+        raft.follow(leader, request.getLeaderTerm());
+        long hint = inconsistency(request);
+        if (hint != NONE) {
+            return CompletableFuture.completedFuture(reply.setResult(AppendResult.INCONSISTENCY)
+                    .setNextIndex(hint)
+                    .build());
+        }
+        CompletableFuture<AppendEntriesReplyProto> result = new CompletableFuture<>();
+        // Ratis finishes on another thread and outside its lock, so another leader may have been here meanwhile.
+        boolean stalls = request.getEntriesCount() == 0 && peer.world.fault(HEARTBEAT_STALLS);
+        Runnable finish = () -> peer.later(
+                stalls ? Scenario.STALL_MICROS : THREAD_SWITCH_MICROS, () -> result.complete(succeed(request, reply)));
+        if (write(request.getEntriesList())) {
+            raft.sync(finish);
+        } else {
+            finish.run();
+        }
+        return result;
+    }
+
+    /** The index that the leader should continue from, or {@link #NONE} if the request is acceptable. */
+    private long inconsistency(AppendEntriesRequestProto request) {
+        if (isInstalling()) {
+            return log.next();
+        }
+        if (request.getEntriesCount() > 0 && request.getEntries(0).getIndex() <= raft.commitIndex()) {
+            return raft.commitIndex() + 1;
+        }
+        if (request.hasPreviousLog() && !contains(TermIndex.valueOf(request.getPreviousLog()))) {
+            return Math.min(log.next(), request.getPreviousLog().getIndex());
+        }
+        return NONE;
+    }
+
+    private boolean contains(TermIndex entry) {
+        Position position = RaftIds.position(entry);
+        return entry.equals(log.termIndex(entry.getIndex()))
+                || position.equals(installed)
+                || position.equals(peer.applier.reported());
+    }
+
+    /** Returns whether anything was written. Entries that the log has already are not waited for, synced or not. */
+    private boolean write(List<LogEntryProto> entries) {
+        boolean written = false;
+        for (LogEntryProto entry : entries) {
+            LogEntryProto own = log.get(entry.getIndex());
+            if (own != null && own.getTerm() == entry.getTerm()) {
+                continue;
+            }
+            if (own != null) {
+                peer.record(Event.TRUNCATION, () -> "from " + Checker.position(own));
+                log.truncate(entry.getIndex());
+            }
+            log.append(entry);
+            written = true;
+        }
+        return written;
+    }
+
+    private AppendEntriesReplyProto succeed(AppendEntriesRequestProto request, AppendEntriesReplyProto.Builder reply) {
+        int count = request.getEntriesCount();
+        // Without a previous entry, Ratis takes the first entry of the log as verified.
+        raft.commitUpTo(
+                Math.min(request.getLeaderCommit(), request.getPreviousLog().getIndex() + count));
+        long match = count == 0 ? NONE : request.getEntries(count - 1).getIndex();
+        return reply.setResult(AppendResult.SUCCESS)
+                .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(true))
+                .setFollowerCommit(raft.commitIndex())
+                .setMatchIndex(match)
+                .setNextIndex(count == 0 ? log.next() : match + 1)
+                .build();
+    }
+
+    private boolean isInstalling() {
+        return installing != null && !installing.isCompletedExceptionally();
+    }
+
+    CompletableFuture<InstallSnapshotReplyProto> install(int leader, InstallSnapshotRequestProto request)
+            throws IOException {
+        if (request.getLeaderTerm() < raft.term()) {
+            throw new IOException("install by a leader of an older term");
+        }
+        writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
+        try {
+            return CompletableFuture.completedFuture(installReplies
+                    .handle(request, () -> handle(leader, request))
+                    .build());
+        } finally {
+            writes.end();
+        }
+    }
+
+    private InstallSnapshotReplyProto.Builder handle(int leader, InstallSnapshotRequestProto request) {
+        raft.follow(leader, request.getLeaderTerm());
+        InstallSnapshotReplyProto.Builder reply =
+                InstallSnapshotReplyProto.newBuilder().setTerm(raft.term());
+        if (!isInstalling()) {
+            TermIndex first = TermIndex.valueOf(request.getNotification().getFirstAvailableTermIndex());
+            long snapshot = Math.max(installed.index(), peer.applier.reported().index()) - 1;
+            if (snapshot != NONE && snapshot + 1 >= first.getIndex()) {
+                return reply.setResult(InstallSnapshotResult.ALREADY_INSTALLED).setSnapshotIndex(snapshot);
+            }
+            installing = installReplies.begin(RaftIds.peerId(leader), raft.term(), first);
+        }
+        if (!isInstalling() || !installing.isDone()) {
+            return reply.setResult(InstallSnapshotResult.IN_PROGRESS);
+        }
+        installed = RaftIds.position(installing.join());
+        installing = null;
+        peer.record(Event.INSTALL, installed::toString);
+        raft.reload(installed.index() - 1);
+        installReplies.consumed();
+        return reply.setResult(InstallSnapshotResult.SNAPSHOT_INSTALLED).setSnapshotIndex(installed.index() - 1);
+    }
+}
