@@ -114,7 +114,7 @@ public final class Applier implements LogConsumer {
             return;
         }
         expectNext(position);
-        boolean tookPart = store.dedupEntry(identity.id()) != null;
+        boolean wasMember = store.dedupEntry(identity.id()) != null;
         store.applyConfiguration(position, configuration);
         CrashPoint.CONFIGURATION_APPLIED.reached();
         progress.deliver(position, true);
@@ -122,7 +122,7 @@ public final class Applier implements LogConsumer {
         meter.skipped(more(position));
         listeners.entries().leadershipChanged();
         // Ids are never reused, so a removed member cannot reappear later in the log.
-        if (tookPart && store.dedupEntry(identity.id()) == null) {
+        if (wasMember && store.dedupEntry(identity.id()) == null) {
             removed();
         }
     }
@@ -202,7 +202,7 @@ public final class Applier implements LogConsumer {
 
     /** Supplies snapshots from other peers when the required log entries have been purged. */
     public interface Installs {
-        /** A fetched snapshot: its claimed position and verified files. */
+        /** A fetched snapshot: its last included position and verified files. */
         record Fetched(Position lastIncluded, Path files) {}
 
         /**

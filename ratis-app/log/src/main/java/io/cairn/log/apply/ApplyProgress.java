@@ -52,7 +52,7 @@ public final class ApplyProgress {
     }
 
     /**
-     * The position that a snapshot started now may claim: both delivered by the log and present in the store's files.
+     * The position that a snapshot started now may include: both delivered by the log and present in the store's files.
      * After an install or restart, the files are ahead of the log. Thread-safe.
      */
     public Position lastIncluded() {
@@ -74,7 +74,7 @@ public final class ApplyProgress {
         return delivered.term() == term ? termBefore : 0;
     }
 
-    /** The purge limit that the log was last told; never decreases. */
+    /** The purge limit last reported to the log; never decreases. */
     public Position reported() {
         return reported;
     }

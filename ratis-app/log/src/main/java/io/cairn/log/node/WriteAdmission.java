@@ -40,7 +40,7 @@ final class WriteAdmission implements Admission {
     }
 
     @Override
-    public @Nullable Reason refusal(Command command) {
+    public @Nullable Reason rejection(Command command) {
         if (fullNanos() >= WAIT_NANOS) {
             return Reason.NO_SPACE;
         }

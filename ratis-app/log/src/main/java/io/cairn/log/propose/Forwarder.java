@@ -47,8 +47,8 @@ public final class Forwarder {
         }
         int copy = batch.sending(term);
         if (leader == ownId) {
-            log.append(term, batch.batch(), batch.bytes()).whenComplete((done, refused) -> {
-                if (refused == null) {
+            log.append(term, batch.batch(), batch.bytes()).whenComplete((done, rejected) -> {
+                if (rejected == null) {
                     batch.appended(copy);
                 } else {
                     batch.failed(copy);
@@ -62,7 +62,7 @@ public final class Forwarder {
                 .setPropose(ProposeRequest.newBuilder()
                         .setTerm(term)
                         .setBatch(UnsafeByteOperations.unsafeWrap(batch.bytes())));
-        forward(leader, request, batch.bytes().length).whenComplete((answer, failure) -> {
+        forward(leader, request, batch.bytes().length).whenComplete((response, failure) -> {
             if (failure == null) {
                 batch.appended(copy);
             } else {
@@ -74,7 +74,7 @@ public final class Forwarder {
     }
 
     private CompletableFuture<?> forward(long leader, PeerRequest.Builder request, int bytes) {
-        Duration timeout = ProposalLimits.forwardWithin(bytes);
+        Duration timeout = ProposalLimits.forwardTimeout(bytes);
         return bytes <= ProposalLimits.QUICK_BATCH_BYTES_MAX
                 ? calls.quickCall(leader, request, timeout)
                 : calls.call(leader, request, timeout);

@@ -31,13 +31,19 @@ public final class GroupCommit implements ProposalLog {
             return batch.commands().size();
         }
 
-        void refuse(RefusedException.Reason reason) {
+        void reject(RefusedException.Reason reason) {
             appended.completeExceptionally(new RefusedException(reason));
         }
     }
 
-    /** The entry under way; a new leader's entries do not wait for those of an old term. */
-    private record Flight(long term) {}
+    /** The entry in flight, compared by identity. A new leader's entries do not wait for those of an old term. */
+    private static final class Flight {
+        final long term;
+
+        Flight(long term) {
+            this.term = term;
+        }
+    }
 
     private final EntryLog log;
     private final long bytesMax;
@@ -90,10 +96,9 @@ public final class GroupCommit implements ProposalLog {
         CompletableFuture<Void> appended = new CompletableFuture<>();
         PendingBatch pending = new PendingBatch(term, batch, bytes, appended);
         commandsWaiting.addAndGet(pending.commands());
-        boolean room = count.incrementAndGet() <= ProposalLimits.WAITING_BATCHES_MAX
-                & bytesWaiting.addAndGet(bytes.length) <= bytesMax;
-        if (!room) {
-            leaves(pending);
+        int batches = count.incrementAndGet();
+        if (bytesWaiting.addAndGet(bytes.length) > bytesMax || batches > ProposalLimits.WAITING_BATCHES_MAX) {
+            dequeued(pending);
             return CompletableFuture.failedFuture(new RefusedException(RefusedException.Reason.TOO_BUSY));
         }
         queue.add(pending);
@@ -101,7 +106,7 @@ public final class GroupCommit implements ProposalLog {
         return appended;
     }
 
-    private void leaves(PendingBatch pending) {
+    private void dequeued(PendingBatch pending) {
         count.decrementAndGet();
         commandsWaiting.addAndGet(-pending.commands());
         bytesWaiting.addAndGet(-pending.bytes().length);
@@ -112,13 +117,13 @@ public final class GroupCommit implements ProposalLog {
         while (!queue.isEmpty()) {
             long term = log.term();
             Flight before = flight.get();
-            Flight mine = new Flight(term);
-            if ((before != null && before.term() >= term) || lingers() || !flight.compareAndSet(before, mine)) {
+            Flight own = new Flight(term);
+            if ((before != null && before.term >= term) || lingers() || !flight.compareAndSet(before, own)) {
                 return;
             }
             List<PendingBatch> next = take(term);
-            if (next.isEmpty() || !append(mine, next)) {
-                flight.compareAndSet(mine, null);
+            if (next.isEmpty() || !append(own, next)) {
+                flight.compareAndSet(own, null);
             }
         }
     }
@@ -143,7 +148,7 @@ public final class GroupCommit implements ProposalLog {
         return queue.stream().map(pending -> pending.batch().origin()).toList().containsAll(lastOrigins);
     }
 
-    private boolean append(Flight mine, List<PendingBatch> next) {
+    private boolean append(Flight own, List<PendingBatch> next) {
         linger.sent(next.stream().mapToInt(PendingBatch::commands).sum(), clock.nanoTime());
         lastOrigins = next.stream().map(pending -> pending.batch().origin()).toList();
         // The next wait may end sooner than the last one would have.
@@ -152,31 +157,31 @@ public final class GroupCommit implements ProposalLog {
             byte[] entry =
                     EntryCodec.encode(next.stream().map(PendingBatch::bytes).toList());
             CrashPoint.ENTRY_MADE.reached();
-            CompletableFuture<?> settled = log.append(
-                    mine.term(), next.stream().map(PendingBatch::batch).toList(), entry);
+            CompletableFuture<?> settled =
+                    log.append(own.term, next.stream().map(PendingBatch::batch).toList(), entry);
             CrashPoint.ENTRY_APPENDED.reached();
             next.forEach(w -> w.appended().complete(null));
-            settled.whenComplete((done, failure) -> landAfter(mine, holdNanos.applyAsLong(entry.length)));
+            settled.whenComplete((done, failure) -> finishAfter(own, holdNanos.applyAsLong(entry.length)));
             return true;
-        } catch (RefusedException refused) {
-            next.forEach(w -> w.refuse(refused.reason()));
+        } catch (RefusedException rejected) {
+            next.forEach(w -> w.reject(rejected.reason()));
             return false;
         }
     }
 
-    private void landAfter(Flight mine, long nanos) {
+    private void finishAfter(Flight own, long nanos) {
         if (nanos == 0) {
-            land(mine);
+            finish(own);
         } else {
-            timer.schedule(Duration.ofNanos(nanos), () -> land(mine));
+            timer.schedule(Duration.ofNanos(nanos), () -> finish(own));
         }
     }
 
-    private void land(Flight mine) {
-        if (flight.get() == mine) {
-            linger.answered(commandsWaiting.get(), clock.nanoTime());
+    private void finish(Flight own) {
+        if (flight.get() == own) {
+            linger.responded(commandsWaiting.get(), clock.nanoTime());
         }
-        if (flight.compareAndSet(mine, null)) {
+        if (flight.compareAndSet(own, null)) {
             wakePumper();
         }
     }
@@ -202,9 +207,9 @@ public final class GroupCommit implements ProposalLog {
             if (!queue.remove(first)) {
                 continue; // Another thread took it; recheck the new head before removing it.
             }
-            leaves(first);
+            dequeued(first);
             if (first.term() != term) {
-                first.refuse(RefusedException.Reason.WRONG_TERM);
+                first.reject(RefusedException.Reason.WRONG_TERM);
             } else {
                 next.add(first);
                 bytes += first.bytes().length;

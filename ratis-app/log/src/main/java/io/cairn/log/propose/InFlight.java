@@ -7,6 +7,7 @@ import io.cairn.statemachine.command.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -67,9 +68,13 @@ final class InFlight {
         return Collections.min(waiting, (a, b) -> Long.signum(a.deadlineNanos() - b.deadlineNanos()));
     }
 
+    private Copy latest() {
+        return Objects.requireNonNull(copy.get());
+    }
+
     /** How often it was sent. */
     int copies() {
-        return copy.get().number();
+        return latest().number();
     }
 
     boolean done() {
@@ -78,13 +83,13 @@ final class InFlight {
 
     /** Whether a copy must be sent to this term's leader because it has none. */
     boolean needsCopyFor(long term) {
-        Copy newest = copy.get();
+        Copy newest = latest();
         return newest.state() == State.UNSENT || newest.term() < term;
     }
 
     /** Numbers the copy that is about to be sent. */
     int sending(long term) {
-        int number = copy.get().number() + 1;
+        int number = latest().number() + 1;
         copy.set(new Copy(State.SENT, term, number));
         traces.forEach(trace -> trace.sent(term));
         return number;
@@ -125,7 +130,7 @@ final class InFlight {
 
     /** Fails all commands at shutdown. Their outcome is unknown unless no copy was ever sent. */
     void stop() {
-        giveUp(copy.get().number() == 0 ? UnavailableException.Reason.STOPPED : UnavailableException.Reason.TIMED_OUT);
+        giveUp(latest().number() == 0 ? UnavailableException.Reason.STOPPED : UnavailableException.Reason.TIMED_OUT);
     }
 
     /**
@@ -141,8 +146,7 @@ final class InFlight {
                 expired++;
             }
         }
-        if (copy.get().number() == 0
-                && waiting.stream().allMatch(w -> w.outcome().isDone())) {
+        if (latest().number() == 0 && waiting.stream().allMatch(w -> w.outcome().isDone())) {
             done = true;
         }
         return expired;

@@ -1,7 +1,7 @@
 package io.cairn.log.propose;
 
 /**
- * Decides how long commands wait for more to join them. Clients that were answered together usually send again together.
+ * Decides how long commands wait for more to join them. Clients that got their responses together usually send again together.
  * If the commands that queued up meanwhile left without them, the clients would stay split into groups that take turns,
  * and every peer would pay for a log entry per group. Commands that arrive independently of responses gain nothing
  * from waiting, so lingering pauses when it keeps running out of time.
@@ -37,7 +37,7 @@ final class Linger {
      *
      * @param waiting the number of commands that have queued up since
      */
-    synchronized void answered(int waiting, long nowNanos) {
+    synchronized void responded(int waiting, long nowNanos) {
         int clients = sentCommands + waiting;
         if (clients >= ProposalLimits.LINGER_FROM && !isPaused(nowNanos)) {
             // Not for the last eighth, or every straggler would hold up the rest.

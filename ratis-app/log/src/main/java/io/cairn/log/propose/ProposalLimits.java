@@ -70,7 +70,7 @@ public final class ProposalLimits {
     /** Minimum supported bandwidth between peers; used to extend the timeout for large batches. */
     private static final long LINE_BYTES_PER_SECOND = 1L << 20;
 
-    /** Pause after a refusal: an election or a full queue needs a moment, not a busy loop. */
+    /** Pause after a rejection: an election or a full queue needs a moment, not a busy loop. */
     static final Duration RETRY_AFTER = Duration.ofMillis(5);
 
     /** How often deadlines and leadership are checked in the absence of wakeups. */
@@ -85,7 +85,7 @@ public final class ProposalLimits {
     private ProposalLimits() {}
 
     /** Round-trip timeout for forwarding a batch of the given size. */
-    static Duration forwardWithin(int bytes) {
+    static Duration forwardTimeout(int bytes) {
         return FORWARD_TIMEOUT.plusMillis(1000L * bytes / LINE_BYTES_PER_SECOND);
     }
 }

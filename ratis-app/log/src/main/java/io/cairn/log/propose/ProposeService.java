@@ -26,8 +26,8 @@ public final class ProposeService implements PeerService.Call {
         long term = request.getPropose().getTerm();
         byte[] bytes = request.getPropose().getBatch().toByteArray();
         return log.append(term, decode(bytes), bytes).handle((done, failure) -> {
-            if (failure instanceof RefusedException refused) {
-                throw new PeerRefusalException(reason(refused.reason()), refused.getMessage());
+            if (failure instanceof RefusedException rejected) {
+                throw new PeerRefusalException(reason(rejected.reason()), String.valueOf(rejected.getMessage()));
             }
             CrashPoint.BATCH_TAKEN.reached();
             return PeerResponse.newBuilder()

@@ -79,11 +79,11 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     @Override
     public CompletableFuture<Outcome> propose(Command command, Requester requester) {
         long bytes = BatchCodec.encodedSize(command);
-        Reason no = bytes > ProposalLimits.COMMAND_BYTES_MAX
+        Reason rejection = bytes > ProposalLimits.COMMAND_BYTES_MAX
                 ? Reason.TOO_LARGE
-                : closed ? Reason.STOPPED : admission.refusal(command);
-        if (no != null) {
-            return CompletableFuture.failedFuture(new UnavailableException(no));
+                : closed ? Reason.STOPPED : admission.rejection(command);
+        if (rejection != null) {
+            return CompletableFuture.failedFuture(new UnavailableException(rejection));
         }
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         long deadline = clock.nanoTime() + TIMEOUT_NANOS;
@@ -156,12 +156,12 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     }
 
     /** @param late the number of writes that timed out */
-    private void explain(int late, String why) {
+    private void explain(int late, String reason) {
         if (late > 0) {
             slow.took(
                     TIMEOUT_NANOS,
-                    () -> SlowRequests.count(late, "write") + " had no answer within "
-                            + SlowRequests.millis(TIMEOUT_NANOS) + ": " + why);
+                    () -> SlowRequests.count(late, "write") + " had no response within "
+                            + SlowRequests.millis(TIMEOUT_NANOS) + ": " + reason);
         }
     }
 
@@ -184,7 +184,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
             return;
         }
         if (applied instanceof Applied.Executed executed) {
-            linger.answered(queue.size(), clock.nanoTime());
+            linger.responded(queue.size(), clock.nanoTime());
             current.executed(executed.outcomes());
             explain(current);
         } else if (applied instanceof Applied.Skipped skipped) {
@@ -204,15 +204,15 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
                         + " to commit and apply; copies sent: " + done.copies());
     }
 
-    private static void skipped(InFlight current, Applied.SkipReason why) {
-        switch (why) {
+    private static void skipped(InFlight current, Applied.SkipReason reason) {
+        switch (reason) {
             // A duplicate of an executed batch, or a batch already covered by a snapshot.
             case DUPLICATE, COVERED -> {
                 if (!current.done()) {
                     current.giveUp(Reason.OUTCOME_LOST);
                 }
             }
-            // This peer is not, or no longer, in the configuration: nobody will ever execute its batches.
+            // This peer is not, or no longer, in the configuration: its batches will never be executed.
             case UNKNOWN_ORIGIN -> current.giveUp(Reason.STOPPED);
             case OLD_INCARNATION, CLONED -> current.giveUp(Reason.STOPPED);
         }
@@ -250,7 +250,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     public interface Admission {
         /** The reason to reject the command, or null to accept it. */
         @Nullable
-        Reason refusal(Command command);
+        Reason rejection(Command command);
 
         /** Why sending is on hold, or null if it is not. Commands that time out meanwhile fail with this reason. */
         @Nullable

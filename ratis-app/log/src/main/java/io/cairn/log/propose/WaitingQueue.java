@@ -36,8 +36,8 @@ final class WaitingQueue {
 
     /** If the queue is full, fails the newest commands of the longest backlog; this one may be among them. */
     void add(PendingCommand command) {
-        for (PendingCommand refused : admit(command)) {
-            refused.fail(UnavailableException.Reason.TOO_MANY_REQUESTS);
+        for (PendingCommand rejected : admit(command)) {
+            rejected.fail(UnavailableException.Reason.TOO_MANY_REQUESTS);
         }
     }
 
@@ -49,12 +49,12 @@ final class WaitingQueue {
         } else {
             return List.of(command);
         }
-        List<PendingCommand> refused = new ArrayList<>();
+        List<PendingCommand> rejected = new ArrayList<>();
         while (clients.size() > ProposalLimits.WAITING_MAX || clientBytes() > bytesMax) {
-            refused.add(clients.pollLongest());
+            rejected.add(clients.pollLongest());
         }
         publishTotals();
-        return refused;
+        return rejected;
     }
 
     int size() {

@@ -9,14 +9,14 @@
  *   <li>{@code space/Quota}: the store and the disks have space for it.
  *   <li>{@link io.cairn.log.propose.Proposer}: the command fits into an entry,
  *       {@link io.cairn.log.propose.Proposer.Admission} accepts it (the log has space, this peer is not far behind),
- *       and the queue is not full. A full queue refuses the client with the longest backlog.
+ *       and the queue is not full. A full queue rejects the client with the longest backlog.
  *   <li>{@link io.cairn.log.propose.GroupCommit} and the log, on the leader: the batch's term is the leader's term.
  *       The client does not see a rejection here; the batch is resent to the next leader.
  *   <li>The store, on every peer at apply time: the user has permission, no alarm forbids the write, and it does not
  *       use too much heap.
  * </ol>
  *
- * <p>A rejection before the last step leaves nothing in the log, so the client is told that the write had no effect.
+ * <p>A rejection before the last step leaves nothing in the log, so the client learns that the write had no effect.
  */
 @NullMarked
 package io.cairn.log.propose;

@@ -16,7 +16,7 @@ public interface LogConsumer extends EntryConsumer {
     /** The purge limit last reported to the log; never decreases. Thread-safe and lock-free. */
     Position reported();
 
-    /** Reports the new purge limit to the log: the position claimed by a finished snapshot. */
+    /** Reports the new purge limit to the log: the last entry of a finished snapshot. */
     Position report();
 
     /** The log is about to skip entries; drop any delivered before {@link #reinitialize}. Must not block. */
@@ -37,7 +37,7 @@ public interface LogConsumer extends EntryConsumer {
     /** The leader or term changed, or the leader became ready. Called under Ratis' locks, so hand off any work. */
     void leadershipChanged();
 
-    /** The leader said that this peer was removed from the configuration: the process must stop. Any thread. */
+    /** The leader reported that this peer was removed from the configuration: the process must stop. Any thread. */
     void removed();
 
     /** The division is gone, or its log failed: the process must stop. Any thread. */

@@ -21,6 +21,6 @@ public interface MemberChanges extends LogState {
     /** Commit index that a peer has reported to this leader; 0 when it never did. */
     long commitOf(long peer);
 
-    /** Milliseconds since a peer last answered this leader; a large number when it never did. */
+    /** Milliseconds since a peer last responded to this leader; a large number when it never did. */
     long silentMillis(long peer);
 }

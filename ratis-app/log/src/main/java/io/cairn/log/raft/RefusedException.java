@@ -22,8 +22,8 @@ public final class RefusedException extends Exception {
         this.reason = reason;
     }
 
-    public RefusedException(Reason reason, Throwable why) {
-        super(reason.name() + ": " + why.getMessage(), null, false, false);
+    public RefusedException(Reason reason, Throwable cause) {
+        super(reason.name() + ": " + cause.getMessage(), null, false, false);
         this.reason = reason;
     }
 

@@ -191,10 +191,8 @@ public final class LinearizableReads implements Reads, AutoCloseable {
         long now = clock.nanoTime();
         for (ReadRound round : inProgress) {
             round.takeExpired(now).forEach(read -> fail(read, round.whyLate()));
-            if (round.isEmpty()) {
-                inProgress.remove(round);
-            }
         }
+        inProgress.removeIf(ReadRound::isEmpty);
         for (WaitingRead read : rounds.waiting()) {
             if (read.isExpired(now) && rounds.waiting().remove(read)) {
                 fail(read, UnavailableException.Reason.TIMED_OUT);

@@ -24,21 +24,21 @@ public final class QuorumProbe {
      */
     public CompletableFuture<Boolean> reachesMajority() {
         TermTally tally = new TermTally(log.configuration(), self);
-        List<CompletableFuture<Void>> answers = tally.others(self).stream()
-                .map(peer -> answers(peer).thenAccept(answered -> {
+        List<CompletableFuture<Void>> responses = tally.others(self).stream()
+                .map(peer -> responds(peer).thenAccept(responded -> {
                     synchronized (tally) {
-                        tally.answer(peer, answered);
+                        tally.record(peer, responded);
                     }
                 }))
                 .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(all -> tally.won());
     }
 
-    private CompletableFuture<Boolean> answers(long peer) {
+    private CompletableFuture<Boolean> responds(long peer) {
         PeerRequest.Builder request = PeerRequest.newBuilder().setTerm(TermRequest.getDefaultInstance());
         return calls.quickCall(peer, request, ReadLimits.TERM_TIMEOUT)
-                .thenApply(answer -> true)
+                .thenApply(response -> true)
                 .exceptionally(silent -> false);
     }
 }

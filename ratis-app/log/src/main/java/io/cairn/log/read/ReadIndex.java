@@ -62,14 +62,14 @@ public final class ReadIndex {
      * Variant for a peer that sends its term with the request. That counts as its confirmation, so a three-peer cluster
      * needs no further round trip. Thread-safe.
      */
-    CompletableFuture<Long> index(long asker, long itsTerm) {
+    CompletableFuture<Long> index(long sender, long senderTerm) {
         long term = log.term();
-        if (itsTerm != term || !log.leadsReady()) {
+        if (senderTerm != term || !log.leadsReady()) {
             return index();
         }
         long commit = log.commit();
         TermTally tally = new TermTally(log.configuration(), self);
-        tally.answer(asker, true);
+        tally.record(sender, true);
         if (!tally.won() || log.term() != term) {
             return index();
         }
@@ -98,7 +98,7 @@ public final class ReadIndex {
         AtomicBoolean over = new AtomicBoolean();
         long round = roundIds.incrementAndGet();
         for (long peer : others) {
-            ask(peer, round, term).thenAccept(same -> {
+            isInTerm(peer, round, term).thenAccept(same -> {
                 Boolean won = count(tally, peer, same);
                 if (won != null && over.compareAndSet(false, true)) {
                     finish(joined, term, commit, won ? null : UnavailableException.Reason.LEADER_CHANGED);
@@ -110,7 +110,7 @@ public final class ReadIndex {
     /** Null while it is undecided. */
     private @Nullable Boolean count(TermTally tally, long peer, boolean sameTerm) {
         synchronized (tally) {
-            tally.answer(peer, sameTerm);
+            tally.record(peer, sameTerm);
             if (tally.won()) {
                 return true;
             }
@@ -118,12 +118,12 @@ public final class ReadIndex {
         }
     }
 
-    private CompletableFuture<Boolean> ask(long peer, long round, long term) {
+    private CompletableFuture<Boolean> isInTerm(long peer, long round, long term) {
         PeerRequest.Builder request =
                 PeerRequest.newBuilder().setTerm(TermRequest.newBuilder().setRound(round));
         return calls.quickCall(peer, request, ReadLimits.TERM_TIMEOUT)
-                .thenApply(answer ->
-                        answer.getTerm().getRound() == round && answer.getTerm().getTerm() == term)
+                .thenApply(response -> response.getTerm().getRound() == round
+                        && response.getTerm().getTerm() == term)
                 .exceptionally(silent -> false);
     }
 

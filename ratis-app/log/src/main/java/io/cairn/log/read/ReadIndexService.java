@@ -16,11 +16,11 @@ import java.util.concurrent.CompletionException;
 /** Serves other peers' read barriers: reports this peer's term and, on the leader, a read index. */
 public final class ReadIndexService {
     private final LogState log;
-    private final ReadIndex leaderBarrier;
+    private final ReadIndex readIndex;
 
-    public ReadIndexService(LogState log, ReadIndex leaderBarrier) {
+    public ReadIndexService(LogState log, ReadIndex readIndex) {
         this.log = log;
-        this.leaderBarrier = leaderBarrier;
+        this.readIndex = readIndex;
     }
 
     public void register(PeerService service) {
@@ -36,7 +36,7 @@ public final class ReadIndexService {
     }
 
     private CompletableFuture<PeerResponse.Builder> barrier(PeerRequest request) {
-        return leaderBarrier
+        return readIndex
                 .index(request.getSender(), request.getBarrier().getTerm())
                 .thenApply(index -> {
                     // The requesting peer has to apply up to this index, so send it the commit now.
@@ -47,7 +47,7 @@ public final class ReadIndexService {
                 .exceptionally(failure -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     throw cause instanceof UnavailableException
-                            ? new PeerRefusalException(Refusal.Reason.NOT_LEADER, cause.getMessage())
+                            ? new PeerRefusalException(Refusal.Reason.NOT_LEADER, String.valueOf(cause.getMessage()))
                             : new CompletionException(cause);
                 });
     }

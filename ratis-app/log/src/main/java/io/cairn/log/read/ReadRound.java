@@ -37,9 +37,9 @@ final class ReadRound {
     String explain(long sinceNanos, int reads, long nowNanos) {
         return SlowRequests.count(reads, "linearizable read") + " took up to "
                 + SlowRequests.millis(nowNanos - sinceNanos) + ": "
-                + SlowRequests.millis(requestedNanos - sinceNanos) + " until the leader was asked, then "
-                + SlowRequests.millis(indexNanos - requestedNanos) + " for its answer and "
-                + SlowRequests.millis(nowNanos - indexNanos) + " to apply what it has";
+                + SlowRequests.millis(requestedNanos - sinceNanos) + " until the read index was requested, then "
+                + SlowRequests.millis(indexNanos - requestedNanos) + " for the response and "
+                + SlowRequests.millis(nowNanos - indexNanos) + " to apply up to it";
     }
 
     synchronized List<WaitingRead> takeAll() {

@@ -14,11 +14,11 @@ import java.util.Set;
 final class TermTally {
     private final Configuration configuration;
     private final Set<Long> confirmed = new HashSet<>();
-    private final Set<Long> answered = new HashSet<>();
+    private final Set<Long> responded = new HashSet<>();
 
     TermTally(Configuration configuration, long self) {
         this.configuration = configuration;
-        answer(self, true);
+        record(self, true);
     }
 
     /** All voters but this one, each once. */
@@ -34,8 +34,8 @@ final class TermTally {
         return List.copyOf(ids);
     }
 
-    void answer(long peer, boolean sameTerm) {
-        answered.add(peer);
+    void record(long peer, boolean sameTerm) {
+        responded.add(peer);
         if (sameTerm) {
             confirmed.add(peer);
         }
@@ -45,9 +45,9 @@ final class TermTally {
         return majority(configuration.current()) && (configuration.isStable() || majority(configuration.previous()));
     }
 
-    /** Everyone has answered or failed to. */
+    /** Whether every voter has responded or failed to. */
     boolean complete(long self) {
-        return answered.containsAll(others(self));
+        return responded.containsAll(others(self));
     }
 
     private boolean majority(List<Participant> participants) {

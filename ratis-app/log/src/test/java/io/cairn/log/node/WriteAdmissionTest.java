@@ -34,9 +34,9 @@ class WriteAdmissionTest {
 
     /** Brief on every start; unbounded while other founders, or the data to catch up on, are unavailable. */
     @Test
-    void shouldHoldWritesUntilThePeerTakesPart() {
+    void shouldHoldWritesUntilThePeerHasJoined() {
         hasJoined = false;
-        assertNull(gate.refusal(PUT), "that may be over in a moment");
+        assertNull(gate.rejection(PUT), "that may be over in a moment");
         assertEquals(Reason.NO_LEADER, gate.hold());
         hasJoined = true;
         assertNull(gate.hold());
@@ -45,18 +45,18 @@ class WriteAdmissionTest {
     @Test
     void shouldHoldWritesWhileTheLogIsFullAndRefuseThemWhenThatLastsTooLong() {
         logFull = true;
-        assertNull(gate.refusal(PUT), "a snapshot may be under way");
+        assertNull(gate.rejection(PUT), "a snapshot may be under way");
         assertEquals(Reason.NO_SPACE, gate.hold());
         time.advance(Duration.ofNanos(WriteAdmission.WAIT_NANOS - 1));
-        assertNull(gate.refusal(PUT));
+        assertNull(gate.rejection(PUT));
         time.advance(Duration.ofNanos(1));
-        assertEquals(Reason.NO_SPACE, gate.refusal(PUT));
+        assertEquals(Reason.NO_SPACE, gate.rejection(PUT));
         assertEquals(Reason.NO_SPACE, gate.hold(), "what was taken waits on");
         logFull = false;
-        assertNull(gate.refusal(PUT), "there is room again");
+        assertNull(gate.rejection(PUT), "there is room again");
         assertNull(gate.hold());
         logFull = true;
-        assertNull(gate.refusal(PUT), "and time again");
+        assertNull(gate.rejection(PUT), "and time again");
     }
 
     /** A lagging peer that is out of space must be able to stop the others. */
@@ -64,31 +64,31 @@ class WriteAdmissionTest {
     void shouldTakeAnAlarmHoweverFarItIsBehind() {
         SetAlarm alarm = new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true);
         installing = true;
-        assertNull(gate.refusal(alarm));
-        assertEquals(Reason.NOT_READY, gate.refusal(PUT));
+        assertNull(gate.rejection(alarm));
+        assertEquals(Reason.NOT_READY, gate.rejection(PUT));
     }
 
     @Test
-    void shouldRefuseWritesWhileItsAnswersWouldComeTooLate() {
+    void shouldRejectWritesWhileItLags() {
         committed = applied + ProposalLimits.LAG_MAX;
         assertLag(ProposalLimits.LAG_MAX);
-        assertNull(gate.refusal(PUT));
+        assertNull(gate.rejection(PUT));
         committed++;
         assertLag(ProposalLimits.LAG_MAX + 1);
-        assertEquals(Reason.TOO_MANY_REQUESTS, gate.refusal(PUT));
+        assertEquals(Reason.TOO_MANY_REQUESTS, gate.rejection(PUT));
         applied++;
-        assertNull(gate.refusal(PUT), "it caught up; that is seen at once");
+        assertNull(gate.rejection(PUT), "it caught up; that is seen at once");
     }
 
     /** The local log shows no lag during a fetch, and the peer has not yet learned what the others committed. */
     @Test
-    void shouldRefuseWritesWhileASnapshotIsFetched() {
+    void shouldRejectWritesWhileASnapshotIsFetched() {
         installing = true;
         assertEquals(Lag.UNKNOWN, lag.entries());
-        assertEquals(Reason.NOT_READY, gate.refusal(PUT));
+        assertEquals(Reason.NOT_READY, gate.rejection(PUT));
         assertEquals("fetches a snapshot", LocalReplica.lagReason(lag.entries()));
         installing = false;
-        assertNull(gate.refusal(PUT));
+        assertNull(gate.rejection(PUT));
     }
 
     @Test

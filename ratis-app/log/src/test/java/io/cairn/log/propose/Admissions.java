@@ -10,11 +10,11 @@ final class Admissions {
     private Admissions() {}
 
     /** Rejects with the supplied reason, if any; never holds a command. */
-    static Admission unless(Supplier<UnavailableException.Reason> refusal) {
+    static Admission unless(Supplier<UnavailableException.Reason> rejection) {
         return new Admission() {
             @Override
-            public UnavailableException.Reason refusal(Command command) {
-                return refusal.get();
+            public UnavailableException.Reason rejection(Command command) {
+                return rejection.get();
             }
 
             @Override

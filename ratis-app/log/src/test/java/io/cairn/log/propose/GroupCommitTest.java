@@ -142,7 +142,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldWaitForThePeerWhoseClientsWereJustAnswered() {
+    void shouldWaitForThePeerWhoseBatchJustCompleted() {
         appendTens(1, 2, 3);
         time.advance(ROUND_TRIP);
         log.land(0);
@@ -164,7 +164,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldAskToBePumpedWhenThatPeerDoesNotComeBack() {
+    void shouldWakeTheProposerWhenLingeringEnds() {
         appendTens(1, 2);
         time.advance(ROUND_TRIP);
         log.land(0);
@@ -180,7 +180,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldHoldTheNextEntryBackForAsLongAsItIsTold() {
+    void shouldDelayTheNextEntryWhileWritesAreThrottled() {
         holdNanos = TimeUnit.MILLISECONDS.toNanos(300);
         append(5, batch(1, 1));
         append(5, batch(2, 1));
@@ -196,7 +196,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldWakeNobodyWhenNothingWaits() {
+    void shouldNotWakeTheProposerWhenNothingWaits() {
         append(5, batch(1, 1));
         log.land(0);
         assertEquals(0, wakes.get());
@@ -216,7 +216,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldRefuseWhatWasMadeForAnotherTerm() {
+    void shouldRejectWhatWasMadeForAnotherTerm() {
         assertRefused(RefusedException.Reason.WRONG_TERM, append(4, batch(1, 1)));
         assertRefused(RefusedException.Reason.WRONG_TERM, append(6, batch(1, 1)));
         assertTrue(log.entries.isEmpty());
@@ -251,7 +251,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldRefuseMoreThanMayWait() {
+    void shouldRejectMoreThanMayWait() {
         append(5, batch(1, 1));
         for (int i = 0; i < ProposalLimits.WAITING_BATCHES_MAX; i++) {
             append(5, batch(2, 1));

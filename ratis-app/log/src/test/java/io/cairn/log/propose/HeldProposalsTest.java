@@ -38,7 +38,7 @@ class HeldProposalsTest {
 
     private final Admission admission = new Admission() {
         @Override
-        public UnavailableException.Reason refusal(Command command) {
+        public UnavailableException.Reason rejection(Command command) {
             return null;
         }
 
@@ -72,7 +72,7 @@ class HeldProposalsTest {
     }
 
     @Test
-    void shouldSendWhatWaitedAsSoonAsThereIsRoom() throws Exception {
+    void shouldSendHeldWritesWhenTheHoldEnds() throws Exception {
         proposer.start();
         CompletableFuture<Outcome> first = put("a");
         CompletableFuture<Outcome> second = put("b");
@@ -88,7 +88,7 @@ class HeldProposalsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"NO_SPACE", "NO_LEADER"})
-    void shouldSayWhyItWasHeldWhenItWaitedTooLong(UnavailableException.Reason reason) {
+    void shouldFailExpiredWritesWithTheReasonForTheHold(UnavailableException.Reason reason) {
         hold = reason;
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
@@ -101,7 +101,7 @@ class HeldProposalsTest {
 
     /** Its client has got, or will get, a timeout, and may have written something newer since. */
     @Test
-    void shouldNotSendWhatWaitedTooLongWhenThereIsRoomAgain() {
+    void shouldNotSendExpiredWritesWhenTheHoldEnds() {
         hold = null;
         CompletableFuture<Outcome> early = put("a");
         peer.time.advance(TIMEOUT);
@@ -112,7 +112,7 @@ class HeldProposalsTest {
     }
 
     @Test
-    void shouldLetOnlySoManyWait() {
+    void shouldBoundTheHeldWrites() {
         proposer.start();
         List<CompletableFuture<Outcome>> waiting = new ArrayList<>();
         for (int i = 0; i < ProposalLimits.WAITING_MAX; i++) {

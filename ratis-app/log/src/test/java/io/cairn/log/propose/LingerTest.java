@@ -15,7 +15,7 @@ class LingerTest {
     private void roundTrip(int sent, int queuedMeanwhile, long millis) {
         linger.sent(sent, now);
         now += millis * MILLISECOND;
-        linger.answered(queuedMeanwhile, now);
+        linger.responded(queuedMeanwhile, now);
     }
 
     @Test

@@ -106,7 +106,7 @@ class ProposerTest {
     }
 
     @Test
-    void shouldAnswerOnlyOnceItsOwnApplyExecutedTheBatch() throws Exception {
+    void shouldRespondOnlyAfterTheLocalApply() throws Exception {
         lead(5, SELF);
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
@@ -119,7 +119,7 @@ class ProposerTest {
     }
 
     @Test
-    void shouldSayWhatSlowWritesWaitedFor() throws Exception {
+    void shouldLogWhatSlowWritesWaitedFor() throws Exception {
         lead(5, SELF);
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
@@ -135,19 +135,19 @@ class ProposerTest {
     }
 
     @Test
-    void shouldSayWhyWritesWereNeverSent() throws Exception {
+    void shouldLogWhyWritesWereNeverSent() throws Exception {
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
         time.advance(TIMEOUT);
 
         assertEquals(UnavailableException.Reason.NOT_SENT, failure(outcome));
-        assertEquals("slow: 1 write had no answer within 7000 ms: there was no leader", peer.slowLines.get(0));
+        assertEquals("slow: 1 write had no response within 7000 ms: there was no leader", peer.slowLines.get(0));
     }
 
     /** Nine of ten clients got their responses together; the tenth arrived meanwhile and waits for them to return. */
     @Test
     void shouldGatherTheClientsOfTheLastBatchIntoTheNext() throws Exception {
-        answerNine();
+        executeNine();
         for (int i = 0; i < 7; i++) {
             put("again " + i);
         }
@@ -172,7 +172,7 @@ class ProposerTest {
 
     @Test
     void shouldNotWaitForClientsThatDoNotComeAgain() throws Exception {
-        answerNine();
+        executeNine();
         time.advance(ProposalLimits.LINGER);
         assertEquals(1, appended().batch().commands().size());
     }
@@ -189,7 +189,7 @@ class ProposerTest {
         assertEquals(1, appended().batch().commands().size());
     }
 
-    private void answerNine() throws Exception {
+    private void executeNine() throws Exception {
         lead(5, SELF);
         IntStream.range(0, 9).forEach(i -> put("first " + i));
         proposer.start();
@@ -288,7 +288,7 @@ class ProposerTest {
 
     /** Clients retry requests that are reported as not sent. */
     @Test
-    void shouldTellWhatWasSentFromWhatWasNotWhenTheLeaderIsGone() throws Exception {
+    void shouldDistinguishSentFromUnsentWritesWhenTheLeaderIsGone() throws Exception {
         lead(5, 2);
         proposer.start();
         CompletableFuture<Outcome> sent = put("a");
@@ -302,7 +302,7 @@ class ProposerTest {
 
     /** Once a batch is sent, a client timeout must not be reported as "not applied" or free its sequence number. */
     @Test
-    void shouldKeepABatchInFlightThatNobodyWaitsForAnyMore() throws Exception {
+    void shouldKeepABatchInFlightAfterItsClientsTimedOut() throws Exception {
         lead(5, 2);
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
@@ -329,7 +329,7 @@ class ProposerTest {
         "OLD_INCARNATION, STOPPED",
         "CLONED, STOPPED"
     })
-    void shouldSayWhatASkippedCopyMeans(SkipReason why, UnavailableException.Reason reason) throws Exception {
+    void shouldFailWritesWhoseBatchWasSkipped(SkipReason why, UnavailableException.Reason reason) throws Exception {
         lead(5, SELF);
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
@@ -340,7 +340,7 @@ class ProposerTest {
     }
 
     @Test
-    void shouldNotTakeASecondCopyForAnAnswer() throws Exception {
+    void shouldIgnoreASecondCopyOfAnExecutedBatch() throws Exception {
         lead(5, SELF);
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
@@ -367,7 +367,7 @@ class ProposerTest {
 
     @ParameterizedTest
     @CsvSource({"7, 1, true", "7, 2, true", "7, 0, false", "6, 1, false"})
-    void shouldReadOutOfAnInstalledRowWhetherItsBatchIsIn(long incarnation, long sequence, boolean in)
+    void shouldDetectThatAnInstalledSnapshotCoversItsBatch(long incarnation, long sequence, boolean in)
             throws Exception {
         lead(5, SELF);
         proposer.start();
@@ -391,14 +391,14 @@ class ProposerTest {
     }
 
     @Test
-    void shouldRefuseWhatIsTooLargeBeforeItIsQueued() {
+    void shouldRejectWhatIsTooLargeBeforeItIsQueued() {
         Put large = Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[ProposalLimits.COMMAND_BYTES_MAX]));
         assertEquals(UnavailableException.Reason.TOO_LARGE, failure(proposer.propose(large)));
         assertEquals(0, proposer.waiting());
     }
 
     @Test
-    void shouldRefuseWhenTheQueueIsFull() {
+    void shouldRejectWhenTheQueueIsFull() {
         List<CompletableFuture<Outcome>> taken = new ArrayList<>();
         for (int i = 0; i < ProposalLimits.WAITING_MAX; i++) {
             taken.add(put("k" + i));
@@ -409,7 +409,7 @@ class ProposerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"NO_SPACE", "TOO_MANY_REQUESTS"})
-    void shouldRefuseForThePeersReason(UnavailableException.Reason reason) {
+    void shouldRejectForThePeersReason(UnavailableException.Reason reason) {
         refusal = reason;
         assertEquals(reason, failure(put("a")));
         assertEquals(0, proposer.waiting());
@@ -431,7 +431,7 @@ class ProposerTest {
 
     /** Requests that arrive during shutdown, or that the proposer was about to send, must get a response too. */
     @Test
-    void shouldLeaveNobodyWithoutAnAnswerAtAStop() throws Exception {
+    void shouldFailEveryWriteThatRacesWithClose() throws Exception {
         for (int round = 0; round < 200; round++) {
             Proposer stopping = peer.create(Admissions.unless(() -> null), StepLoop.onThread("proposer"));
             stopping.start();

@@ -66,7 +66,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void shouldSendReadersElsewhereWhenNoEntryWouldReachThem() {
+    void shouldRejectReadsWhileItAcceptsNoEntries() {
         cutOff = true;
         assertEquals(UnavailableException.Reason.NOT_READY, failure(reads.linearizable()));
         reads.local().close();
@@ -100,8 +100,8 @@ class LinearizableReadsTest {
             assertEquals(2, found.revision(), "the view holds the entry");
         }
         assertEquals(
-                List.of("slow: 1 linearizable read took up to 5 ms: 0 ms until the leader was asked, then 2 ms"
-                        + " for its answer and 3 ms to apply what it has"),
+                List.of("slow: 1 linearizable read took up to 5 ms: 0 ms until the read index was requested, then 2 ms"
+                        + " for the response and 3 ms to apply up to it"),
                 explained);
     }
 
@@ -124,7 +124,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void shouldAskAgainWhenTheLeaderFailedOrRefused() throws Exception {
+    void shouldRetryWhenTheLeaderFailsOrRejects() throws Exception {
         CompletableFuture<View> view = reads.linearizable();
         transport.next().fail();
         time.advance(ReadLimits.RETRY_AFTER);
@@ -143,7 +143,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void shouldGiveUpAtItsDeadlineWhileNobodyLeads() {
+    void shouldTimeOutWithoutALeader() {
         log.leader = 0;
         CompletableFuture<View> view = reads.linearizable();
 
@@ -166,11 +166,11 @@ class LinearizableReadsTest {
     @Test
     void shouldGiveEachReadItsOwnDeadline() throws Exception {
         reads.linearizable().cancel(false);
-        Sent question = transport.next();
+        Sent request = transport.next();
         CompletableFuture<View> older = reads.linearizable();
         time.advance(Duration.ofSeconds(2));
         CompletableFuture<View> younger = reads.linearizable();
-        answer(question, applied.last());
+        answer(request, applied.last());
         answer(transport.next(), applied.last() + 1);
         time.advance(TIMEOUT.minusSeconds(2));
 
@@ -183,24 +183,24 @@ class LinearizableReadsTest {
     @Test
     void shouldGiveUpAtItsDeadlineWhileTheLeaderIsSilent() throws Exception {
         CompletableFuture<View> asked = reads.linearizable();
-        Sent question = transport.next();
+        Sent request = transport.next();
         CompletableFuture<View> queued = reads.linearizable();
         time.advance(TIMEOUT);
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(asked));
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(queued));
-        answer(question, applied.last());
+        answer(request, applied.last());
         assertTrue(asked.isCompletedExceptionally(), "the late answer changes nothing");
     }
 
     @Test
-    void shouldShareTheNextQuestionNotTheOneUnderWay() throws Exception {
+    void shouldJoinTheNextRoundNotTheOneInFlight() throws Exception {
         CompletableFuture<View> first = reads.linearizable();
-        Sent question = transport.next();
+        Sent request = transport.next();
         CompletableFuture<View> second = reads.linearizable();
         CompletableFuture<View> third = reads.linearizable();
-        answer(question, applied.last());
+        answer(request, applied.last());
         first.get(60, TimeUnit.SECONDS).close();
-        assertFalse(second.isDone(), "its question was asked before the read came");
+        assertFalse(second.isDone(), "its request was asked before the read came");
         answer(transport.next(), applied.last());
         second.get(60, TimeUnit.SECONDS).close();
         third.get(60, TimeUnit.SECONDS).close();
@@ -211,9 +211,9 @@ class LinearizableReadsTest {
     @Test
     void shouldCloseTheViewOfAReadThatWasCancelled() throws Exception {
         CompletableFuture<View> view = reads.linearizable();
-        Sent question = transport.next();
+        Sent request = transport.next();
         assertTrue(view.cancel(false));
-        answer(question, applied.last());
+        answer(request, applied.last());
         reads.close();
         applied.close();
         // The database can be reopened only when no view holds it.
@@ -223,10 +223,10 @@ class LinearizableReadsTest {
     @Test
     void shouldFailWhatWaitsWhenItStops() throws Exception {
         CompletableFuture<View> asked = reads.linearizable();
-        Sent question = transport.next();
+        Sent request = transport.next();
         CompletableFuture<View> waiting = reads.linearizable();
         log.leader = 0;
-        question.fail();
+        request.fail();
         reads.close();
         assertEquals(UnavailableException.Reason.STOPPED, failure(waiting));
         assertEquals(UnavailableException.Reason.STOPPED, failure(asked));
@@ -258,11 +258,11 @@ class LinearizableReadsTest {
 
     /** The response does not cover entries committed while it was in flight. */
     @Test
-    void shouldCountTheAgeOfAProofFromTheQuestion() throws Exception {
+    void shouldCountTheAgeOfAProofFromTheRequest() throws Exception {
         CompletableFuture<View> first = reads.linearizable();
-        Sent question = transport.next();
+        Sent request = transport.next();
         time.advance(Duration.ofMillis(60));
-        answer(question, applied.last());
+        answer(request, applied.last());
         first.get(60, TimeUnit.SECONDS).close();
         CompletableFuture<View> bounded = reads.fresh(Duration.ofMillis(50));
         answer(transport.next(), applied.last());
@@ -270,7 +270,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void shouldRefuseWhatItCannotProve() {
+    void shouldRejectWhatItCannotProve() {
         assertEquals(
                 "cairn: this peer has not been up to date since it started, the read allows 5000 ms; ask another peer, or"
                         + " allow more",
@@ -279,7 +279,7 @@ class LinearizableReadsTest {
 
     /** The proof requires applying: the leader's response alone says nothing about this peer's state. */
     @Test
-    void shouldTakeNoAnswerForAProofThatItHasNotApplied() throws Exception {
+    void shouldNotCountAnUnappliedReadIndexAsAProof() throws Exception {
         CompletableFuture<View> behind = reads.fresh(Duration.ofHours(1));
         answer(transport.next(), applied.last() + 1);
         assertTrue(staleness(behind).startsWith("cairn: this peer has not been up to date since it started"));

@@ -63,20 +63,20 @@ class TermTallyTest {
             })
     void shouldNeedAMajorityOfEveryConfiguration(String current, String previous, String sameTerm, boolean won) {
         TermTally tally = tally(current, previous);
-        sameTerm.chars().forEach(c -> tally.answer(c - '0', true));
+        sameTerm.chars().forEach(c -> tally.record(c - '0', true));
         assertEquals(won, tally.won());
     }
 
     @Test
     void shouldNotCountAnAnswerTwiceNorOneOfAnotherTerm() {
         TermTally tally = tally("12345", "");
-        tally.answer(2, true);
-        tally.answer(2, true);
-        tally.answer(3, false);
-        tally.answer(4, false);
+        tally.record(2, true);
+        tally.record(2, true);
+        tally.record(3, false);
+        tally.record(4, false);
         assertFalse(tally.won());
         assertFalse(tally.complete(SELF));
-        tally.answer(5, false);
+        tally.record(5, false);
         assertTrue(tally.complete(SELF));
         assertFalse(tally.won());
     }

@@ -2,9 +2,11 @@ package io.cairn.log.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +15,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Shows that the simulation can fail: without any one of these guards, it finds a violation. */
 @ExtendWith(QuietLog.class)
 class GuardRemovalTest {
-    private static final int SEEDS_MAX = 400;
+    private static final int SEEDS_MAX = 1000;
+    private static final String MAIN_GUARDS =
+            "SKIP_REPEATED_BATCHES|READ_CHECKS_TERMS|MATCH_IGNORES_.*|HOLD_LOG_DURING_TRANSFER";
 
     /** A piece of production code, what replaces it, and the invariant that must then break. */
     enum Guard {
@@ -22,7 +26,7 @@ class GuardRemovalTest {
                 "statemachine.store.DedupTable",
                 "batch.sequence() <= row.sequence()",
                 "false"),
-        KEEP_BATCH_IN_FLIGHT_AFTER_TIMEOUT(
+        TIMEOUT_IS_NO_REJECTION(
                 Invariant.RESPONSES_ARE_TRUE,
                 "log.propose.InFlight",
                 "w.fail(UnavailableException.Reason.TIMED_OUT)",
@@ -45,7 +49,7 @@ class GuardRemovalTest {
                 "reply.getMatchIndex()",
                 "reply.getServerReply().getSuccess() ? reply.getNextIndex() - 1 : -1"),
         MATCH_IGNORES_SUCCESSORS_COMMIT(
-                Invariant.MATCH_INDEX_IS_DURABLE,
+                Invariant.COMMITTED_ENTRIES_NEVER_CHANGE,
                 "log.ratis.rpc.FollowerProgress",
                 "Math.min(commit, log.getLastCommittedIndex())",
                 "commit"),
@@ -54,8 +58,8 @@ class GuardRemovalTest {
         MATCH_WAITS_FOR_INSTALL(
                 Invariant.MATCH_INDEX_IS_DURABLE,
                 "log.ratis.rpc.FollowerProgress",
-                "// The follower is still fetching.",
-                "follower.setSnapshotIndex(log.getStartIndex()); appender.getLeaderState().onFollowerSuccessAppendEntries(follower);"),
+                "default -> {",
+                "default -> { follower.setSnapshotIndex(log.getStartIndex()); appender.getLeaderState().onFollowerSuccessAppendEntries(follower);"),
         COMMIT_NEEDS_PREVIOUS_ENTRY(
                 Invariant.COMMITTED_ENTRIES_NEVER_CHANGE,
                 "log.ratis.rpc.FollowerProgress",
@@ -100,11 +104,29 @@ class GuardRemovalTest {
         }
     }
 
+    /** Each mutant is compiled and loaded, which takes about a second, so a push checks only the main ones. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = MAIN_GUARDS)
+    void shouldFindAViolationWithoutAMainGuard(Guard guard, @TempDir Path scratch) throws Exception {
+        assertCaught(guard, scratch);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = MAIN_GUARDS)
+    void shouldFindAViolationWithoutAnyOtherGuard(Guard guard, @TempDir Path scratch) throws Exception {
+        assertCaught(guard, scratch);
+    }
+
     @ParameterizedTest
     @EnumSource
-    void shouldFindAViolationWithoutTheGuard(Guard guard, @TempDir Path scratch) throws Exception {
+    void shouldFindEachGuardInItsSource(Guard guard) throws IOException {
+        MutantLoader.split(guard.type, guard.original);
+    }
+
+    private static void assertCaught(Guard guard, Path scratch) throws Exception {
         ClassLoader mutant = MutantLoader.replacing(guard.type, guard.original, guard.replacement, scratch);
-        Method search = mutant.loadClass(getClass().getName()).getDeclaredMethod("firstViolation");
+        Method search = mutant.loadClass(GuardRemovalTest.class.getName()).getDeclaredMethod("firstViolation");
         search.setAccessible(true);
 
         String found = (String) search.invoke(null);

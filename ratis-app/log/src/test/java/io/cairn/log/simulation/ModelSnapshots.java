@@ -57,7 +57,7 @@ final class ModelSnapshots {
         PeerService.Call holds = SimulatedLogHolds.service(peer.raft, () -> disk.log.start() + 1, outgoing);
         peer.service.serve(
                 CallCase.HOLD,
-                request -> holds.answer(request).thenApply(granted -> {
+                request -> holds.handle(request).thenApply(granted -> {
                     promise((int) request.getSender(), request.getHold().getIndex());
                     return granted;
                 }));

@@ -27,10 +27,12 @@ final class MutantLoader extends ClassLoader {
     }
 
     /**
+     * The source of a class before and after a piece of it.
+     *
      * @param type the name of the class below io.cairn
-     * @param original must occur exactly once in its source, whatever the line breaks
+     * @param piece must occur exactly once, whatever the line breaks
      */
-    static MutantLoader replacing(String type, String original, String replacement, Path scratch) throws IOException {
+    static String[] split(String type, String piece) throws IOException {
         String name = "io/cairn/" + type.replace('.', '/') + ".java";
         Path source = SOURCES.stream()
                 .map(root -> root.resolve(name))
@@ -38,9 +40,14 @@ final class MutantLoader extends ClassLoader {
                 .findFirst()
                 .orElseThrow();
         String[] around = Files.readString(source)
-                .split(Arrays.stream(original.split(" ")).map(Pattern::quote).collect(Collectors.joining("\\s+")));
-        assertEquals(1, around.length - 1, () -> "occurrences of `" + original + "` in " + source);
-        Path changed = Files.writeString(scratch.resolve(source.getFileName()), String.join(replacement, around));
+                .split(Arrays.stream(piece.split(" ")).map(Pattern::quote).collect(Collectors.joining("\\s+")));
+        assertEquals(1, around.length - 1, () -> "occurrences of `" + piece + "` in " + source);
+        return around;
+    }
+
+    static MutantLoader replacing(String type, String original, String replacement, Path scratch) throws IOException {
+        Path changed = scratch.resolve(type.substring(type.lastIndexOf('.') + 1) + ".java");
+        Files.writeString(changed, String.join(replacement, split(type, original)));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
                 .run(

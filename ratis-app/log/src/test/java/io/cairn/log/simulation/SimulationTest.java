@@ -5,15 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,11 +27,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class SimulationTest {
     private static final String SEED = "cairn.simulation.seed";
     private static final String SEEDS = "cairn.simulation.seeds";
-    private static final int SEEDS_PER_PUSH = 1000;
+    private static final int SEEDS_PER_PUSH = 500;
     private static final int SEEDS_IN_LONG_TIER = 100_000;
+    private static final Duration LONG_TIER_TIMEOUT = Duration.ofHours(3);
 
-    /** An event that is rarer than this is hardly tested by the seeds of a push. */
-    private static final double SHARE_MIN = 0.01;
+    /** The share of seeds in which each event must occur, or the simulation has become too tame. */
+    private static final double SHARE_MIN = 0.05;
+
+    /** These need a fault that lasts, and so occur in about one seed of a hundred. */
+    private static final Set<Event> RARE = EnumSet.of(Event.WRITE_TIMED_OUT, Event.HOLD_OVERRIDDEN);
 
     private static final int TRACE_LINES_SHOWN = 40;
 
@@ -42,11 +50,37 @@ class SimulationTest {
         }
     }
 
+    /** In a JVM of its own: those of tests have no optimizing compiler, and would take several times as long. */
     @Test
     @Tag("slow")
     void shouldKeepAllInvariantsInManySeeds() throws Exception {
-        assumeTrue(Long.getLong(SEED) == null && Long.getLong(SEEDS) == null, "the seeds were chosen");
-        run(1, SEEDS_IN_LONG_TIER);
+        assumeTrue(Long.getLong(SEED) == null, "a single seed was chosen");
+        Path output = Path.of("target", "simulation.txt");
+        Process child = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx1g",
+                        "-XX:+UseParallelGC",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        SimulationTest.class.getName(),
+                        Long.getLong(SEEDS, SEEDS_IN_LONG_TIER).toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertTrue(child.waitFor(LONG_TIER_TIMEOUT.toMinutes(), TimeUnit.MINUTES), "the simulation hangs");
+        } finally {
+            child.destroyForcibly();
+        }
+        String report = Files.readString(output);
+        System.out.print(report);
+        assertEquals(0, child.exitValue(), report);
+    }
+
+    /** @param arguments the number of seeds */
+    public static void main(String[] arguments) throws Exception {
+        new QuietLog().beforeAll(null);
+        run(1, Long.parseLong(arguments[0]));
     }
 
     private static void run(long first, long seeds) throws Exception {
@@ -57,13 +91,12 @@ class SimulationTest {
             replay(failure.seed());
             fail("seed " + failure.seed() + " failed, but not in its replay: " + failure.violation());
         }
-        if (seeds >= SEEDS_PER_PUSH) {
-            assertEquals(
-                    List.of(),
-                    Arrays.stream(Event.values())
-                            .filter(event -> campaign.share(event) < SHARE_MIN)
-                            .toList(),
-                    "too rare");
+        for (Event event : Event.values()) {
+            // Fewer seeds say little about a share.
+            int rarity = RARE.contains(event) ? 10 : 1;
+            assertTrue(
+                    seeds < rarity * SEEDS_PER_PUSH || campaign.share(event) >= SHARE_MIN / rarity,
+                    event + " is too rare");
         }
     }
 

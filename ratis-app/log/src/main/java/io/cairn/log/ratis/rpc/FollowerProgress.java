@@ -74,7 +74,7 @@ final class FollowerProgress {
                 .build();
     }
 
-    /** Such a follower needs no previous entry, and would refuse another snapshot. */
+    /** Such a follower needs no previous entry, and would reject another snapshot. */
     private boolean continuesSnapshot() {
         long next = follower.getNextIndex();
         return follower.hasAttemptedToInstallSnapshot()
@@ -117,7 +117,7 @@ final class FollowerProgress {
                     .setLeaderCommit(Math.min(commit, previous.getIndex() + entries.size()));
         }
         if (request.getLeaderCommit() < commit) {
-            // Tells the follower how far it lags.
+            // Shows the follower how far it lags.
             request.addCommitInfos(
                     ProtoUtils.toCommitInfoProto(appender.getServer().getPeer(), commit));
         }

@@ -71,7 +71,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
         return new RaftClient(new PeerTransport(thread, tls), addresses, traffic);
     }
 
-    /** Makes this leader tell a follower as soon as an index, in Ratis' numbering, is committed. */
+    /** Makes this leader notify a follower as soon as an index, in Ratis' numbering, is committed. */
     public void expedite(long follower, long index) {
         Replicator replicator = replicators.get(follower);
         if (replicator != null) {
@@ -120,7 +120,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) {
-        throw new UnsupportedOperationException("only a Replicator asks for installs");
+        throw new UnsupportedOperationException("only a Replicator requests installs");
     }
 
     /** Nothing to do: the transport reconnects by itself. */

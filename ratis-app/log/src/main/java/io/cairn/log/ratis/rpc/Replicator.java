@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
@@ -176,7 +177,7 @@ public final class Replicator extends LogAppenderBase {
 
     private void proceed(@Nullable Boolean progressed, @Nullable Throwable failure) {
         if (failure != null) {
-            retry(failure.getCause());
+            retry(cause(failure));
         } else if (Boolean.TRUE.equals(progressed)) {
             delayedCommit =
                     link.schedule(COMMIT_DELAY, () -> expedite(getFollower().getMatchIndex()));
@@ -184,6 +185,10 @@ public final class Replicator extends LogAppenderBase {
         } else {
             link.schedule(RETRY_AFTER, this::resume);
         }
+    }
+
+    private static Throwable cause(Throwable completion) {
+        return Objects.requireNonNullElse(completion.getCause(), completion);
     }
 
     private void retry(Throwable failure) {
@@ -201,7 +206,7 @@ public final class Replicator extends LogAppenderBase {
                 record(reply, next);
                 advance();
             } else {
-                heartbeatFailed(failure.getCause());
+                heartbeatFailed(cause(failure));
             }
         });
     }
@@ -253,7 +258,7 @@ public final class Replicator extends LogAppenderBase {
         }
     }
 
-    /** Only Ratis' linearizable reads ask for this, and Cairn has its own. */
+    /** Only Ratis' linearizable reads need this, and Cairn has its own. */
     @Override
     public long getCallId() {
         return 0;

@@ -46,7 +46,7 @@ final class ReadMutants {
                 "read-without-quorum",
                 "a leader serves reads without confirming its leadership",
                 true,
-                List.of(MethodChange.around("io.cairn.log.read.ReadIndex", "ask", ReadWithoutQuorum.class)));
+                List.of(MethodChange.around("io.cairn.log.read.ReadIndex", "isInTerm", ReadWithoutQuorum.class)));
 
         private ReadWithoutQuorum() {}
 
