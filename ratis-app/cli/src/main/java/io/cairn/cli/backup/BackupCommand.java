@@ -47,12 +47,8 @@ public final class BackupCommand extends CommandGroup {
         @Parameters(paramLabel = "TARGET", description = TARGET + "; a missing directory is created")
         private String target = "";
 
-        @Option(
-                names = "--timeout",
-                defaultValue = "1h",
-                paramLabel = "DURATION",
-                description = "timeout for the transfer; default: 1h")
-        private Duration timeout = Duration.ZERO;
+        @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for the transfer; default: 1h")
+        private Duration timeout = Duration.ofHours(1);
 
         @Mixin
         private final BackupStaging staging = new BackupStaging();

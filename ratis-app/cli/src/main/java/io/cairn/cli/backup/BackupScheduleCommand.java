@@ -35,29 +35,20 @@ final class BackupScheduleCommand extends ClientCommand {
             description = BackupCommand.TARGET + "; only backups of this cluster are deleted there")
     private String target = "";
 
-    @Option(
-            names = "--every",
-            defaultValue = "6h",
-            paramLabel = "DURATION",
-            description = "backup interval; default: 6h")
-    private Duration every = Duration.ZERO;
+    @Option(names = "--every", paramLabel = "DURATION", description = "backup interval; default: 6h")
+    private Duration every = Duration.ofHours(6);
 
     @Option(
             names = "--keep-hourly",
-            defaultValue = "24",
             paramLabel = "N",
             description = "keep the last backup of each of the last N hours that have one; default: 24")
-    private int hourly;
+    private int hourly = 24;
 
-    @Option(names = "--keep-daily", defaultValue = "7", paramLabel = "N", description = "likewise for days; default: 7")
-    private int daily;
+    @Option(names = "--keep-daily", paramLabel = "N", description = "likewise for days; default: 7")
+    private int daily = 7;
 
-    @Option(
-            names = "--keep-weekly",
-            defaultValue = "4",
-            paramLabel = "N",
-            description = "likewise for weeks; default: 4")
-    private int weekly;
+    @Option(names = "--keep-weekly", paramLabel = "N", description = "likewise for weeks; default: 4")
+    private int weekly = 4;
 
     @Option(
             names = "--once",
@@ -65,12 +56,8 @@ final class BackupScheduleCommand extends ClientCommand {
                     "save a backup if one is due, then exit; for a cron job that runs at least as often as --every")
     private boolean once;
 
-    @Option(
-            names = "--timeout",
-            defaultValue = "1h",
-            paramLabel = "DURATION",
-            description = "timeout for each transfer; default: 1h")
-    private Duration timeout = Duration.ZERO;
+    @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for each transfer; default: 1h")
+    private Duration timeout = Duration.ofHours(1);
 
     @Mixin
     private final BackupStaging staging = new BackupStaging();

@@ -41,10 +41,9 @@ final class NewClusterOptions {
 
     @Option(
             names = "--initial-cluster-token",
-            defaultValue = "cairn",
             paramLabel = "TOKEN",
             description = "cluster token; start the peers with the same value; default: cairn")
-    private String token = "";
+    private String token = "cairn";
 
     @Option(
             names = "--bump-revision",
@@ -138,14 +137,12 @@ final class NewClusterOptions {
     }
 
     static List<Json> json(List<Map<String, String>> members) {
-        List<Json> list = new ArrayList<>();
-        for (Map<String, String> member : members) {
-            list.add(new Json()
-                    .put("name", member.getOrDefault("name", ""))
-                    .put("data_dir", member.getOrDefault("data_dir", ""))
-                    .put("source_revision", Long.parseLong(member.getOrDefault("source_revision", "0")))
-                    .put("state_hash", member.getOrDefault("state_hash", "")));
-        }
-        return list;
+        return members.stream()
+                .map(member -> new Json()
+                        .put("name", member.getOrDefault("name", ""))
+                        .put("data_dir", member.getOrDefault("data_dir", ""))
+                        .put("source_revision", Long.parseLong(member.getOrDefault("source_revision", "0")))
+                        .put("state_hash", member.getOrDefault("state_hash", "")))
+                .toList();
     }
 }

@@ -26,61 +26,35 @@ public final class BenchCommand extends CliCommand {
             description = "the workload")
     private BenchPlan.Kind kind = BenchPlan.Kind.put;
 
-    @Option(names = "--clients", defaultValue = "1", paramLabel = "N", description = "requests in flight; default: 1")
-    private int clients;
+    @Option(names = "--clients", paramLabel = "N", description = "requests in flight; default: 1")
+    private int clients = 1;
 
     @Option(
             names = "--conns",
-            defaultValue = "0",
             paramLabel = "N",
             description = "connections, spread over the endpoints; default: as many as clients, at most 16")
     private int conns;
 
-    @Option(
-            names = "--duration",
-            defaultValue = "10s",
-            paramLabel = "DURATION",
-            description = "length of the measurement; default: 10s")
-    private Duration duration = Duration.ZERO;
+    @Option(names = "--duration", paramLabel = "DURATION", description = "length of the measurement; default: 10s")
+    private Duration duration = Duration.ofSeconds(10);
 
-    @Option(
-            names = "--warmup",
-            defaultValue = "2s",
-            paramLabel = "DURATION",
-            description = "warm-up before the measurement; default: 2s")
-    private Duration warmup = Duration.ZERO;
+    @Option(names = "--warmup", paramLabel = "DURATION", description = "warm-up before the measurement; default: 2s")
+    private Duration warmup = Duration.ofSeconds(2);
 
-    @Option(
-            names = "--val-size",
-            defaultValue = "256",
-            paramLabel = "BYTES",
-            description = "size of values; default: 256")
-    private int valueSize;
+    @Option(names = "--val-size", paramLabel = "BYTES", description = "size of values; default: 256")
+    private int valueSize = 256;
 
-    @Option(
-            names = "--key-space",
-            defaultValue = "10000",
-            paramLabel = "N",
-            description = "number of keys, accessed at random; default: 10000")
-    private int keySpace;
+    @Option(names = "--key-space", paramLabel = "N", description = "number of keys, accessed at random; default: 10000")
+    private int keySpace = 10000;
 
-    @Option(
-            names = "--key-prefix",
-            defaultValue = "bench/",
-            paramLabel = "TEXT",
-            description = "prefix of all keys; default: bench/")
-    private String keyPrefix = "";
+    @Option(names = "--key-prefix", paramLabel = "TEXT", description = "prefix of all keys; default: bench/")
+    private String keyPrefix = "bench/";
 
-    @Option(
-            names = "--rate",
-            defaultValue = "0",
-            paramLabel = "N",
-            description = "total requests per second; 0 for no limit")
+    @Option(names = "--rate", paramLabel = "N", description = "total requests per second; 0 for no limit")
     private int rate;
 
     @Option(
             names = "--consistency",
-            defaultValue = "l",
             paramLabel = "l|s",
             description = "consistency of reads: linearizable or serializable; default: l")
     private String consistency = "l";

@@ -31,12 +31,8 @@ import picocli.CommandLine.Option;
             "With a command, runs it while holding the lock and exits with its exit code"
         })
 public final class LockCommand extends SessionCommand {
-    @Option(
-            names = "--ttl",
-            defaultValue = "10",
-            paramLabel = "SECONDS",
-            description = "TTL of the lock's lease; default: 10")
-    private long ttl;
+    @Option(names = "--ttl", paramLabel = "SECONDS", description = "TTL of the lock's lease; default: 10")
+    private long ttl = 10;
 
     private final ChildProcess command = new ChildProcess();
 

@@ -39,7 +39,7 @@ public final class WatchCommand extends ClientCommand {
     @Option(names = "--prev-kv", description = "print the previous key-value pair of each event")
     private boolean prevKv;
 
-    @Option(names = "--rev", defaultValue = "0", paramLabel = "REVISION", description = "revision to start from")
+    @Option(names = "--rev", paramLabel = "REVISION", description = "revision to start from")
     private long revision;
 
     @Override

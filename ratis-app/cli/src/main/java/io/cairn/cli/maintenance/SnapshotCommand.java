@@ -36,12 +36,8 @@ public final class SnapshotCommand extends CommandGroup {
         @Option(names = "--cluster", description = "snapshot every member in turn, the leader last")
         private boolean cluster;
 
-        @Option(
-                names = "--timeout",
-                defaultValue = "60s",
-                paramLabel = "DURATION",
-                description = "timeout per peer; default: 60s")
-        private Duration timeout = Duration.ZERO;
+        @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout per peer; default: 60s")
+        private Duration timeout = Duration.ofSeconds(60);
 
         private final Table table = new Table(
                 "name", "index", "term", "revision", "size", "took", "apply held up", "log before", "log after");

@@ -294,12 +294,8 @@ public final class MemberCommand extends CommandGroup {
         @Option(names = "--wait", description = "show progress until it has caught up")
         private boolean wait;
 
-        @Option(
-                names = "--timeout",
-                defaultValue = "1h",
-                paramLabel = "DURATION",
-                description = "timeout for --wait; default: 1h")
-        private Duration timeout = Duration.ZERO;
+        @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for --wait; default: 1h")
+        private Duration timeout = Duration.ofHours(1);
 
         @Override
         protected void check() {
@@ -376,12 +372,8 @@ public final class MemberCommand extends CommandGroup {
                 description = "name and peer URL of the new member (required)")
         private String with = "";
 
-        @Option(
-                names = "--timeout",
-                defaultValue = "1h",
-                paramLabel = "DURATION",
-                description = "timeout for catching up; default: 1h")
-        private Duration timeout = Duration.ZERO;
+        @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for catching up; default: 1h")
+        private Duration timeout = Duration.ofHours(1);
 
         @Override
         protected void check() {

@@ -40,36 +40,26 @@ public final class MigrateCommand extends ClientCommand {
     @Option(names = "--from-user", paramLabel = "NAME[:PASSWORD]", description = "user of the old cluster")
     private @Nullable String user;
 
-    @Option(
-            names = "--from-cacert",
-            defaultValue = "",
-            paramLabel = "FILE",
-            description = "as --cacert, for the old cluster")
+    @Option(names = "--from-cacert", paramLabel = "FILE", description = "as --cacert, for the old cluster")
     private String authorities = "";
 
-    @Option(
-            names = "--from-cert",
-            defaultValue = "",
-            paramLabel = "FILE",
-            description = "as --cert, for the old cluster")
+    @Option(names = "--from-cert", paramLabel = "FILE", description = "as --cert, for the old cluster")
     private String certificate = "";
 
-    @Option(names = "--from-key", defaultValue = "", paramLabel = "FILE", description = "as --key, for the old cluster")
+    @Option(names = "--from-key", paramLabel = "FILE", description = "as --key, for the old cluster")
     private String key = "";
 
     @Option(
             names = "--quiet",
-            defaultValue = "10s",
             paramLabel = "DURATION",
             description = "exit once the old cluster has had no writes for this long; default: 10s")
-    private Duration quiet = Duration.ZERO;
+    private Duration quiet = Duration.ofSeconds(10);
 
     @Option(
             names = "--hold-leases",
-            defaultValue = "1m",
             paramLabel = "DURATION",
             description = "keep renewing leases for this long at the end, while their holders switch; default: 1m")
-    private Duration holdLeases = Duration.ZERO;
+    private Duration holdLeases = Duration.ofMinutes(1);
 
     @Override
     protected void check() {

@@ -47,11 +47,7 @@ public final class CertCommand extends CommandGroup {
 
     /** Writes a certificate and its key into a directory, beside the authority that issued it. */
     abstract static class Make extends CliCommand {
-        @Option(
-                names = "--dir",
-                paramLabel = "DIR",
-                defaultValue = "tls",
-                description = "certificate directory; default: tls")
+        @Option(names = "--dir", paramLabel = "DIR", description = "certificate directory; default: tls")
         private Path directory = Path.of("tls");
 
         abstract int days();
@@ -113,8 +109,8 @@ public final class CertCommand extends CommandGroup {
 
     @Command(name = "ca", description = "Creates a CA: distribute ca.pem, and keep ca.key private")
     static final class MakeAuthority extends Make {
-        @Option(names = "--days", defaultValue = "3650", description = "validity in days; default: 3650")
-        private int days;
+        @Option(names = "--days", description = "validity in days; default: 3650")
+        private int days = 3650;
 
         @Override
         int days() {
@@ -135,8 +131,8 @@ public final class CertCommand extends CommandGroup {
 
     /** Issues a certificate from the CA in the same directory, replacing any previous one. */
     abstract static class Issue extends Make {
-        @Option(names = "--days", defaultValue = "365", description = "validity in days; default: 365")
-        private int days;
+        @Option(names = "--days", description = "validity in days; default: 365")
+        private int days = 365;
 
         abstract String fileName();
 
@@ -158,11 +154,7 @@ public final class CertCommand extends CommandGroup {
 
     @Command(name = "peer", description = "Issues a peer certificate, valid for all of its ports")
     static final class Peer extends Issue {
-        @Parameters(
-                paramLabel = "NAME",
-                arity = "0..1",
-                defaultValue = "peer",
-                description = "base name of its files; default: peer")
+        @Parameters(paramLabel = "NAME", arity = "0..1", description = "base name of its files; default: peer")
         private String name = "peer";
 
         @Option(
@@ -192,8 +184,8 @@ public final class CertCommand extends CommandGroup {
         @Parameters(paramLabel = "NAME", description = "base name of its files")
         private String name = "";
 
-        @Option(names = "--days", defaultValue = "365", description = "validity of the list in days; default: 365")
-        private int days;
+        @Option(names = "--days", description = "validity of the list in days; default: 365")
+        private int days = 365;
 
         @Override
         int days() {
@@ -216,17 +208,12 @@ public final class CertCommand extends CommandGroup {
 
     @Command(name = "client", description = "Issues a client certificate")
     static final class Client extends Issue {
-        @Parameters(
-                paramLabel = "NAME",
-                arity = "0..1",
-                defaultValue = "client",
-                description = "base name of its files; default: client")
+        @Parameters(paramLabel = "NAME", arity = "0..1", description = "base name of its files; default: client")
         private String name = "client";
 
         @Option(
                 names = "--for-user",
                 paramLabel = "USER",
-                defaultValue = "",
                 description = "user that the certificate authenticates with --client-cert-auth; default: none, so the"
                         + " client must log in")
         private String user = "";
