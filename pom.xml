@@ -519,7 +519,7 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone and NullAway on the main code: mvn -Plint compile. They need the exports in .mvn/jvm.config. -->
+      <!-- Error Prone and NullAway on the main code, run by scripts/dev/lint.sh. They need the exports in .mvn/jvm.config. -->
       <id>lint</id>
       <build>
         <!-- Separate, so that it can run beside a normal build, and never takes unchecked classes for up to date. -->
@@ -546,6 +546,9 @@
                   </annotationProcessorPaths>
                   <!-- Appended to -Werror, so every finding fails the build. -->
                   <compilerArgs combine.children="append">
+                    <!-- What would fail javadoc in a release. -->
+                    <arg>-Xdoclint:all/protected,-missing</arg>
+                    <arg>-Xdoclint/package:-io.cairn.api.*,-io.cairn.log.proto</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

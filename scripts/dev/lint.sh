@@ -23,5 +23,6 @@ if command -v shellcheck >/dev/null; then
 fi
 
 # A build beside this one may download the same files. Without resuming, each download has its own temporary file.
-mvn -B -q -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip spotless:check
+# test-compile, without compiling tests: Maven resolves the test jars of other modules only from that phase on.
+mvn -B -q -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint -Dmaven.test.skip test-compile spotless:check
 say "passed: the static checks"
