@@ -582,7 +582,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Tests of all modules record into one file. Afterwards: mvn -Pcoverage jacoco:report -->
+      <!-- Tests of all modules record into one file. scripts/test.sh makes the reports from it afterwards. -->
       <id>coverage</id>
       <build>
         <plugins>

@@ -34,7 +34,7 @@ slowest_classes() {
 
 # Counts the tests of all modules, but only in their own JVMs: peers that run as processes are not measured.
 coverage_report() {
-  (cd "$CAIRN_HOME" && mvn -B -q -Pcoverage jacoco:report)
+  (cd "$CAIRN_HOME" && mvn -B -q -Pcoverage -pl '!ratis-app/bom' jacoco:report)
   find "$CAIRN_HOME" -path '*/target/site/jacoco/jacoco.csv' | sort | while read -r report; do
     awk -F, -v page="${report%/*}/index.html" 'NR > 1 { missed += $8; covered += $9 }
       END { if (covered + missed) printf "%3d %% of %5d lines  %s\n", 100 * covered / (covered + missed), covered + missed, page }' "$report"

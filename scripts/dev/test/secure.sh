@@ -37,7 +37,7 @@ alice() { cairn --cert="$CERTS/app.pem" --key="$CERTS/app.key" --user=alice:secr
 tops() { cairn top --once --interval=500ms | grep -E "^$1 +[1-9]" >/dev/null; }
 
 # True once all three peers have loaded the new certificate.
-renewed() { (($(cat "$CAIRN_DATA"/n?.log | grep -c 'client port has new certificates') == 3)); }
+renewed() { (($(cat "$CAIRN_DATA"/n?.log | grep -c 'reloaded the TLS files of the client port') == 3)); }
 
 step "one command creates it, and root authenticates with a certificate"
 "$SCRIPTS/start-cluster.sh" --secure
