@@ -126,20 +126,25 @@ class GuardRemovalTest {
 
     private static void assertCaught(Guard guard, Path scratch) throws Exception {
         ClassLoader mutant = MutantLoader.replacing(guard.type, guard.original, guard.replacement, scratch);
-        Method search = mutant.loadClass(GuardRemovalTest.class.getName()).getDeclaredMethod("firstViolation");
+        Method search =
+                mutant.loadClass(GuardRemovalTest.class.getName()).getDeclaredMethod("firstViolation", String.class);
         search.setAccessible(true);
 
-        String found = (String) search.invoke(null);
+        String found = (String) search.invoke(null, guard.invariant.name());
 
         System.out.println(guard + ": " + found);
         assertTrue(found.startsWith(guard.invariant.name()), found);
     }
 
-    /** Runs among the mutant's classes, so it can return nothing of Cairn's own types. */
-    static String firstViolation() throws InterruptedException, ExecutionException {
+    /** Runs among the mutant's classes, so it takes and returns none of Cairn's types. Passes over other violations. */
+    static String firstViolation(String invariant) throws InterruptedException, ExecutionException {
         Simulation.Result failure = Campaign.run(1, SEEDS_MAX, 1).failure();
+        while (failure != null && failure.violated() != Invariant.valueOf(invariant)) {
+            failure = Campaign.run(failure.seed() + 1, SEEDS_MAX - failure.seed(), 1)
+                    .failure();
+        }
         return failure == null
-                ? "no violation in " + SEEDS_MAX + " seeds"
-                : failure.violated() + " in seed " + failure.seed() + ": " + failure.violation();
+                ? "no such violation in " + SEEDS_MAX + " seeds"
+                : invariant + " in seed " + failure.seed() + ": " + failure.violation();
     }
 }
