@@ -385,8 +385,9 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         CloseStack.inOrder(storage.disk(), proposer, storage.snapshots()::stop);
     }
 
+    /** Takes no snapshot. Stops the log's users before Ratis, which would leave a purge in progress to time out. */
     @Override
     public void close() {
-        resources.close();
+        CloseStack.inOrder(applier::stopping, storage.disk(), proposer, storage.snapshots(), resources);
     }
 }

@@ -165,8 +165,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         }
         if (failure != null) {
             throw new IOException(
-                    "no peer sent a snapshot at " + request.minIndex + " or later; last error:  "
-                            + failure.getMessage(),
+                    "no peer sent a snapshot at " + request.minIndex + " or later; last error: " + failure.getMessage(),
                     failure);
         }
         return null;
