@@ -19,7 +19,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
@@ -57,7 +56,7 @@ final class Snapshotter implements SnapshotService.Listener {
     private int failures;
 
     /** The last task; null until the stop begins. */
-    private @Nullable Future<?> stopped;
+    private @Nullable CompletableFuture<Boolean> stopped;
 
     /**
      * @param longestGapMicros receives the longest apply gap during each snapshot
@@ -240,7 +239,7 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     private void stopAfter(Task task) {
-        Future<?> last;
+        CompletableFuture<Boolean> last;
         synchronized (this) {
             if (stopped == null) {
                 stopped = run("the final snapshot failed; the next start replays the log", task);
@@ -251,6 +250,8 @@ final class Snapshotter implements SnapshotService.Listener {
             Blocking.get(last, STOP_TIMEOUT, "stopped waiting for a snapshot");
         } catch (IOException e) {
             LOG.warn("{}", e.getMessage());
+            // The scheduler has dropped the task, so a later call must not wait for it again.
+            last.complete(false);
         }
     }
 
