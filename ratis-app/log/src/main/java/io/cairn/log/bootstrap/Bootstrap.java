@@ -6,6 +6,7 @@ import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.MemberDiscovery.Round;
 import io.cairn.log.peer.HelloClient;
 import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.HelloResponse;
 import io.cairn.log.proto.InitialMember;
 import io.cairn.log.ratis.RatisServer;
@@ -44,13 +45,14 @@ public final class Bootstrap {
             DataDirectory directory,
             RatisServer server,
             PeerCalls calls,
-            Joiner joiner,
+            Store store,
+            JoinProgress catchUp,
             RestoredFounding restored,
             Clock clock) {
         this.options = options;
         this.directory = directory;
         this.server = server;
-        this.joiner = joiner;
+        this.joiner = new Joiner(directory, server, calls, catchUp, store, clock);
         this.restored = restored;
         HelloClient hello =
                 directory.identity().helloClient(calls, options.address().advertised());
@@ -58,8 +60,8 @@ public final class Bootstrap {
         this.self = hello.self();
     }
 
-    public HelloService hello(Store store) {
-        return new HelloService(directory, self, () -> adopted, restored, server.log(), store);
+    public PeerService.Call hello() {
+        return new HelloService(directory, self, () -> adopted, restored, server.log(), joiner.store());
     }
 
     /** A human-readable description of what bootstrap is waiting for; empty once it is done. Thread-safe. */

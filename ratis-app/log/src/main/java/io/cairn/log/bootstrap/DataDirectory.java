@@ -222,17 +222,17 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Records that no other directory can use this id any more. */
     void listed() throws IOException {
-        save(identity.listed());
+        save(identity.in(Phase.LISTED));
     }
 
     /** Records that the peer was removed from its cluster, which makes the directory unusable. */
     public void removed() throws IOException {
-        save(identity.removed());
+        save(identity.in(Phase.REMOVED));
     }
 
     /** Records that other peers may now rely on this peer's votes and acknowledgements. */
     void started() throws IOException {
-        save(identity.started());
+        save(identity.in(Phase.STARTED));
     }
 
     private void save(Identity next) throws IOException {

@@ -20,30 +20,19 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reports this peer's identity and whether it has a cluster. Reports only durable state. */
-public final class HelloService implements PeerService.Call {
-    private final DataDirectory directory;
-    private final InitialMember self;
-    private final Supplier<List<InitialMember>> founders;
-    private final RestoredFounding restored;
-    private final LogState log;
-    private final Store store;
-
-    /** @param founders the list this peer has adopted; empty before */
-    HelloService(
-            DataDirectory directory,
-            InitialMember self,
-            Supplier<List<InitialMember>> founders,
-            RestoredFounding restored,
-            LogState log,
-            Store store) {
-        this.directory = directory;
-        this.self = self;
-        this.founders = founders;
-        this.restored = restored;
-        this.log = log;
-        this.store = store;
-    }
+/**
+ * Reports this peer's identity and whether it has a cluster. Reports only durable state.
+ *
+ * @param founders the list this peer has adopted; empty before
+ */
+record HelloService(
+        DataDirectory directory,
+        InitialMember self,
+        Supplier<List<InitialMember>> founders,
+        RestoredFounding restored,
+        LogState log,
+        Store store)
+        implements PeerService.Call {
 
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {

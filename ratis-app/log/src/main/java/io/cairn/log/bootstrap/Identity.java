@@ -88,10 +88,6 @@ public record Identity(
         return new Identity(id, name, token, Phase.JOINING, cluster, members, incarnation, claim);
     }
 
-    Identity listed() {
-        return new Identity(id, name, token, Phase.LISTED, clusterId, founders, incarnation, claim);
-    }
-
     /** Whether the peer is still joining an existing cluster. */
     boolean joins() {
         return phase == Phase.JOINING || phase == Phase.LISTED;
@@ -102,12 +98,8 @@ public record Identity(
         return new Identity(invitedId, name, token, Phase.JOINING, cluster, members, incarnation, id);
     }
 
-    Identity removed() {
-        return new Identity(id, name, token, Phase.REMOVED, clusterId, founders, incarnation, claim);
-    }
-
-    Identity started() {
-        return new Identity(id, name, token, Phase.STARTED, clusterId, founders, incarnation, claim);
+    Identity in(Phase next) {
+        return new Identity(id, name, token, next, clusterId, founders, incarnation, claim);
     }
 
     Identity nextIncarnation() {

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * up and becomes a voter (replacing the lost identity in one joint change). Every step is idempotent; a restart begins
  * again at the first.
  */
-public final class Joiner {
+record Joiner(
+        DataDirectory directory, RatisServer server, PeerCalls calls, JoinProgress catchUp, Store store, Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
 
     /** A step waits for a configuration to be committed, and for a snapshot to be fetched before that. */
@@ -44,28 +45,6 @@ public final class Joiner {
 
     /** Rejections that are not retryable. */
     private static final Set<Refusal.Reason> PERMANENT = Set.of(Refusal.Reason.TAKEN, Refusal.Reason.NOT_FOUND);
-
-    private final DataDirectory directory;
-    private final RatisServer server;
-    private final PeerCalls calls;
-    private final JoinProgress catchUp;
-    private final Store store;
-    private final Clock clock;
-
-    public Joiner(
-            DataDirectory directory,
-            RatisServer server,
-            PeerCalls calls,
-            JoinProgress catchUp,
-            Store store,
-            Clock clock) {
-        this.directory = directory;
-        this.server = server;
-        this.calls = calls;
-        this.catchUp = catchUp;
-        this.store = store;
-        this.clock = clock;
-    }
 
     /** Accepts Raft calls only once it is certain that no other directory uses this id. */
     void complete(InitialMember self) throws IOException, StartRefusedException, InterruptedException {

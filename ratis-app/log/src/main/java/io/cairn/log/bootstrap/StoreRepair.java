@@ -25,23 +25,11 @@ import org.slf4j.LoggerFactory;
  * Rebuilds a corrupt store before the log starts: from a local snapshot, by replaying the log, or from another peer.
  * Leaves the log unchanged, and with it the peer's votes and acknowledged entries.
  */
-final class StoreRepair {
+record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnapshots others, StoreOptions options) {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRepair.class);
 
     /** Matches snapshot names, including those set aside as corrupt. */
     private static final Pattern SNAPSHOT_NAME = Pattern.compile("\\d+_(\\d+)(\\.corrupt)?");
-
-    private final DataDirectory directory;
-    private final SnapshotStore snapshots;
-    private final RemoteSnapshots others;
-    private final StoreOptions options;
-
-    StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnapshots others, StoreOptions options) {
-        this.directory = directory;
-        this.snapshots = snapshots;
-        this.others = others;
-        this.options = options;
-    }
 
     /** The live store, or an empty one if that is damaged. */
     Store open() throws IOException {

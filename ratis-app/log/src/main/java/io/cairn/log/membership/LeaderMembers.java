@@ -37,7 +37,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Executes membership changes on the leader, one at a time. Blocks, with timeouts. Single-threaded unless noted. */
-final class LeaderMembers {
+record LeaderMembers(
+        MemberChanges log,
+        Store store,
+        Proposals proposals,
+        PeerCalls calls,
+        int learnersMax,
+        Duration electionTimeout) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderMembers.class);
 
     /** Leaves the rest of the 7 s request timeout for finding the leader. */
@@ -50,28 +56,6 @@ final class LeaderMembers {
 
     /** Peers that are silent for this many election timeouts count as down. */
     private static final int ALIVE_ELECTION_TIMEOUTS = 2;
-
-    private final MemberChanges log;
-    private final Store store;
-    private final Proposals proposals;
-    private final PeerCalls calls;
-    private final int learnersMax;
-    private final long aliveMillis;
-
-    LeaderMembers(
-            MemberChanges log,
-            Store store,
-            Proposals proposals,
-            PeerCalls calls,
-            int learnersMax,
-            Duration electionTimeout) {
-        this.log = log;
-        this.store = store;
-        this.proposals = proposals;
-        this.calls = calls;
-        this.learnersMax = learnersMax;
-        this.aliveMillis = ALIVE_ELECTION_TIMEOUTS * electionTimeout.toMillis();
-    }
 
     /**
      * @return an index at which the change is visible
@@ -110,9 +94,13 @@ final class LeaderMembers {
                 .map(p -> new MemberProgress(
                         p.id(),
                         p.voter(),
-                        p.id() == self || log.silentMillis(p.id()) <= aliveMillis,
+                        p.id() == self || log.silentMillis(p.id()) <= aliveMillis(),
                         p.id() == self ? log.commit() : log.commitOf(p.id())))
                 .toList();
+    }
+
+    private long aliveMillis() {
+        return ALIVE_ELECTION_TIMEOUTS * electionTimeout.toMillis();
     }
 
     private List<Member> members() {
@@ -122,7 +110,7 @@ final class LeaderMembers {
     }
 
     private QuorumRules rules() {
-        return new QuorumRules(log, members(), aliveMillis);
+        return new QuorumRules(log, members(), aliveMillis());
     }
 
     private void add(MemberChange.Add add) {
@@ -166,7 +154,7 @@ final class LeaderMembers {
     /** A leader that removed itself could not ensure that the others learn of the change. */
     private void transferLeadership(Configuration now) {
         Participant successor = now.current().stream()
-                .filter(p -> p.voter() && p.id() != log.leader() && log.silentMillis(p.id()) <= aliveMillis)
+                .filter(p -> p.voter() && p.id() != log.leader() && log.silentMillis(p.id()) <= aliveMillis())
                 .findFirst()
                 .orElseThrow(() -> new MemberChangeException(Reason.UNHEALTHY));
         LOG.info("transferring leadership to {} before leaving", hex(successor.id()));
@@ -248,7 +236,7 @@ final class LeaderMembers {
         if (learner.voter()) {
             throw new MemberChangeException(Reason.NOT_A_LEARNER);
         }
-        boolean inSync = log.silentMillis(id) <= aliveMillis && log.commitOf(id) >= IN_SYNC_FRACTION * log.commit();
+        boolean inSync = log.silentMillis(id) <= aliveMillis() && log.commitOf(id) >= IN_SYNC_FRACTION * log.commit();
         if (!inSync || row.name().isEmpty()) {
             throw new MemberChangeException(Reason.NOT_IN_SYNC);
         }

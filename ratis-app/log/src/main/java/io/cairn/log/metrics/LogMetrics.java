@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.log.apply.ApplyTimes;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Metrics reported by a peer's components, some under etcd's names. Thread-safe; cheap. */
 public final class LogMetrics implements ApplyTimes {
@@ -45,7 +46,8 @@ public final class LogMetrics implements ApplyTimes {
         (snapshot ? gapsInSnapshots : otherGaps).update(nanos, TimeUnit.NANOSECONDS);
     }
 
-    public MetricRegistry registry() {
-        return registry;
+    /** Adds a counter whose count is kept elsewhere. */
+    public void counter(String name, LongSupplier count) {
+        registry.register(name, new ComputedCounter(count));
     }
 }

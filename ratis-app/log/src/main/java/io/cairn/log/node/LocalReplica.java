@@ -8,7 +8,6 @@ import io.cairn.log.Role;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.raft.AppliedIndex;
-import io.cairn.log.raft.LogState;
 import io.cairn.log.ratis.RatisLog;
 import io.cairn.log.read.ReadIndex;
 import io.cairn.statemachine.Configuration.Participant;
@@ -18,27 +17,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Gathers this peer's state from the parts of its node. */
-final class LocalReplica implements Replica {
+/**
+ * Gathers this peer's state from the parts of its node.
+ *
+ * @param waitingFor what bootstrap waits for; empty once it is done
+ */
+record LocalReplica(Core core, Storage storage, ReadIndex readIndex, Lag lag, Supplier<String> waitingFor)
+        implements Replica {
     /** Maximum number of committed but unapplied entries for a peer to count as ready. */
     private static final long READY_LAG_MAX = 1000;
-
-    private final Core core;
-    private final RatisLog log;
-    private final Storage storage;
-    private final ReadIndex readIndex;
-    private final Lag lag;
-    private final Supplier<String> waitingFor;
-
-    /** @param waitingFor what bootstrap waits for; empty once it is done */
-    LocalReplica(Core core, Storage storage, ReadIndex readIndex, Lag lag, Supplier<String> waitingFor) {
-        this.core = core;
-        this.log = core.log();
-        this.storage = storage;
-        this.readIndex = readIndex;
-        this.lag = lag;
-        this.waitingFor = waitingFor;
-    }
 
     @Override
     public long memberId() {
@@ -52,17 +39,17 @@ final class LocalReplica implements Replica {
 
     @Override
     public Role role() {
-        return log.role();
+        return raft().role();
     }
 
     @Override
-    public LogState raft() {
-        return log;
+    public RatisLog raft() {
+        return core.log();
     }
 
     @Override
     public long followedLeader() {
-        return hasNoSpace() ? 0 : log.leader();
+        return hasNoSpace() ? 0 : raft().leader();
     }
 
     @Override
@@ -82,7 +69,7 @@ final class LocalReplica implements Replica {
 
     @Override
     public long silentMillis(long member) {
-        return log.silentMillis(member);
+        return raft().silentMillis(member);
     }
 
     @Override
@@ -106,9 +93,9 @@ final class LocalReplica implements Replica {
         return new LogStatus(
                 new SnapshotControl.LogExtent(
                         firstIndex(),
-                        log.lastIndex(),
+                        raft().lastIndex(),
                         storage.snapshots().schedule().logBytes()),
-                log.clusterCommit(),
+                raft().clusterCommit(),
                 core.progress().delivered().index(),
                 storage.snapshots().control().list().stream().findFirst().orElse(null),
                 toleratedFailures(),
@@ -119,7 +106,7 @@ final class LocalReplica implements Replica {
 
     private long firstIndex() {
         try {
-            return log.isOpen() ? log.files().firstIndex() : 0;
+            return raft().isOpen() ? raft().files().firstIndex() : 0;
         } catch (IOException e) {
             return 0;
         }
@@ -133,13 +120,13 @@ final class LocalReplica implements Replica {
         if (!waitingFor.get().isEmpty()) {
             return "waits for " + waitingFor.get();
         }
-        if (!log.isOpen() || log.leader() == 0) {
+        if (!raft().isOpen() || raft().leader() == 0) {
             return "knows no leader";
         }
         if (hasNoSpace()) {
             return "has a full disk, and takes no more entries until there is room";
         }
-        if (log.leads() && !log.leadsReady()) {
+        if (raft().leads() && !raft().leadsReady()) {
             return "has just been elected";
         }
         return lagReason(lag.entries());
@@ -160,10 +147,10 @@ final class LocalReplica implements Replica {
 
     /** In a joint configuration, the lower value of the two halves. */
     private int toleratedFailures() {
-        if (!log.leads()) {
+        if (!raft().leads()) {
             return -1;
         }
-        var configuration = log.configuration();
+        var configuration = raft().configuration();
         int now = tolerated(configuration.current());
         return configuration.isStable() ? now : Math.min(now, tolerated(configuration.previous()));
     }
@@ -175,7 +162,7 @@ final class LocalReplica implements Replica {
         for (Participant p : participants) {
             if (p.voter()) {
                 voters++;
-                alive += p.id() == memberId() || log.silentMillis(p.id()) <= silentMillis ? 1 : 0;
+                alive += p.id() == memberId() || raft().silentMillis(p.id()) <= silentMillis ? 1 : 0;
             }
         }
         return Math.max(0, alive - (voters / 2 + 1));

@@ -15,23 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Publishes this peer's name and URLs to the member table, retrying until it succeeds. */
-final class MemberPublisher {
+record MemberPublisher(LogOptions options, List<String> clientUrls, long id, Proposals proposals, Store store) {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_AFTER = Duration.ofMillis(200);
-
-    private final Proposals proposals;
-    private final Store store;
-    private final LogOptions options;
-    private final List<String> clientUrls;
-    private final long id;
-
-    MemberPublisher(LogOptions options, List<String> clientUrls, long id, Proposals proposals, Store store) {
-        this.options = options;
-        this.clientUrls = clientUrls;
-        this.id = id;
-        this.proposals = proposals;
-        this.store = store;
-    }
 
     /** Blocks until the member table has this peer's current name and URLs. */
     void publish() throws InterruptedException {

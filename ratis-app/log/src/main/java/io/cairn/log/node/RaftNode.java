@@ -25,7 +25,6 @@ import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.Identity;
 import io.cairn.log.bootstrap.JoinProgress;
 import io.cairn.log.bootstrap.JoinService;
-import io.cairn.log.bootstrap.Joiner;
 import io.cairn.log.bootstrap.RestoredFounding;
 import io.cairn.log.bootstrap.StartBarrier;
 import io.cairn.log.disk.DiskWatch;
@@ -236,10 +235,9 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                 core.options().memory().store(),
                 core.progress()::startFrom,
                 core.clock()));
-        Joiner joiner = new Joiner(directory, ratis, core.calls(), catchUp, core.store(), core.clock());
-        Bootstrap created =
-                new Bootstrap(core.options(), directory, ratis, core.calls(), joiner, restored, core.clock());
-        core.serve(CallCase.HELLO, created.hello(core.store()));
+        Bootstrap created = new Bootstrap(
+                core.options(), directory, ratis, core.calls(), core.store(), catchUp, restored, core.clock());
+        core.serve(CallCase.HELLO, created.hello());
         return created;
     }
 

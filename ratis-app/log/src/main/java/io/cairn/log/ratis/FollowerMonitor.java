@@ -19,21 +19,12 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's view of its followers. Gives up leadership when its {@link QuorumWatchdog} says so. */
-final class FollowerMonitor implements QuorumWatchdog.Leadership {
-    private final Division division;
-    private final EntryPause pause;
-    private final Transfer transfer;
+record FollowerMonitor(Division division, EntryPause pause, Transfer transfer) implements QuorumWatchdog.Leadership {
 
     /** Gives up leadership. */
     interface Transfer {
         /** @param successor null for any peer */
         CompletableFuture<?> to(@Nullable Long successor);
-    }
-
-    FollowerMonitor(Division division, EntryPause pause, Transfer transfer) {
-        this.division = division;
-        this.pause = pause;
-        this.transfer = transfer;
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.cairn.log.SnapshotControl;
 import io.cairn.log.TransferStatus;
 import io.cairn.log.disk.TransferSpace;
 import io.cairn.log.metrics.LogMetrics;
-import io.cairn.log.metrics.TransferGauges;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.ratis.RatisLog;
@@ -65,7 +64,9 @@ public final class Snapshotting implements AutoCloseable {
         turns.register(network.service());
         network.service()
                 .serve(CallCase.HOLD, new HoldService(log, () -> log.files().firstIndex(), outgoing));
-        TransferGauges.register(metrics.registry(), fetcher::fetchedBytes, fetcher::reusedBytes, outgoing::sentBytes);
+        metrics.counter("cairn_transfer_fetched_bytes_total", fetcher::fetchedBytes);
+        metrics.counter("cairn_transfer_reused_bytes_total", fetcher::reusedBytes);
+        metrics.counter("cairn_transfer_sent_bytes_total", outgoing::sentBytes);
     }
 
     private static SnapshotPolicy policy(LogOptions options) {

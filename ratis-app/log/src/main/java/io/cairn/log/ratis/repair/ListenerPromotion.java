@@ -13,15 +13,9 @@ import org.jspecify.annotations.Nullable;
  * holding a lock that the thread may need, so a new member occasionally stops responding. Listeners never campaign, so
  * the thread is stopped before Ratis sees the new configuration. Thread-safe.
  */
-public final class ListenerPromotion {
+record ListenerPromotion(Supplier<@Nullable Division> division) {
     /** The thread may be waiting for an append to finish; the leader retries rejected requests. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
-
-    private final Supplier<@Nullable Division> division;
-
-    public ListenerPromotion(Supplier<@Nullable Division> division) {
-        this.division = division;
-    }
 
     /** Whether Ratis may handle the request now. Blocks while the election thread stops. */
     boolean isReadyFor(AppendEntriesRequestProto request) {

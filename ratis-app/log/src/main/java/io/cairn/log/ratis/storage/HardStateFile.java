@@ -16,23 +16,14 @@ import java.util.zip.CRC32C;
 /**
  * Ratis' term and vote file, and our copy of it. Ratis' file has no checksum, so one flipped bit could lower the term
  * and make the peer vote twice in the terms that follow.
+ *
+ * @param directory Ratis' "current" directory of the group
  */
-public final class HardStateFile {
+public record HardStateFile(Path directory) {
     static final String RATIS = "raft-meta";
     static final String COPY = "raft-meta.copy";
     private static final Pattern COPY_FORMAT =
             Pattern.compile("term=(-?\\d{1,19})\nvotedFor=(.*)\nchecksum=([0-9a-f]{8})\n");
-
-    private final Path directory;
-
-    /** @param directory Ratis' "current" directory of the group */
-    public HardStateFile(Path directory) {
-        this.directory = directory;
-    }
-
-    Path directory() {
-        return directory;
-    }
 
     /** Reads Ratis' file; {@link HardState#NONE} if it does not exist. */
     HardState written() throws IOException {

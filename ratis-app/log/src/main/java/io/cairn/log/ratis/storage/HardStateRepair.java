@@ -15,16 +15,8 @@ import org.slf4j.LoggerFactory;
  * data loss. Only log entries can have a later term than the copy, from a leader that got no response yet; no vote was
  * cast in such a term.
  */
-final class HardStateRepair {
+record HardStateRepair(HardStateFile files, LogFiles log) {
     private static final Logger LOG = LoggerFactory.getLogger(HardStateRepair.class);
-
-    private final HardStateFile files;
-    private final LogFiles log;
-
-    HardStateRepair(HardStateFile files, LogFiles log) {
-        this.files = files;
-        this.log = log;
-    }
 
     /**
      * @param storeTerm term of the last entry in the store

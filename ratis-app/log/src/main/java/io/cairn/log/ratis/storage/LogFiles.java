@@ -21,26 +21,16 @@ import org.slf4j.LoggerFactory;
 /**
  * The log's segment files, their contents and sizes. Thread-safe; the methods used while Ratis is running read only
  * names and sizes.
+ *
+ * @param directory Ratis' "current" directory of the group
  */
-public final class LogFiles {
+public record LogFiles(Path directory) {
     /** Maximum entry size for reads and writes; the same on all peers. */
     public static final int ENTRY_BYTES_MAX = 12 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
     private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
-
-    private final Path directory;
-
-    /** @param directory Ratis' "current" directory of the group */
-    public LogFiles(Path directory) {
-        this.directory = directory;
-    }
-
-    /** Ratis' "current" directory of the group. */
-    public Path directory() {
-        return directory;
-    }
 
     /**
      * @param extent indices and bytes on disk, preallocation included; an open file ends at the log's end

@@ -62,10 +62,10 @@ final class LogReader {
         int at = HEADER.length;
         if (!Arrays.equals(file, 0, Math.min(at, file.length), HEADER, 0, at)) {
             // A new segment contains only zeros until its header is written.
-            boolean begun = mayBeTorn && isRestZero(file, commonWithHeader(file));
+            boolean begun = mayBeTorn && TornTail.isZero(file, commonWithHeader(file), file.length);
             return begun ? null : new LogDamage(path, 0, next, "it has no header", false);
         }
-        while (segment.open() ? !isRestZero(file, at) : next <= extent.lastIndex()) {
+        while (segment.open() ? !TornTail.isZero(file, at, file.length) : next <= extent.lastIndex()) {
             LogRecord frame = LogRecord.at(file, at);
             String defect = defect(frame, file, next);
             if (frame == null || defect != null) {
@@ -95,15 +95,6 @@ final class LogReader {
     private static int commonWithHeader(byte[] file) {
         int same = Arrays.mismatch(file, HEADER);
         return same < 0 ? HEADER.length : same;
-    }
-
-    private static boolean isRestZero(byte[] file, int from) {
-        for (int at = from; at < file.length; at++) {
-            if (file[at] != 0) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private void deliver(LogEntryProto entry, Position position) {

@@ -37,7 +37,7 @@ final class TornTail {
         }
         if (file[begin] == 0) {
             int sectorEnd = (begin / SECTOR_BYTES + 1) * SECTOR_BYTES;
-            return isZero(begin, Math.min(sectorEnd, file.length));
+            return isZero(file, begin, Math.min(sectorEnd, file.length));
         }
         return dataEnd - begin < SHORTEST_ENTRY || endsEarly(LogRecord.at(file, begin), dataEnd);
     }
@@ -56,7 +56,7 @@ final class TornTail {
      */
     private boolean endsWithinSum(LogRecord frame) {
         int sectorEnd = (frame.end() - 1) / SECTOR_BYTES * SECTOR_BYTES;
-        if (sectorEnd <= frame.entryEnd() || !isZero(Math.min(sectorEnd, file.length), file.length)) {
+        if (sectorEnd <= frame.entryEnd() || !isZero(file, Math.min(sectorEnd, file.length), file.length)) {
             return false;
         }
         int missing = frame.end() - sectorEnd;
@@ -89,7 +89,7 @@ final class TornTail {
         return end;
     }
 
-    private boolean isZero(int from, int to) {
+    static boolean isZero(byte[] file, int from, int to) {
         for (int at = from; at < to; at++) {
             if (file[at] != 0) {
                 return false;
