@@ -13,12 +13,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints why a command failed, in one line on standard error. */
-final class ErrorHandler implements IParameterExceptionHandler, IExecutionExceptionHandler {
-    private final Console console;
-
-    ErrorHandler(Console console) {
-        this.console = console;
-    }
+record ErrorHandler(Console console) implements IParameterExceptionHandler, IExecutionExceptionHandler {
 
     @Override
     public int handleParseException(ParameterException failure, String[] args) {

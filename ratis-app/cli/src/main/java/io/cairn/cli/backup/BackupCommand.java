@@ -5,6 +5,7 @@ import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.StoreProcess;
+import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,6 +35,8 @@ import picocli.CommandLine.Parameters;
         })
 public final class BackupCommand extends CommandGroup {
     static final String TARGET = "directory of backups, or s3://BUCKET/PREFIX";
+    private static final String SOURCE = "s3://BUCKET/PREFIX or a directory of backups (selects the newest), a single"
+            + " backup, or a file from etcdctl snapshot save";
 
     @Command(
             name = "save",
@@ -59,7 +61,7 @@ public final class BackupCommand extends CommandGroup {
         }
 
         @Override
-        protected int run(CairnClient client) {
+        protected int run(CairnClient client) throws IOException {
             try (BackupTarget opened = staging.open(target)) {
                 // Fail early if the target is unusable.
                 opened.store().list();
@@ -67,14 +69,8 @@ public final class BackupCommand extends CommandGroup {
                         new BackupSaver(client, console(), timeout).save(Peers.connected(client), opened);
                 // It may have repaired files of backups that are recorded as corrupt.
                 Scrub.recordIntact(opened.store(), result.name());
-                if (wantsJson()) {
-                    print(result.json());
-                } else {
-                    result.describe(console()::line);
-                }
+                output(result::json, () -> result.describe(console()::line));
                 return ExitCode.OK;
-            } catch (IOException e) {
-                throw BackupStaging.failure(e);
             }
         }
     }
@@ -97,44 +93,32 @@ public final class BackupCommand extends CommandGroup {
                 "Reads all files, opens a scratch copy and compares its hash with that of the source peer."
             })
     static final class Verify extends CliCommand {
-        @Parameters(
-                paramLabel = "BACKUP",
-                description =
-                        "s3://BUCKET/PREFIX or a directory of backups (selects the newest), a single backup, or a file"
-                                + " from etcdctl snapshot save")
+        @Parameters(paramLabel = "BACKUP", description = SOURCE)
         private String source = "";
 
         @Mixin
         private final BackupStaging staging = new BackupStaging();
 
         @Override
-        protected int run() {
-            Map<String, String> report = staging.local(
-                    source,
-                    found -> StoreProcess.backup(console(), List.of("verify", "--path=" + found.path()))
-                            .get(0));
+        protected int run() throws IOException {
+            StoreReport report = staging.local(source, found -> StoreProcess.verify(console(), found.path()));
             String path = BackupStaging.named(source, report);
-            BackupStaging.recordIntact(source, Path.of(report.getOrDefault("path", "")));
-            boolean compared = Boolean.parseBoolean(report.get("compared"));
-            if (wantsJson()) {
-                print(new Json()
-                        .put("path", path)
-                        .put("revision", Long.parseLong(report.getOrDefault("revision", "0")))
-                        .put("hash", report.getOrDefault("hash", ""))
-                        .put("compared", compared)
-                        .put("files", Long.parseLong(report.getOrDefault("files", "0")))
-                        .put("bytes", Long.parseLong(report.getOrDefault("bytes", "0")))
-                        .put("verified", StoreProcess.time(report, "verified")));
-            } else {
-                console()
-                        .line(path + " is intact: revision " + report.get("revision") + ", "
-                                + report.get("files") + " files, "
-                                + ByteSize.format(Long.parseLong(report.getOrDefault("bytes", "0"))) + ", hash "
-                                + report.get("hash")
-                                + (compared
-                                        ? " as on the peer"
-                                        : " (a snapshot file does not record the peer's hash)"));
-            }
+            BackupStaging.recordIntact(source, Path.of(report.text("path")));
+            boolean compared = report.flag("compared");
+            output(
+                    new Json()
+                            .put("path", path)
+                            .put("revision", report.number("revision"))
+                            .put("hash", report.text("hash"))
+                            .put("compared", compared)
+                            .put("files", report.number("files"))
+                            .put("bytes", report.number("bytes"))
+                            .put("verified", report.time("verified")),
+                    path + " is intact: revision " + report.text("revision") + ", "
+                            + report.text("files") + " files, "
+                            + ByteSize.format(report.number("bytes")) + ", hash "
+                            + report.text("hash")
+                            + (compared ? " as on the peer" : " (a snapshot file does not record the peer's hash)"));
             return ExitCode.OK;
         }
     }
@@ -146,11 +130,7 @@ public final class BackupCommand extends CommandGroup {
                 "For one member, use --name and --data-dir; for all members, --all."
             })
     static final class Restore extends CliCommand {
-        @Parameters(
-                paramLabel = "BACKUP",
-                description =
-                        "s3://BUCKET/PREFIX or a directory of backups (selects the newest), a single backup, or a file"
-                                + " from etcdctl snapshot save")
+        @Parameters(paramLabel = "BACKUP", description = SOURCE)
         private String source = "";
 
         @Mixin
@@ -165,20 +145,16 @@ public final class BackupCommand extends CommandGroup {
         private boolean skipHashCheck;
 
         @Override
-        protected int run() {
+        protected int run() throws IOException {
             List<String> newCluster = new ArrayList<>(cluster.args());
-            List<Map<String, String>> members = staging.local(source, found -> {
+            List<StoreReport> members = staging.local(source, found -> {
                 newCluster.add("--highest=" + found.highestRevision());
                 if (!wantsJson()) {
                     console().line("restoring " + found.path().getFileName());
                 }
                 return StoreProcess.restore(console(), found.path(), !skipHashCheck, newCluster);
             });
-            if (wantsJson()) {
-                print(NewClusterOptions.json(members));
-            } else {
-                printColumns(NewClusterOptions.table(members));
-            }
+            output(NewClusterOptions.json(members), NewClusterOptions.table(members));
             return ExitCode.OK;
         }
     }

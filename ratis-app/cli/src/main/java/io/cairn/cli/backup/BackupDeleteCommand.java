@@ -44,7 +44,7 @@ final class BackupDeleteCommand extends CliCommand {
     }
 
     @Override
-    protected int run() {
+    protected int run() throws IOException {
         Set<Long> clusterIds = cluster == null ? Set.of() : Set.of(Long.parseUnsignedLong(cluster, HEX));
         try (BackupStore store = BackupStore.open(target)) {
             boolean all = true;
@@ -53,8 +53,6 @@ final class BackupDeleteCommand extends CliCommand {
             }
             store.deleteLeftovers(clusterIds, console()::line);
             return all ? ExitCode.OK : ExitCode.ERROR;
-        } catch (IOException e) {
-            throw BackupStaging.failure(e);
         }
     }
 

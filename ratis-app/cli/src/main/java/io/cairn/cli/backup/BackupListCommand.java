@@ -19,17 +19,11 @@ final class BackupListCommand extends CliCommand {
     private String target = "";
 
     @Override
-    protected int run() {
+    protected int run() throws IOException {
         try (BackupStore store = BackupStore.open(target)) {
             List<StoredBackup> backups = store.list();
-            if (wantsJson()) {
-                print(backups.stream().map(BackupListCommand::json).toList());
-            } else {
-                printColumns(table(backups));
-            }
+            output(backups.stream().map(BackupListCommand::json).toList(), table(backups));
             return backups.stream().anyMatch(backup -> backup.problem().isPresent()) ? ExitCode.ERROR : ExitCode.OK;
-        } catch (IOException e) {
-            throw BackupStaging.failure(e);
         }
     }
 

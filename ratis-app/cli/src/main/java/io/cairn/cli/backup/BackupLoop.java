@@ -3,6 +3,7 @@ package io.cairn.cli.backup;
 import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnException;
 import io.cairn.common.GoDuration;
+import io.cairn.common.concurrent.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,28 +50,21 @@ final class BackupLoop {
         void recordSchedule(Optional<Instant> good, Duration every);
     }
 
-    /** The wall clock, and waiting. */
-    interface Time {
-        Instant now();
-
-        void sleep(Duration duration) throws InterruptedException;
-    }
-
     private final BackupSchedule schedule;
     private final BackupTarget target;
     private final Cluster cluster;
-    private final Time time;
+    private final Clock clock;
     private final Consumer<String> steps;
     private Optional<Long> announced = Optional.empty();
     private Set<String> notices = Set.of();
     private Optional<Instant> recorded = Optional.empty();
 
     /** @param steps receives one log line per step */
-    BackupLoop(BackupSchedule schedule, BackupTarget target, Cluster cluster, Time time, Consumer<String> steps) {
+    BackupLoop(BackupSchedule schedule, BackupTarget target, Cluster cluster, Clock clock, Consumer<String> steps) {
         this.schedule = schedule;
         this.target = target;
         this.cluster = cluster;
-        this.time = time;
+        this.clock = clock;
         this.steps = steps;
     }
 
@@ -110,16 +104,16 @@ final class BackupLoop {
     }
 
     private void backOff(Exception failure, Duration pause) throws InterruptedException {
-        String reason = failure instanceof IOException e ? BackupStaging.reason(e) : failure.getMessage();
+        String reason = failure instanceof IOException e ? CliException.describe(e) : failure.getMessage();
         steps.accept("failed: " + reason + "; retrying in " + GoDuration.format(pause));
-        time.sleep(pause);
+        clock.sleep(pause);
     }
 
     private BackupInventory round(Duration early) throws IOException {
         long clusterId = cluster.id();
         announce(clusterId);
         BackupInventory backups = inventory(clusterId);
-        if (schedule.untilNext(backups.good(), time.now()).compareTo(early) <= 0) {
+        if (schedule.untilNext(backups.good(), now()).compareTo(early) <= 0) {
             String name = cluster.backUp(target);
             backups = inventory(clusterId);
             StoredBackup added = BackupStore.named(backups.own(), name)
@@ -132,7 +126,7 @@ final class BackupLoop {
             prune(backups);
         }
         recordLatest(backups.good());
-        Duration left = schedule.untilNext(backups.good(), time.now());
+        Duration left = schedule.untilNext(backups.good(), now());
         steps.accept("the next backup is due in " + GoDuration.format(left.truncatedTo(ChronoUnit.SECONDS)));
         return backups;
     }
@@ -157,8 +151,8 @@ final class BackupLoop {
     /** Reads about as much of the backups that stay as the new one has, so the work of a round is bounded. */
     private void scrub(BackupInventory backups, StoredBackup added) throws IOException {
         List<StoredBackup> kept = new ArrayList<>(backups.own());
-        kept.removeAll(backups.outdated(schedule, time.now()));
-        Scrub scrub = new Scrub(target.store(), backups.all(), time.now());
+        kept.removeAll(backups.outdated(schedule, now()));
+        Scrub scrub = new Scrub(target.store(), backups.all(), now());
         scrub.trust(added);
         scrub.rotate(
                 kept, Math.max(Scrub.BYTES_MIN, added.manifest().orElseThrow().bytes()));
@@ -166,7 +160,7 @@ final class BackupLoop {
     }
 
     private void prune(BackupInventory backups) throws IOException {
-        for (StoredBackup backup : backups.outdated(schedule, time.now())) {
+        for (StoredBackup backup : backups.outdated(schedule, now())) {
             target.store().delete(backup, steps);
         }
         target.store().deleteLeftovers(Set.of(backups.clusterId()), steps);
@@ -174,7 +168,7 @@ final class BackupLoop {
 
     /** Once for each new backup, and once for each start: the cluster may have been restored. */
     private void recordLatest(List<BackupName> good) {
-        Optional<Instant> last = schedule.last(good, time.now()).map(BackupName::time);
+        Optional<Instant> last = schedule.last(good, now()).map(BackupName::time);
         if (last.isPresent() && !last.equals(recorded)) {
             cluster.recordSchedule(last, schedule.every());
             recorded = last;
@@ -184,10 +178,10 @@ final class BackupLoop {
     /** Returns early if the cluster was restored, since it has no backup then. */
     private void awaitNext(BackupInventory backups) throws InterruptedException {
         List<BackupName> good = backups.good();
-        Duration left = schedule.untilNext(good, time.now());
+        Duration left = schedule.untilNext(good, now());
         while (!left.isZero() && !isReplaced(backups.clusterId())) {
-            time.sleep(min(left, POLL_INTERVAL));
-            left = schedule.untilNext(good, time.now());
+            clock.sleep(min(left, POLL_INTERVAL));
+            left = schedule.untilNext(good, now());
         }
     }
 
@@ -198,6 +192,10 @@ final class BackupLoop {
             // It is reported when a backup is due.
             return false;
         }
+    }
+
+    private Instant now() {
+        return Instant.ofEpochMilli(clock.currentTimeMillis());
     }
 
     private static Duration min(Duration a, Duration b) {

@@ -3,6 +3,7 @@ package io.cairn.cli.backup;
 import io.cairn.cli.backup.BackupTarget.Added;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.command.StoreProcess;
+import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
@@ -15,30 +16,21 @@ import io.cairn.common.GoDuration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Saves the state of the connected peer as a verified backup. */
-final class BackupSaver {
+/**
+ * Saves the state of the connected peer as a verified backup.
+ *
+ * @param timeout for the peer to send a backup
+ */
+record BackupSaver(CairnClient client, Console console, Duration timeout) {
     private static final Duration UPDATE_INTERVAL = Duration.ofMillis(200);
     private static final int PERCENT = 100;
 
-    private final CairnClient client;
-    private final Console console;
-    private final Duration timeout;
-
-    /** @param timeout for the peer to send a backup */
-    BackupSaver(CairnClient client, Console console, Duration timeout) {
-        this.client = client;
-        this.console = console;
-        this.timeout = timeout;
-    }
-
     /** @param report the verification result */
-    record Result(BackupSaved saved, Map<String, String> report, Added added) {
+    record Result(BackupSaved saved, StoreReport report, Added added) {
         String name() {
             return DirectoryBackups.name(saved.directory());
         }
@@ -49,7 +41,7 @@ final class BackupSaver {
                     + amount(saved.files(), saved.bytes()) + ", of which "
                     + amount(saved.receivedFiles(), saved.receivedBytes()) + " were new"
                     + (added.isRemote() ? "; uploaded " + amount(added.uploadedFiles(), added.uploadedBytes()) : ""));
-            lines.accept("verified: opened, and its hash " + report.get("hash") + " matches that of " + saved.peer()
+            lines.accept("verified: opened, and its hash " + report.text("hash") + " matches that of " + saved.peer()
                     + (added.isRemote() ? "; all its files were read back from the store" : ""));
         }
 
@@ -69,8 +61,7 @@ final class BackupSaver {
             if (added.isRemote()) {
                 json.put("uploaded_files", added.uploadedFiles()).put("uploaded_bytes", added.uploadedBytes());
             }
-            return json.put("hash", report.getOrDefault("hash", ""))
-                    .put("verified", StoreProcess.time(report, "verified"));
+            return json.put("hash", report.text("hash")).put("verified", report.time("verified"));
         }
     }
 
@@ -80,10 +71,9 @@ final class BackupSaver {
     }
 
     /** Deletes the backup if verification fails; the next attempt takes a new one. */
-    private Map<String, String> verify(Path backup) throws IOException {
+    private StoreReport verify(Path backup) throws IOException {
         try {
-            return StoreProcess.backup(console, List.of("verify", "--path=" + backup))
-                    .get(0);
+            return StoreProcess.verify(console, backup);
         } catch (CliException e) {
             Backups.delete(backup);
             throw new IOException("the new backup was deleted, since it could not be verified: " + e.getMessage(), e);
@@ -102,7 +92,7 @@ final class BackupSaver {
                             (done, total) -> line.update(() -> progress(peer, done, total, System.nanoTime() - start)));
         } catch (IOException e) {
             throw new IOException(
-                    "cannot write the backup to " + target.directory() + ": " + BackupStaging.reason(e), e);
+                    "cannot write the backup to " + target.directory() + ": " + CliException.describe(e), e);
         } finally {
             line.end();
         }

@@ -8,13 +8,13 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.PeerStatus;
+import io.cairn.common.concurrent.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,21 +79,16 @@ final class BackupScheduleCommand extends ClientCommand {
     }
 
     @Override
-    protected int run(CairnClient client) {
+    protected int run(CairnClient client) throws IOException, InterruptedException {
         BackupSchedule checked = Objects.requireNonNull(schedule);
         try (BackupTarget opened = staging.open(target)) {
-            BackupLoop loop = new BackupLoop(checked, opened, new LiveCluster(client), new WallClock(), this::log);
+            BackupLoop loop = new BackupLoop(checked, opened, new LiveCluster(client), Clock.SYSTEM, this::log);
             if (once) {
                 loop.once();
             } else {
                 loop.run();
             }
             return ExitCode.OK;
-        } catch (IOException e) {
-            throw BackupStaging.failure(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return ExitCode.INTERRUPTED;
         }
     }
 
@@ -154,18 +149,6 @@ final class BackupScheduleCommand extends ClientCommand {
         @Override
         public void recordSchedule(Optional<Instant> good, Duration interval) {
             client.backups().recordSchedule(good, interval);
-        }
-    }
-
-    private static final class WallClock implements BackupLoop.Time {
-        @Override
-        public Instant now() {
-            return Instant.now();
-        }
-
-        @Override
-        public void sleep(Duration duration) throws InterruptedException {
-            TimeUnit.NANOSECONDS.sleep(duration.toNanos());
         }
     }
 }

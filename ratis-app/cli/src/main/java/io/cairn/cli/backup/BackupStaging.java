@@ -2,16 +2,10 @@ package io.cairn.cli.backup;
 
 import static io.cairn.cli.text.CliException.badArguments;
 
+import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -55,19 +49,13 @@ final class BackupStaging {
     }
 
     /** Calls the function with the backup's local path, downloading it first if needed. */
-    <T> T local(String source, Function<RestoreSource, T> work) {
-        try {
-            if (S3Address.is(source)) {
-                return fetched(source, work);
-            }
-            RestoreSource found = RestoreSource.local(Path.of(source));
-            Path directory = found.path().toAbsolutePath().normalize().getParent();
-            return directory == null
-                    ? work.apply(found)
-                    : recordingDamage(new DirectoryBackups(directory), found, work);
-        } catch (IOException e) {
-            throw failure(e);
+    <T> T local(String source, Function<RestoreSource, T> work) throws IOException {
+        if (S3Address.is(source)) {
+            return fetched(source, work);
         }
+        RestoreSource found = RestoreSource.local(Path.of(source));
+        Path directory = found.path().toAbsolutePath().normalize().getParent();
+        return directory == null ? work.apply(found) : recordingDamage(new DirectoryBackups(directory), found, work);
     }
 
     private <T> T fetched(String source, Function<RestoreSource, T> work) throws IOException {
@@ -90,7 +78,6 @@ final class BackupStaging {
             if (String.valueOf(e.getMessage()).contains(CORRUPT)) {
                 Scrub.recordDamage(store, DirectoryBackups.name(found.path()));
                 throw new CliException(
-                        ExitCode.ERROR,
                         e.getMessage() + "; `cairn backup list " + store.location() + "` shows the others there");
             }
             throw e;
@@ -100,38 +87,17 @@ final class BackupStaging {
     /**
      * Records that the backup that was downloaded to this path is intact. In a directory, its verification has done so.
      */
-    static void recordIntact(String source, Path path) {
+    static void recordIntact(String source, Path path) throws IOException {
         if (S3Address.is(source)) {
             try (BackupStore store = BackupStore.open(source)) {
                 Scrub.recordIntact(store, DirectoryBackups.name(path));
-            } catch (IOException e) {
-                throw failure(e);
             }
         }
     }
 
-    static CliException failure(IOException e) {
-        return new CliException(ExitCode.ERROR, reason(e));
-    }
-
-    /** The message, with the reason that the JDK expresses only by the type of the exception. */
-    static String reason(IOException e) {
-        if (e instanceof AccessDeniedException) {
-            return e.getMessage() + ": permission denied for the user " + System.getProperty("user.name");
-        }
-        if (e instanceof NoSuchFileException) {
-            return e.getMessage() + ": no such file or directory";
-        }
-        if (e instanceof FileAlreadyExistsException) {
-            return e.getMessage() + ": a file of that name exists";
-        }
-        boolean hasReason = e.getMessage() != null && (!(e instanceof FileSystemException f) || f.getReason() != null);
-        return hasReason ? Objects.requireNonNull(e.getMessage()) : e.toString();
-    }
-
     /** A path in the staging directory means nothing to the user, who named the store. */
-    static String named(String source, Map<String, String> report) {
-        String path = report.getOrDefault("path", "");
+    static String named(String source, StoreReport report) {
+        String path = report.text("path");
         return S3Address.is(source)
                 ? address(source) + String.valueOf(Path.of(path).getFileName())
                 : path;

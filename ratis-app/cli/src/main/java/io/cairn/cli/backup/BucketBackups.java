@@ -124,13 +124,11 @@ final class BucketBackups implements BackupStore {
     public boolean delete(StoredBackup backup, Consumer<String> steps) throws IOException {
         String name = backup.name();
         boolean listed = ensureIntent(name);
-        objects.delete(objects.key(name, BackupText.MANIFEST));
+        objects.bucket().delete(objects.key(name, BackupText.MANIFEST));
         deleted.add(name);
         steps.accept("deleted " + address + name);
         if (!listed) {
-            for (String text : List.of(BackupText.VERIFIED, BackupText.STATE, BucketObjects.INTENT)) {
-                objects.delete(objects.key(name, text));
-            }
+            objects.deleteRemainingTexts(name);
         }
         return true;
     }
@@ -188,6 +186,6 @@ final class BucketBackups implements BackupStore {
 
     @Override
     public void close() {
-        objects.close();
+        objects.bucket().close();
     }
 }

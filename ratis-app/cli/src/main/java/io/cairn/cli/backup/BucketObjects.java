@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
  * The objects of a backup location in a bucket; see docs/backup-format.md. Objects with other keys are never seen. Many
  * stores do not check what they receive, so everything that is written is read back.
  */
-final class BucketObjects {
+record BucketObjects(S3Address address, Bucket bucket) {
     /** A copy of the manifest, written before all else and deleted after all else: it says which files are Cairn's. */
     static final String INTENT = "intent";
 
@@ -25,31 +26,22 @@ final class BucketObjects {
     /** Damage in transit is rare; a store that damages an object this often is broken. */
     private static final int WRITES_MAX = 3;
 
-    private final S3Address address;
-    private final Bucket bucket;
-
-    /** Key prefixes of the text files and the data files. */
-    private final String texts;
-
-    private final String data;
-
-    BucketObjects(S3Address address, Bucket bucket) {
-        this.address = address;
-        this.bucket = bucket;
-        this.texts = address.prefix() + "backups/";
-        this.data = address.prefix() + DataFile.DIRECTORY + "/";
+    /** The key prefix of the text files. */
+    private String texts() {
+        return address.prefix() + "backups/";
     }
 
-    S3Address address() {
-        return address;
+    /** The key prefix of the data files. */
+    private String data() {
+        return address.prefix() + DataFile.DIRECTORY + "/";
     }
 
     String key(String backup, String text) {
-        return texts + backup + "/" + text;
+        return texts() + backup + "/" + text;
     }
 
     String key(DataFile file) {
-        return data + file.key();
+        return data() + file.key();
     }
 
     /** The key as an operator names it. */
@@ -60,8 +52,8 @@ final class BucketObjects {
     /** When each text file was written, by the name of its backup, sorted, and by its own name. */
     Map<String, Map<String, Instant>> listTexts() throws IOException {
         Map<String, Map<String, Instant>> backups = new TreeMap<>();
-        for (Bucket.StoredObject object : bucket.list(texts, TEXT_KEY.asMatchPredicate())) {
-            String[] parts = object.key().substring(texts.length()).split("/");
+        for (Bucket.StoredObject object : bucket.list(texts(), TEXT_KEY.asMatchPredicate())) {
+            String[] parts = object.key().substring(texts().length()).split("/");
             if (BackupName.parse(parts[0]).isPresent()) {
                 backups.computeIfAbsent(parts[0], name -> new HashMap<>()).put(parts[1], object.modified());
             }
@@ -72,7 +64,7 @@ final class BucketObjects {
     /** The size of each data file, by key. */
     Map<String, Long> listData() throws IOException {
         Map<String, Long> sizes = new HashMap<>();
-        bucket.list(data, DATA_KEY.asMatchPredicate()).forEach(object -> sizes.put(object.key(), object.size()));
+        bucket.list(data(), DATA_KEY.asMatchPredicate()).forEach(object -> sizes.put(object.key(), object.size()));
         return sizes;
     }
 
@@ -152,11 +144,10 @@ final class BucketObjects {
         }
     }
 
-    void delete(String key) throws IOException {
-        bucket.delete(key);
-    }
-
-    void close() {
-        bucket.close();
+    /** Deletes the text files of a backup whose manifest is gone, the intent last. */
+    void deleteRemainingTexts(String backup) throws IOException {
+        for (String text : List.of(BackupText.VERIFIED, BackupText.STATE, INTENT)) {
+            bucket.delete(key(backup, text));
+        }
     }
 }

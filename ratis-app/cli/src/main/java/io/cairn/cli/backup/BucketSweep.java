@@ -4,7 +4,6 @@ import io.cairn.cli.text.ByteSize;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -75,14 +74,12 @@ final class BucketSweep {
                 return false;
             }
             if (!needed.contains(file)) {
-                objects.delete(objects.key(file));
+                objects.bucket().delete(objects.key(file));
                 files++;
                 bytes += file.size();
             }
         }
-        for (String text : List.of(BackupText.VERIFIED, BackupText.STATE, BucketObjects.INTENT)) {
-            objects.delete(objects.key(name, text));
-        }
+        objects.deleteRemainingTexts(name);
         steps.accept("deleted the remains of " + objects.address() + name + ": " + files + " files, "
                 + ByteSize.format(bytes) + ", that no other backup needs");
         return true;

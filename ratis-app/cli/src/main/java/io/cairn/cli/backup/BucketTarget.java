@@ -9,14 +9,7 @@ import java.util.function.Consumer;
  * An object store. Backups are made and verified in a local directory, then uploaded: a slow store never holds up a
  * peer.
  */
-final class BucketTarget implements BackupTarget {
-    private final BucketBackups store;
-    private final StagingDirectory staging;
-
-    BucketTarget(BucketBackups store, StagingDirectory staging) {
-        this.store = store;
-        this.staging = staging;
-    }
+record BucketTarget(BucketBackups store, StagingDirectory staging) implements BackupTarget {
 
     /** @param staging where a directory for this address is made */
     static BucketTarget open(S3Address address, Path staging) throws IOException {
@@ -42,11 +35,6 @@ final class BucketTarget implements BackupTarget {
             // Even if the upload failed: the next attempt takes a new backup.
             staging.deleteAllBut(Set.of(backup));
         }
-    }
-
-    @Override
-    public BackupStore store() {
-        return store;
     }
 
     @Override

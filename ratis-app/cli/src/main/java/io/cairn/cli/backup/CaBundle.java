@@ -1,5 +1,6 @@
 package io.cairn.cli.backup;
 
+import io.cairn.cli.text.CliException;
 import io.cairn.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ record CaBundle(String origin, Path file) {
             factory.init(trusted);
             return factory.getTrustManagers();
         } catch (IOException e) {
-            throw new IOException("cannot use " + this + ": " + BackupStaging.reason(e), e);
+            throw new IOException("cannot use " + this + ": " + CliException.describe(e), e);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot use " + this + ": " + e.getMessage(), e);
         }

@@ -22,19 +22,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Backups in a local directory, which share files by hard links. */
-final class DirectoryBackups implements BackupStore {
+record DirectoryBackups(Path root) implements BackupStore {
     /** The names that Cairn gives to what it is saving, verifying or deleting. */
     static final Pattern TEMPORARY = Pattern.compile(
             "\\.saving-\\d+--?\\d+(-abandoned)?|\\.deleting-(\\d{19}_|\\.saving-|\\.cairn-scratch-|\\.deleting-).*\\d|\\.cairn-scratch-.+");
 
     private static final Set<String> PARTS =
             Set.of(BackupText.MANIFEST, BackupText.STATE, BackupText.VERIFIED, DataFile.DIRECTORY);
-
-    private final Path root;
-
-    DirectoryBackups(Path root) {
-        this.root = root;
-    }
 
     @Override
     public String location() {

@@ -3,10 +3,10 @@ package io.cairn.cli.backup;
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.StoreProcess;
+import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.text.ExitCode;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,12 +35,8 @@ public final class ImportCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            List<Map<String, String>> members = StoreProcess.restore(console(), source, !skipHashCheck, cluster.args());
-            if (wantsJson()) {
-                print(NewClusterOptions.json(members));
-            } else {
-                printColumns(NewClusterOptions.table(members));
-            }
+            List<StoreReport> members = StoreProcess.restore(console(), source, !skipHashCheck, cluster.args());
+            output(NewClusterOptions.json(members), NewClusterOptions.table(members));
             return ExitCode.OK;
         }
     }

@@ -2,6 +2,7 @@ package io.cairn.cli.backup;
 
 import static io.cairn.cli.text.CliException.badArguments;
 
+import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
 import java.nio.file.Path;
@@ -124,25 +125,25 @@ final class NewClusterOptions {
     }
 
     /** The data directories that were created. */
-    static Table table(List<Map<String, String>> members) {
+    static Table table(List<StoreReport> members) {
         Table table = new Table("name", "data dir", "source revision", "state hash");
-        for (Map<String, String> member : members) {
+        for (StoreReport member : members) {
             table.row(
-                    member.getOrDefault("name", ""),
-                    member.getOrDefault("data_dir", ""),
-                    member.getOrDefault("source_revision", ""),
-                    member.getOrDefault("state_hash", ""));
+                    member.text("name"),
+                    member.text("data_dir"),
+                    member.text("source_revision"),
+                    member.text("state_hash"));
         }
         return table;
     }
 
-    static List<Json> json(List<Map<String, String>> members) {
+    static List<Json> json(List<StoreReport> members) {
         return members.stream()
                 .map(member -> new Json()
-                        .put("name", member.getOrDefault("name", ""))
-                        .put("data_dir", member.getOrDefault("data_dir", ""))
-                        .put("source_revision", Long.parseLong(member.getOrDefault("source_revision", "0")))
-                        .put("state_hash", member.getOrDefault("state_hash", "")))
+                        .put("name", member.text("name"))
+                        .put("data_dir", member.text("data_dir"))
+                        .put("source_revision", member.number("source_revision"))
+                        .put("state_hash", member.text("state_hash")))
                 .toList();
     }
 }

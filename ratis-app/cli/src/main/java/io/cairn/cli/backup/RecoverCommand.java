@@ -5,13 +5,13 @@ import static io.cairn.cli.text.CliException.badArguments;
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.StoreProcess;
+import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,30 +50,26 @@ public final class RecoverCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            List<String> args = new ArrayList<>(List.of("inspect"));
-            directories.forEach(directory -> args.add("--dir=" + directory));
-            List<Map<String, String>> found = StoreProcess.recover(console(), args);
-            Map<String, String> summary = found.get(found.size() - 1);
-            List<Map<String, String>> survivors = found.subList(0, found.size() - 1);
-            if (wantsJson()) {
-                print(new Json()
-                        .put(
-                                "directories",
-                                survivors.stream().map(Inspect::json).toList())
-                        .put("most_advanced", summary.getOrDefault("best", ""))
-                        .put("settled_index", number(summary, "settled_index"))
-                        .put("voters", number(summary, "voters"))
-                        .put("lost_voters", numbered(summary, "missing."))
-                        .put("majority", Boolean.parseBoolean(summary.get("majority")))
-                        .put("lost", summary.getOrDefault("lost", "")));
-            } else {
-                show(survivors, summary);
-            }
-            boolean damaged = survivors.stream().anyMatch(s -> s.containsKey("problem.0"));
-            return damaged || !summary.containsKey("best") ? ExitCode.ERROR : ExitCode.OK;
+            List<StoreReport> found = StoreProcess.inspect(console(), directories);
+            StoreReport summary = found.get(found.size() - 1);
+            List<StoreReport> survivors = found.subList(0, found.size() - 1);
+            output(
+                    () -> new Json()
+                            .put(
+                                    "directories",
+                                    survivors.stream().map(Inspect::json).toList())
+                            .put("most_advanced", summary.text("best"))
+                            .put("settled_index", summary.number("settled_index"))
+                            .put("voters", summary.number("voters"))
+                            .put("lost_voters", summary.list("missing"))
+                            .put("majority", summary.flag("majority"))
+                            .put("lost", summary.text("lost")),
+                    () -> show(survivors, summary));
+            boolean damaged = survivors.stream().anyMatch(s -> s.has("problem.0"));
+            return damaged || !summary.has("best") ? ExitCode.ERROR : ExitCode.OK;
         }
 
-        private void show(List<Map<String, String>> survivors, Map<String, String> summary) {
+        private void show(List<StoreReport> survivors, StoreReport summary) {
             Table table = new Table(
                     "name",
                     "cluster",
@@ -85,40 +81,40 @@ public final class RecoverCommand extends CommandGroup {
                     "unsettled",
                     "lacks",
                     "state");
-            for (Map<String, String> one : survivors) {
+            for (StoreReport one : survivors) {
                 table.row(
-                        one.getOrDefault("name", ""),
-                        one.getOrDefault("cluster_id", ""),
-                        one.getOrDefault("term", ""),
-                        one.get("last_index") + " of term " + one.get("last_term"),
-                        one.getOrDefault("applied_index", ""),
-                        one.getOrDefault("snapshot_index", ""),
-                        one.getOrDefault("revision", ""),
-                        one.getOrDefault("unsettled", ""),
-                        one.getOrDefault("lacks", ""),
+                        one.text("name"),
+                        one.text("cluster_id"),
+                        one.text("term"),
+                        one.text("last_index") + " of term " + one.text("last_term"),
+                        one.text("applied_index"),
+                        one.text("snapshot_index"),
+                        one.text("revision"),
+                        one.text("unsettled"),
+                        one.text("lacks"),
                         state(one));
             }
             printColumns(table);
-            for (Map<String, String> one : survivors) {
-                numbered(one, "problem.").forEach(problem -> console().line(one.get("path") + ": " + problem));
+            for (StoreReport one : survivors) {
+                one.list("problem").forEach(problem -> console().line(one.text("path") + ": " + problem));
             }
             conclude(summary);
         }
 
-        private void conclude(Map<String, String> summary) {
+        private void conclude(StoreReport summary) {
             console().line("");
-            if (!summary.containsKey("best")) {
+            if (!summary.has("best")) {
                 console().line("no directory can be used; look for a backup: cairn backup list DIR");
                 return;
             }
-            console().line("most advanced: " + summary.get("best"));
-            console().line("would be lost: " + summary.get("lost"));
+            console().line("most advanced: " + summary.text("best"));
+            console().line("would be lost: " + summary.text("lost"));
             console()
                     .line("unsettled entries may or may not have been acknowledged; they are kept. Entries up to "
-                            + summary.get("settled_index") + " are known to be committed.");
-            if (Boolean.parseBoolean(summary.get("majority"))) {
+                            + summary.text("settled_index") + " are known to be committed.");
+            if (summary.flag("majority")) {
                 console()
-                        .line("these are a majority of the " + summary.get("voters")
+                        .line("these are a majority of the " + summary.text("voters")
                                 + " voters: start their peers at their former addresses, and nothing needs"
                                 + " to be recovered");
             } else {
@@ -126,40 +122,25 @@ public final class RecoverCommand extends CommandGroup {
             }
         }
 
-        private static String state(Map<String, String> one) {
-            String damage = one.containsKey("problem.0") ? ", DAMAGED" : "";
-            if (!Boolean.parseBoolean(one.get("usable"))) {
+        private static String state(StoreReport one) {
+            String damage = one.has("problem.0") ? ", DAMAGED" : "";
+            if (!one.flag("usable")) {
                 return "UNUSABLE";
             }
-            return (Boolean.parseBoolean(one.get("most_advanced"))
-                            ? "most advanced"
-                            : number(one, "lacks") == 0 ? "as advanced" : "behind")
+            return (one.flag("most_advanced") ? "most advanced" : one.number("lacks") == 0 ? "as advanced" : "behind")
                     + damage;
         }
 
-        private static Json json(Map<String, String> one) {
+        private static Json json(StoreReport one) {
             Json json = new Json()
-                    .put("path", one.getOrDefault("path", ""))
-                    .put("name", one.getOrDefault("name", ""))
-                    .put("phase", one.getOrDefault("phase", ""));
-            IDS.forEach(id -> json.put(id, one.getOrDefault(id, "")));
-            NUMBERS.forEach(field -> json.put(field, number(one, field)));
-            return json.put("usable", Boolean.parseBoolean(one.get("usable")))
-                    .put("most_advanced", Boolean.parseBoolean(one.get("most_advanced")))
-                    .put("problems", numbered(one, "problem."));
-        }
-
-        static long number(Map<String, String> object, String field) {
-            return Long.parseLong(object.getOrDefault(field, "0"));
-        }
-
-        /** The values of the fields whose names are the prefix followed by 0, 1 and so on. */
-        private static List<String> numbered(Map<String, String> object, String prefix) {
-            List<String> values = new ArrayList<>();
-            for (int i = 0; object.containsKey(prefix + i); i++) {
-                values.add(object.get(prefix + i));
-            }
-            return values;
+                    .put("path", one.text("path"))
+                    .put("name", one.text("name"))
+                    .put("phase", one.text("phase"));
+            IDS.forEach(id -> json.put(id, one.text(id)));
+            NUMBERS.forEach(field -> json.put(field, one.number(field)));
+            return json.put("usable", one.flag("usable"))
+                    .put("most_advanced", one.flag("most_advanced"))
+                    .put("problems", one.list("problem"));
         }
     }
 
@@ -207,24 +188,20 @@ public final class RecoverCommand extends CommandGroup {
                 args.add("--lose-entries=" + loseEntries);
             }
             args.addAll(cluster.args());
-            List<Map<String, String>> done = StoreProcess.recover(console(), args);
-            Map<String, String> chosen = done.get(0);
-            List<Map<String, String>> members = done.subList(1, done.size());
-            if (wantsJson()) {
-                print(json(chosen, members));
-            } else {
-                show(chosen, members);
-            }
+            List<StoreReport> done = StoreProcess.run(console(), args);
+            StoreReport chosen = done.get(0);
+            List<StoreReport> members = done.subList(1, done.size());
+            output(() -> json(chosen, members), () -> show(chosen, members));
             return ExitCode.OK;
         }
 
-        private void show(Map<String, String> chosen, List<Map<String, String>> members) {
+        private void show(StoreReport chosen, List<StoreReport> members) {
             console()
-                    .line((plan ? "would recover from " : "recovered from ") + chosen.get("from") + ": entries up to "
-                            + chosen.get("last_index") + " of term " + chosen.get("last_term") + ", of which "
-                            + chosen.get("unsettled") + " may or may not have been acknowledged");
-            console().line((plan ? "would be lost: " : "lost: ") + chosen.get("lost"));
-            if (Boolean.parseBoolean(chosen.get("majority"))) {
+                    .line((plan ? "would recover from " : "recovered from ") + chosen.text("from") + ": entries up to "
+                            + chosen.text("last_index") + " of term " + chosen.text("last_term") + ", of which "
+                            + chosen.text("unsettled") + " may or may not have been acknowledged");
+            console().line((plan ? "would be lost: " : "lost: ") + chosen.text("lost"));
+            if (chosen.flag("majority")) {
                 console()
                         .line("these directories are a majority of the old voters: starting their peers at their"
                                 + " former addresses would be enough,"
@@ -238,19 +215,19 @@ public final class RecoverCommand extends CommandGroup {
             console().line("start a peer on each; keep the old directories until you have checked the data");
         }
 
-        private Json json(Map<String, String> chosen, List<Map<String, String>> members) {
+        private Json json(StoreReport chosen, List<StoreReport> members) {
             Json json = new Json()
-                    .put("from", chosen.getOrDefault("from", ""))
-                    .put("name", chosen.getOrDefault("name", ""))
-                    .put("old_cluster_id", chosen.getOrDefault("old_cluster_id", ""));
+                    .put("from", chosen.text("from"))
+                    .put("name", chosen.text("name"))
+                    .put("old_cluster_id", chosen.text("old_cluster_id"));
             for (String field : List.of("last_term", "last_index", "unsettled", "replayed")) {
-                json.put(field, Inspect.number(chosen, field));
+                json.put(field, chosen.number(field));
             }
             if (!plan) {
-                json.put("old_revision", Inspect.number(chosen, "old_revision"));
+                json.put("old_revision", chosen.number("old_revision"));
             }
-            return json.put("lost", chosen.getOrDefault("lost", ""))
-                    .put("majority", Boolean.parseBoolean(chosen.get("majority")))
+            return json.put("lost", chosen.text("lost"))
+                    .put("majority", chosen.flag("majority"))
                     .put("plan", plan)
                     .put("members", NewClusterOptions.json(members));
         }

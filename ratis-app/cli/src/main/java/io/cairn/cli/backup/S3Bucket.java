@@ -37,7 +37,7 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** A bucket of Amazon S3, or of any store that speaks its protocol. */
-final class S3Bucket implements Bucket {
+record S3Bucket(S3Address address, S3Client client) implements Bucket {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     /** Socket read timeout. */
@@ -56,14 +56,6 @@ final class S3Bucket implements Bucket {
     private static final int REQUEST_TIMEOUT = 408;
     private static final int SERVER_ERROR = 500;
     private static final int NOT_IMPLEMENTED = 501;
-
-    private final S3Address address;
-    private final S3Client client;
-
-    S3Bucket(S3Address address, S3Client client) {
-        this.address = address;
-        this.client = client;
-    }
 
     static S3Bucket open(S3Address address) throws IOException {
         try {

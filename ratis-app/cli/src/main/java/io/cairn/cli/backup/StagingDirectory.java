@@ -1,5 +1,6 @@
 package io.cairn.cli.backup;
 
+import io.cairn.cli.text.CliException;
 import io.cairn.client.admin.Backups;
 import io.cairn.common.DurableFiles;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.Set;
  * process at a time; the next process deletes a killed one's leftovers. The user names only its parent, which may hold
  * anything.
  */
-final class StagingDirectory implements AutoCloseable {
+record StagingDirectory(Path path, FileChannel lock) implements AutoCloseable {
     private static final String LOCK = ".lock";
 
     /** Without it, the directory for a bucket could be an unrelated directory of the same name. */
@@ -30,18 +31,12 @@ final class StagingDirectory implements AutoCloseable {
     static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-    private final Path path;
-    private final FileChannel lock;
-
-    private StagingDirectory(Path path, FileChannel lock) {
-        this.path = path;
-        this.lock = lock;
-    }
-
     /** Opens the upload directory. Keeps the last backup, so that the peer sends only new files next time. */
     static StagingDirectory toUpload(Path root, S3Address address) throws IOException {
         StagingDirectory directory = open(root, address, "");
-        List<Path> backups = directory.backups();
+        List<Path> backups = DurableFiles.list(directory.path).stream()
+                .filter(StagingDirectory::isBackup)
+                .toList();
         directory.deleteAllBut(Set.copyOf(backups.subList(Math.max(0, backups.size() - 1), backups.size())));
         return directory;
     }
@@ -65,7 +60,7 @@ final class StagingDirectory implements AutoCloseable {
             channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (FileSystemException e) {
             throw new IOException(
-                    "cannot stage backups in " + BackupStaging.reason(e) + "; choose another directory with --staging",
+                    "cannot stage backups in " + CliException.describe(e) + "; choose another directory with --staging",
                     e);
         }
         if (!isFree(channel)) {
@@ -83,16 +78,6 @@ final class StagingDirectory implements AutoCloseable {
         } catch (OverlappingFileLockException takenHere) {
             return false;
         }
-    }
-
-    Path path() {
-        return path;
-    }
-
-    private List<Path> backups() throws IOException {
-        return DurableFiles.list(path).stream()
-                .filter(StagingDirectory::isBackup)
-                .toList();
     }
 
     private static boolean isBackup(Path entry) {

@@ -1,5 +1,6 @@
 package io.cairn.cli.backup;
 
+import io.cairn.cli.text.CliException;
 import java.io.IOException;
 
 /** One file cannot be read, although the disk or store that holds it works. That is damage, not a failure. */
@@ -7,6 +8,6 @@ final class UnreadableFileException extends IOException {
     private static final long serialVersionUID = 1L;
 
     UnreadableFileException(IOException cause) {
-        super("cannot be read: " + BackupStaging.reason(cause), cause);
+        super("cannot be read: " + CliException.describe(cause), cause);
     }
 }

@@ -5,7 +5,6 @@ import static io.cairn.cli.text.CliException.badArguments;
 import io.cairn.api.channel.Endpoint;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
@@ -85,7 +84,7 @@ final class Bench {
             var login = call(channels.get(0), AuthGrpc.getAuthenticateMethod(), requests.login(), plan.timeout());
             headers.put(TOKEN, login.join().getToken());
         } catch (CompletionException e) {
-            throw new CliException(ExitCode.ERROR, "cannot log in: " + BenchRecorder.why(status(e)));
+            throw new CliException("cannot log in: " + BenchRecorder.why(status(e)));
         }
         ClientInterceptor token = MetadataUtils.newAttachHeadersInterceptor(headers);
         return channels.stream()

@@ -65,21 +65,13 @@ public final class BenchCommand extends CliCommand {
         Bench bench = new Bench(plan);
         if (plan.kind() == BenchPlan.Kind.fill) {
             BenchFill.Filled filled = bench.fill();
-            if (wantsJson()) {
-                print(filled.json());
-            } else {
-                filled.print(console());
-            }
+            output(filled::json, () -> filled.print(console()));
             return ExitCode.OK;
         }
         BenchRecorder.Result result = bench.run();
-        if (wantsJson()) {
-            print(result.json());
-        } else {
-            result.print(console());
-        }
+        output(result::json, () -> result.print(console()));
         if (result.done() == 0) {
-            throw new CliException(ExitCode.ERROR, "no request succeeded: " + result.lastError());
+            throw new CliException("no request succeeded: " + result.lastError());
         }
         return ExitCode.OK;
     }

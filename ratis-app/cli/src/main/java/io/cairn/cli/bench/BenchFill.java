@@ -3,7 +3,6 @@ package io.cairn.cli.bench;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -113,7 +112,7 @@ final class BenchFill {
         if (tries >= TRIES_MAX) {
             String why = String.valueOf(status.getDescription());
             String line = why.lines().findFirst().orElse("");
-            done.completeExceptionally(new CliException(ExitCode.ERROR, "cannot write the keys: " + line));
+            done.completeExceptionally(new CliException("cannot write the keys: " + line));
             return;
         }
         CompletableFuture.delayedExecutor(TRY_AGAIN_MILLIS, TimeUnit.MILLISECONDS)

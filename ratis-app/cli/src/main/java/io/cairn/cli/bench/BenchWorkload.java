@@ -7,7 +7,6 @@ import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import io.grpc.Channel;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -112,7 +111,7 @@ final class BenchWorkload {
         try {
             return withDeadline(step).join();
         } catch (CompletionException e) {
-            throw new CliException(ExitCode.ERROR, "cannot prepare the run: " + BenchRecorder.why(Bench.status(e)));
+            throw new CliException("cannot prepare the run: " + BenchRecorder.why(Bench.status(e)));
         }
     }
 }

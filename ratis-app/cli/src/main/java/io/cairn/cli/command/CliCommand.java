@@ -6,7 +6,10 @@ import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
+import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
@@ -23,13 +26,20 @@ public abstract class CliCommand implements Callable<Integer> {
     protected void check() {}
 
     /** Runs the command and returns its exit code. */
-    protected abstract int run();
+    protected abstract int run() throws IOException, InterruptedException;
 
     @Override
     public final Integer call() {
         globals().format();
         check();
-        return run();
+        try {
+            return run();
+        } catch (IOException e) {
+            throw new CliException(CliException.describe(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return ExitCode.INTERRUPTED;
+        }
     }
 
     protected final GlobalOptions globals() {
@@ -53,6 +63,23 @@ public abstract class CliCommand implements Callable<Integer> {
 
     protected final void print(Object json) {
         console().line(Json.text(json));
+    }
+
+    /** Prints a result as JSON if that is wanted, and otherwise as text. */
+    protected final void output(Supplier<?> json, Runnable text) {
+        if (wantsJson()) {
+            print(json.get());
+        } else {
+            text.run();
+        }
+    }
+
+    protected final void output(Object json, String... lines) {
+        output(() -> json, () -> List.of(lines).forEach(console()::line));
+    }
+
+    protected final void output(Object json, Table columns) {
+        output(() -> json, () -> printColumns(columns));
     }
 
     /** Prints rows like etcdctl, whose simple format separates cells by commas. */

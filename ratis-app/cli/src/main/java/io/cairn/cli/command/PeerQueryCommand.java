@@ -34,8 +34,7 @@ public abstract class PeerQueryCommand<T> extends ClientCommand {
     protected final int run(CairnClient client) {
         int exitCode = ExitCode.OK;
         List<Peer> peers = Peers.chosen(client, cluster);
-        List<Response<T>> responses =
-                Peers.query(peers.stream().map(Peer::endpoint).toList(), call(client));
+        List<Response<T>> responses = Peers.query(Peers.endpoints(peers), call(client));
         for (int i = 0; i < peers.size(); i++) {
             if (responses.get(i) instanceof Response.Success<T> given) {
                 add(peers.get(i), given.value(), table, list);
@@ -46,11 +45,7 @@ public abstract class PeerQueryCommand<T> extends ClientCommand {
                 exitCode = ExitCode.ERROR;
             }
         }
-        if (wantsJson()) {
-            print(list);
-        } else {
-            printColumns(table);
-        }
+        output(list, table);
         return exitCode;
     }
 }

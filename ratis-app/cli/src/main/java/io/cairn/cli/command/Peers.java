@@ -3,13 +3,13 @@ package io.cairn.cli.command;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.GoQuoted;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberList;
 import io.cairn.client.admin.Status.EtcdStatus;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class Peers {
             }
             failures = response.error();
         }
-        throw new CliException(ExitCode.ERROR, failures);
+        throw new CliException(failures);
     }
 
     /** The connected peer, or all of them. */
@@ -103,8 +103,7 @@ public final class Peers {
         return peers.stream()
                 .filter(peer -> id != 0 && peer.id() == id && !peer.endpoint().isEmpty())
                 .findFirst()
-                .orElseThrow(() -> new CliException(
-                        ExitCode.ERROR, "no leader known at " + String.join(", ", client.endpoints())));
+                .orElseThrow(() -> new CliException("no leader known at " + String.join(", ", client.endpoints())));
     }
 
     /** Calls all endpoints at once. Responses are in the order of the endpoints. */
@@ -112,6 +111,26 @@ public final class Peers {
         List<Supplier<Response<T>>> pending =
                 endpoints.stream().map(endpoint -> start(endpoint, call)).toList();
         return pending.stream().map(Supplier::get).toList();
+    }
+
+    /** Calls one endpoint. */
+    public static <T> Response<T> query(String endpoint, Function<String, CompletableFuture<T>> call) {
+        return start(endpoint, call).get();
+    }
+
+    public static List<String> endpoints(Collection<Peer> peers) {
+        return peers.stream().map(Peer::endpoint).toList();
+    }
+
+    /** The successful responses, by what they are from and in that order. */
+    public static <K, T> Map<K, T> successes(List<K> sources, List<Response<T>> responses) {
+        Map<K, T> values = new LinkedHashMap<>();
+        for (int i = 0; i < sources.size(); i++) {
+            if (responses.get(i) instanceof Response.Success<T> given) {
+                values.put(sources.get(i), given.value());
+            }
+        }
+        return values;
     }
 
     private static <T> Supplier<Response<T>> start(String endpoint, Function<String, CompletableFuture<T>> call) {
@@ -136,15 +155,8 @@ public final class Peers {
 
     /** By endpoint; lacks those that do not respond. */
     private static Map<String, MemberList> lists(CairnClient client) {
-        List<String> endpoints = client.endpoints();
-        List<Response<MemberList>> responses = query(endpoints, client.members().async()::listAt);
-        Map<String, MemberList> lists = new LinkedHashMap<>();
-        for (int i = 0; i < endpoints.size(); i++) {
-            if (responses.get(i) instanceof Response.Success<MemberList> given) {
-                lists.put(endpoints.get(i), given.value());
-            }
-        }
-        return lists;
+        return successes(
+                client.endpoints(), query(client.endpoints(), client.members().async()::listAt));
     }
 
     private static Optional<MemberList> newest(Map<String, MemberList> lists) {

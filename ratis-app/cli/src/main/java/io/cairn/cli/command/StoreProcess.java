@@ -3,14 +3,12 @@ package io.cairn.cli.command;
 import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.ProgressLine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,26 +34,27 @@ public final class StoreProcess {
 
     private StoreProcess() {}
 
-    /** Works on backups. Returns one map for each object in the output. */
-    public static List<Map<String, String>> backup(Console console, List<String> args) {
-        return fields(run(console, args));
+    /** Opens a scratch copy of a backup and checks its hash. */
+    public static StoreReport verify(Console console, Path backup) {
+        return run(console, List.of("verify", "--path=" + backup)).get(0);
+    }
+
+    /** Reports on each data directory of a stopped peer, and last on their cluster. */
+    public static List<StoreReport> inspect(Console console, List<?> directories) {
+        List<String> args = new ArrayList<>(List.of("inspect"));
+        directories.forEach(directory -> args.add("--dir=" + directory));
+        return run(console, args);
     }
 
     /** Makes the data directories of a new cluster, and returns its members. */
-    public static List<Map<String, String>> restore(
-            Console console, Path source, boolean checkHash, List<String> cluster) {
+    public static List<StoreReport> restore(Console console, Path source, boolean checkHash, List<String> cluster) {
         List<String> args = new ArrayList<>(List.of("restore", "--path=" + source, "--check-hash=" + checkHash));
         args.addAll(cluster);
-        return backup(console, args);
+        return run(console, args);
     }
 
-    /** Works on data directories of stopped peers. Returns one map for each object in the output. */
-    public static List<Map<String, String>> recover(Console console, List<String> args) {
-        return fields(run(console, args));
-    }
-
-    /** Returns the lines of standard output. If the process fails, its standard error becomes the error message. */
-    private static List<String> run(Console console, List<String> args) {
+    /** Returns the objects in the output. If the process fails, its standard error becomes the error message. */
+    public static List<StoreReport> run(Console console, List<String> args) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto"));
@@ -70,9 +69,9 @@ public final class StoreProcess {
         command.addAll(args);
         console.flush();
         try {
-            return output(console, new ProcessBuilder(command).start());
+            return parse(output(console, new ProcessBuilder(command).start()));
         } catch (IOException e) {
-            throw new CliException(ExitCode.ERROR, "cannot start " + command.get(0) + ": " + e.getMessage());
+            throw new CliException("cannot start " + command.get(0) + ": " + e.getMessage());
         }
     }
 
@@ -100,13 +99,13 @@ public final class StoreProcess {
             int exit = process.waitFor();
             errors.join();
             if (exit != 0) {
-                throw new CliException(ExitCode.ERROR, stderr.toString().strip());
+                throw new CliException(stderr.toString().strip());
             }
             return lines;
         } catch (InterruptedException e) {
             process.destroy();
             Thread.currentThread().interrupt();
-            throw new CliException(ExitCode.ERROR, "interrupted");
+            throw new CliException("interrupted");
         }
     }
 
@@ -132,29 +131,21 @@ public final class StoreProcess {
     }
 
     /** Parses objects of tab-separated names and values, with an empty line between objects. */
-    private static List<Map<String, String>> fields(List<String> lines) {
-        List<Map<String, String>> objects = new ArrayList<>();
+    private static List<StoreReport> parse(List<String> lines) {
+        List<StoreReport> objects = new ArrayList<>();
         Map<String, String> object = new LinkedHashMap<>();
         for (String line : lines) {
             int tab = line.indexOf('\t');
             if (line.isEmpty() && !object.isEmpty()) {
-                objects.add(object);
+                objects.add(new StoreReport(object));
                 object = new LinkedHashMap<>();
             } else if (tab > 0) {
                 object.put(line.substring(0, tab), line.substring(tab + 1));
             }
         }
         if (!object.isEmpty()) {
-            objects.add(object);
+            objects.add(new StoreReport(object));
         }
         return objects;
-    }
-
-    /** Formats a field of milliseconds since 1970 as ISO 8601; empty if it is missing. */
-    public static String time(Map<String, String> object, String field) {
-        String millis = object.get(field);
-        return millis == null
-                ? ""
-                : Instant.ofEpochMilli(Long.parseLong(millis)).toString();
     }
 }

@@ -43,7 +43,7 @@ public final class CompactionCommand extends ClientCommand {
         try {
             return Long.parseLong(args.get(0));
         } catch (NumberFormatException e) {
-            throw new CliException(ExitCode.ERROR, "strconv.ParseInt: parsing \"" + args.get(0) + "\": invalid syntax");
+            throw new CliException("strconv.ParseInt: parsing \"" + args.get(0) + "\": invalid syntax");
         }
     }
 }

@@ -4,7 +4,6 @@ import static io.cairn.cli.command.CliCommand.SYNOPSIS;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.ChangeStream;
 import io.cairn.client.KeyRange;
@@ -45,19 +44,19 @@ public final class ElectCommand extends SessionCommand {
     }
 
     @Override
-    protected int run(CairnClient client) {
+    protected int run(CairnClient client) throws InterruptedException {
         if (args().size() == 1) {
             return observe(client);
         }
         LeaderElections elections = LeaderElections.of(client).ttl(TTL);
         return whileHolding(() -> elections.campaign(name(), args().get(1)).lock(), lock -> {
             show(client, lock);
-            throw new CliException(ExitCode.ERROR, "elect: " + awaitLoss(lock).getMessage());
+            throw new CliException("elect: " + awaitLoss(lock).getMessage());
         });
     }
 
     /** Reads the leader again after every change under the name: it is the oldest candidate left. */
-    private int observe(CairnClient client) {
+    private int observe(CairnClient client) throws InterruptedException {
         GetResult shown = LeaderElections.of(client).leader(name());
         showLeader(shown);
         WatchOptions later = WatchOptions.DEFAULTS.fromRevision(shown.header().revision() + 1);
@@ -70,9 +69,6 @@ public final class ElectCommand extends SessionCommand {
                 }
                 shown = now;
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return ExitCode.INTERRUPTED;
         }
     }
 

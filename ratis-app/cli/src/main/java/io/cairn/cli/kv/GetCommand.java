@@ -2,7 +2,6 @@ package io.cairn.cli.kv;
 
 import static io.cairn.cli.text.CliException.badArguments;
 
-import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.GlobalOptions.Format;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
@@ -14,22 +13,13 @@ import io.cairn.client.KeyRange;
 import io.cairn.client.Kv.GetResult;
 import io.cairn.client.Op;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(name = "get", description = "Gets the key or a range of keys")
-public final class GetCommand extends ClientCommand implements TxnCommand.Operation {
-    @Parameters(
-            paramLabel = "KEY [RANGE_END]",
-            hideParamSyntax = true,
-            arity = "0..*",
-            description = "a key, or the range [KEY, RANGE_END)")
-    private List<String> args = new ArrayList<>();
+public final class GetCommand extends KeyRangeCommand implements TxnCommand.Operation {
 
     @Option(
             names = "--consistency",
@@ -102,7 +92,7 @@ public final class GetCommand extends ClientCommand implements TxnCommand.Operat
     }
 
     private KeyRange range() {
-        return KeyRangeArguments.parse("get", args, prefix, fromKey);
+        return range("get", prefix, fromKey);
     }
 
     private GetOptions options() {

@@ -17,6 +17,8 @@ import io.cairn.client.Leases.Lease;
 import io.cairn.client.Leases.LeaseInfo;
 import io.cairn.client.Leases.LeaseList;
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -113,16 +115,14 @@ public final class LeaseCommand extends CommandGroup {
             try {
                 lease = client.leases().grant(ttlSeconds());
             } catch (CairnException e) {
-                throw new CliException(ExitCode.ERROR, "failed to grant lease (" + CliException.describe(e) + ")");
+                throw new CliException("failed to grant lease (" + CliException.describe(e) + ")");
             }
-            if (wantsJson()) {
-                print(KvJson.header(lease.header())
-                        .putId("ID", lease.id())
-                        .put("TTL", lease.ttlSeconds())
-                        .put("Error", ""));
-            } else {
-                console().line("lease " + hex(lease.id()) + " granted with TTL(" + lease.ttlSeconds() + "s)");
-            }
+            output(
+                    KvJson.header(lease.header())
+                            .putId("ID", lease.id())
+                            .put("TTL", lease.ttlSeconds())
+                            .put("Error", ""),
+                    "lease " + hex(lease.id()) + " granted with TTL(" + lease.ttlSeconds() + "s)");
             return ExitCode.OK;
         }
     }
@@ -139,13 +139,9 @@ public final class LeaseCommand extends CommandGroup {
             try {
                 header = client.leases().revoke(id);
             } catch (CairnException e) {
-                throw new CliException(ExitCode.ERROR, "failed to revoke lease (" + CliException.describe(e) + ")");
+                throw new CliException("failed to revoke lease (" + CliException.describe(e) + ")");
             }
-            if (wantsJson()) {
-                print(new Json().put("header", KvJson.header(header)));
-            } else {
-                console().line("lease " + hex(id) + " revoked");
-            }
+            output(KvJson.withHeader(header), "lease " + hex(id) + " revoked");
             return ExitCode.OK;
         }
     }
@@ -162,11 +158,7 @@ public final class LeaseCommand extends CommandGroup {
         @Override
         int run(CairnClient client, long id) {
             LeaseInfo lease = client.leases().timeToLive(id, keys);
-            if (wantsJson()) {
-                print(json(lease));
-            } else {
-                console().line(line(lease));
-            }
+            output(json(lease), line(lease));
             return ExitCode.OK;
         }
 
@@ -217,7 +209,7 @@ public final class LeaseCommand extends CommandGroup {
         private static final int RENEWALS = 3;
 
         /** Between retries while the cluster is unavailable. */
-        private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+        private static final Duration PAUSE = Duration.ofMillis(500);
 
         @Option(names = "--once", description = "renew once and exit")
         private boolean once;
@@ -232,7 +224,7 @@ public final class LeaseCommand extends CommandGroup {
                 return once(client, id);
             }
             try {
-                CairnException why = keep(() -> client.leases().renew(id), this::show, new RealTime());
+                CairnException why = keep(() -> client.leases().renew(id), this::show, Clock.SYSTEM);
                 if (why.kind() != Kind.NOT_FOUND) {
                     throw why;
                 }
@@ -244,49 +236,29 @@ public final class LeaseCommand extends CommandGroup {
             }
         }
 
-        /** The clock. */
-        interface Time {
-            /** As {@link System#nanoTime()}. */
-            long nanos();
-
-            void sleep(long nanos) throws InterruptedException;
-        }
-
-        private static final class RealTime implements Time {
-            @Override
-            public long nanos() {
-                return System.nanoTime();
-            }
-
-            @Override
-            public void sleep(long nanos) throws InterruptedException {
-                TimeUnit.NANOSECONDS.sleep(nanos);
-            }
-        }
-
         /**
          * Renews the lease until it is lost. Retries while the cluster is unavailable, but no longer than the lease
          * lives.
          *
          * @return why it ended
          */
-        static CairnException keep(Supplier<Lease> renewal, Consumer<Lease> show, Time time)
+        static CairnException keep(Supplier<Lease> renewal, Consumer<Lease> show, Clock clock)
                 throws InterruptedException {
-            long renewedAt = time.nanos();
+            long renewedAt = clock.nanoTime();
             long ttlNanos = 0;
             while (true) {
-                long requestedAt = time.nanos();
+                long requestedAt = clock.nanoTime();
                 try {
                     Lease lease = renewal.get();
                     renewedAt = requestedAt;
                     ttlNanos = TimeUnit.SECONDS.toNanos(lease.ttlSeconds());
                     show.accept(lease);
-                    time.sleep(ttlNanos / RENEWALS);
+                    clock.sleep(Duration.ofNanos(ttlNanos / RENEWALS));
                 } catch (CairnException e) {
-                    if (!e.isTransient() || time.nanos() - renewedAt >= ttlNanos) {
+                    if (!e.isTransient() || clock.nanoTime() - renewedAt >= ttlNanos) {
                         return e;
                     }
-                    time.sleep(PAUSE_NANOS);
+                    clock.sleep(PAUSE);
                 }
             }
         }
@@ -301,11 +273,9 @@ public final class LeaseCommand extends CommandGroup {
         }
 
         private void show(Lease lease) {
-            if (wantsJson()) {
-                print(KvJson.header(lease.header()).putId("ID", lease.id()).put("TTL", lease.ttlSeconds()));
-            } else {
-                console().line("lease " + hex(lease.id()) + " keepalived with TTL(" + lease.ttlSeconds() + ")");
-            }
+            output(
+                    KvJson.header(lease.header()).putId("ID", lease.id()).put("TTL", lease.ttlSeconds()),
+                    "lease " + hex(lease.id()) + " keepalived with TTL(" + lease.ttlSeconds() + ")");
             console().deliver();
         }
     }

@@ -78,7 +78,7 @@ public final class LockCommand extends SessionCommand {
             }
             return ExitCode.OK;
         } catch (IOException e) {
-            throw new CliException(ExitCode.ERROR, String.valueOf(e.getMessage()));
+            throw new CliException(String.valueOf(e.getMessage()));
         }
     }
 

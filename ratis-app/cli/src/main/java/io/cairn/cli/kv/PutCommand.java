@@ -81,11 +81,7 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
     @Override
     protected int run(CairnClient client) {
         PutResult result = client.kv().put(key(), value(), options());
-        if (wantsJson()) {
-            print(KvJson.put(result));
-        } else {
-            text().put(result);
-        }
+        output(() -> KvJson.put(result), () -> text().put(result));
         return ExitCode.OK;
     }
 

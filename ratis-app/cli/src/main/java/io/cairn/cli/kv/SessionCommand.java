@@ -75,7 +75,7 @@ abstract class SessionCommand extends ClientCommand {
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause());
         }
-        return new CliException(ExitCode.ERROR, "session expired");
+        return new CliException("session expired");
     }
 
     /**
@@ -101,11 +101,7 @@ abstract class SessionCommand extends ClientCommand {
     }
 
     final void show(GetResult found) {
-        if (wantsJson()) {
-            print(KvJson.get(found));
-        } else {
-            text().get(found, false);
-        }
+        output(() -> KvJson.get(found), () -> text().get(found, false));
         console().deliver();
     }
 

@@ -64,11 +64,7 @@ public final class TxnCommand extends ClientCommand {
     @Override
     protected int run(CairnClient client) {
         TxnResult result = client.kv().commit(txn);
-        if (wantsJson()) {
-            print(KvJson.txn(result));
-        } else {
-            text().txn(result);
-        }
+        output(() -> KvJson.txn(result), () -> text().txn(result));
         return ExitCode.OK;
     }
 

@@ -2,7 +2,6 @@ package io.cairn.cli.kv;
 
 import static io.cairn.cli.text.CliException.badArguments;
 
-import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
@@ -14,24 +13,13 @@ import io.cairn.client.WatchOptions;
 import io.cairn.client.Watches.WatchEvent;
 import io.cairn.client.Watches.WatchEvents;
 import io.cairn.client.Watches.WatchListener;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(name = "watch", description = "Watches events stream on keys or prefixes")
-public final class WatchCommand extends ClientCommand {
-    private static final int KEY_AND_END = 2;
-
-    @Parameters(
-            paramLabel = "KEY [RANGE_END]",
-            hideParamSyntax = true,
-            arity = "0..*",
-            description = "a key, or the range [KEY, RANGE_END)")
-    private List<String> args = new ArrayList<>();
+public final class WatchCommand extends KeyRangeCommand {
 
     @Option(names = "--prefix", description = "watch on a prefix")
     private boolean prefix;
@@ -45,26 +33,23 @@ public final class WatchCommand extends ClientCommand {
     @Override
     protected void check() {
         rejectTableFormat();
-        if (args.isEmpty() || args.size() > KEY_AND_END) {
+        if (args().isEmpty() || args().size() > KEY_AND_END) {
             throw badArguments("bad number of arguments");
         }
-        if (args.size() == KEY_AND_END && prefix) {
+        if (args().size() == KEY_AND_END && prefix) {
             throw badArguments("`range_end` and `--prefix` are mutually exclusive");
         }
     }
 
     @Override
-    protected int run(CairnClient client) {
+    protected int run(CairnClient client) throws InterruptedException {
         CompletableFuture<CairnException> ended = new CompletableFuture<>();
-        KeyRange range = KeyRangeArguments.parse("watch", args, prefix, false);
+        KeyRange range = range("watch", prefix, false);
         WatchOptions options = new WatchOptions(revision, prevKv);
         Watch watch = client.watches().start(range, options, new Printer(ended));
         try {
             console().error("watch was canceled (" + CliException.describe(ended.get()) + ")");
             console().error("Error: watch is canceled by the server");
-            return ExitCode.INTERRUPTED;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             return ExitCode.INTERRUPTED;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof CliException lost ? lost : new IllegalStateException(e.getCause());

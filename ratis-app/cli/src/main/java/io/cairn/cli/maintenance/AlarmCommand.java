@@ -26,7 +26,7 @@ public final class AlarmCommand extends CommandGroup {
                 List<Json> alarms = response.alarms().stream()
                         .map(a -> new Json().putId("memberID", a.memberId()).put("alarm", a.type()))
                         .toList();
-                print(new Json().put("header", KvJson.header(response.header())).putUnlessEmpty("alarms", alarms));
+                print(KvJson.withHeader(response.header()).putUnlessEmpty("alarms", alarms));
             } else {
                 response.alarms()
                         .forEach(a -> console()

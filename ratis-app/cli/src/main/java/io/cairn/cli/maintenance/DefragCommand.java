@@ -27,9 +27,8 @@ public final class DefragCommand extends ClientCommand {
         int exitCode = ExitCode.OK;
         for (String endpoint : endpoints(client)) {
             long start = System.nanoTime();
-            Response<Header> response = Peers.query(
-                            List.of(endpoint), e -> client.maintenance().async().defragment(e, timeout))
-                    .get(0);
+            Response<Header> response =
+                    Peers.query(endpoint, e -> client.maintenance().async().defragment(e, timeout));
             String took = ". took " + GoDuration.format(Duration.ofNanos(System.nanoTime() - start));
             if (response.isSuccess()) {
                 console().line("Finished defragmenting etcd member[" + endpoint + "]" + took);

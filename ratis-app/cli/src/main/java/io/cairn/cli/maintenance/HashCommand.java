@@ -12,9 +12,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Status.EtcdStatus;
 import io.cairn.client.admin.Status.KvHash;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -27,28 +25,28 @@ public final class HashCommand extends ClientCommand {
     @Override
     protected int run(CairnClient client) {
         List<Peer> peers = Peers.all(client);
-        List<String> endpoints = peers.stream().map(Peer::endpoint).toList();
+        List<String> endpoints = Peers.endpoints(peers);
         long revision = lowestRevision(Peers.query(endpoints, client.status().async()::etcd));
         List<Response<KvHash>> responses =
                 Peers.query(endpoints, endpoint -> client.status().async().hashKv(endpoint, revision));
-        boolean equal = equal(responses);
-        if (wantsJson()) {
-            List<Json> members = new ArrayList<>();
-            for (int i = 0; i < peers.size(); i++) {
-                members.add(json(peers.get(i), responses.get(i)));
-            }
-            print(new Json().put("equal", equal).put("revision", revision).put("members", members));
-        } else {
-            Table table = new Table("name", "endpoint", "revision", "hash");
-            for (int i = 0; i < peers.size(); i++) {
-                Peer peer = peers.get(i);
-                String hash = responses.get(i).either(given -> Long.toString(given.hash()), error -> error);
-                table.row(peer.name(), peer.endpoint(), Long.toString(revision), hash);
-            }
-            printColumns(table);
+        boolean complete = responses.stream().allMatch(Response::isSuccess);
+        boolean equal = complete
+                && responses.stream()
+                                .map(response -> response.either(KvHash::hash, error -> -1L))
+                                .distinct()
+                                .count()
+                        == 1;
+        List<Json> members = new ArrayList<>();
+        Table table = new Table("name", "endpoint", "revision", "hash");
+        for (int i = 0; i < peers.size(); i++) {
+            Peer peer = peers.get(i);
+            members.add(json(peer, responses.get(i)));
+            String hash = responses.get(i).either(given -> Long.toString(given.hash()), error -> error);
+            table.row(peer.name(), peer.endpoint(), revision, hash);
         }
+        output(new Json().put("equal", equal).put("revision", revision).put("members", members), table);
         if (!equal) {
-            throw new CliException(ExitCode.ERROR, why(responses));
+            throw new CliException(complete ? "the hashes differ" : "not every member returned a hash");
         }
         return ExitCode.OK;
     }
@@ -58,20 +56,7 @@ public final class HashCommand extends ClientCommand {
                 .filter(Response::isSuccess)
                 .mapToLong(response -> response.either(status -> status.header().revision(), error -> 0L))
                 .min()
-                .orElseThrow(
-                        () -> new CliException(ExitCode.ERROR, responses.get(0).error()));
-    }
-
-    private static boolean equal(List<Response<KvHash>> responses) {
-        Set<Long> hashes = new HashSet<>();
-        responses.forEach(response -> hashes.add(response.either(KvHash::hash, error -> -1L)));
-        return hashes.size() == 1 && responses.stream().allMatch(Response::isSuccess);
-    }
-
-    private static String why(List<Response<KvHash>> responses) {
-        return responses.stream().allMatch(Response::isSuccess)
-                ? "the hashes differ"
-                : "not every member returned a hash";
+                .orElseThrow(() -> new CliException(responses.get(0).error()));
     }
 
     private static Json json(Peer peer, Response<KvHash> response) {

@@ -18,6 +18,7 @@ import io.cairn.client.admin.Snapshots.SnapshotTaken;
 import io.cairn.common.GoDuration;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -49,9 +50,7 @@ public final class SnapshotCommand extends CommandGroup {
             int exitCode = ExitCode.OK;
             for (Peer peer : leaderLast(client, Peers.chosen(client, cluster))) {
                 Response<SnapshotTaken> response = Peers.query(
-                                List.of(peer.endpoint()),
-                                endpoint -> client.snapshots().async().create(endpoint, timeout))
-                        .get(0);
+                        peer.endpoint(), endpoint -> client.snapshots().async().create(endpoint, timeout));
                 if (response instanceof Response.Success<SnapshotTaken> given) {
                     add(peer, given.value());
                 } else {
@@ -76,18 +75,18 @@ public final class SnapshotCommand extends CommandGroup {
                 return peers;
             }
             long leader = Peers.leader(client, client.endpoints());
-            List<Peer> ordered = new ArrayList<>(peers);
-            ordered.sort((a, b) -> Boolean.compare(a.id() == leader, b.id() == leader));
-            return ordered;
+            return peers.stream()
+                    .sorted(Comparator.comparing(peer -> peer.id() == leader))
+                    .toList();
         }
 
         private void add(Peer peer, SnapshotTaken taken) {
             Snapshot snapshot = taken.snapshot();
             table.row(
                     peer.label(),
-                    Long.toString(snapshot.index()),
-                    Long.toString(snapshot.term()),
-                    Long.toString(snapshot.revision()),
+                    snapshot.index(),
+                    snapshot.term(),
+                    snapshot.revision(),
                     ByteSize.format(snapshot.bytes()),
                     GoDuration.format(taken.took()),
                     GoDuration.format(taken.maxApplyDelay()),
@@ -95,8 +94,8 @@ public final class SnapshotCommand extends CommandGroup {
                     LogCommand.extent(taken.logAfter()));
             gapLines.add(peer.label() + ": gaps between applies: " + gaps(taken.applyGaps()));
             list.add(json(peer, snapshot)
-                    .put("took_micros", micros(taken.took()))
-                    .put("apply_held_up_micros", micros(taken.maxApplyDelay()))
+                    .put("took_micros", TimeUnit.MICROSECONDS.convert(taken.took()))
+                    .put("apply_held_up_micros", TimeUnit.MICROSECONDS.convert(taken.maxApplyDelay()))
                     .put(
                             "apply_gaps",
                             taken.applyGaps().stream()
@@ -104,10 +103,6 @@ public final class SnapshotCommand extends CommandGroup {
                                     .toList())
                     .put("log_before", LogCommand.json(taken.logBefore()))
                     .put("log_after", LogCommand.json(taken.logAfter())));
-        }
-
-        private static long micros(Duration duration) {
-            return TimeUnit.NANOSECONDS.toMicros(duration.toNanos());
         }
     }
 
@@ -125,19 +120,15 @@ public final class SnapshotCommand extends CommandGroup {
         @Override
         protected void add(Peer peer, List<Snapshot> snapshots, Table rows, List<Json> objects) {
             for (Snapshot snapshot : snapshots) {
-                addRow(rows, peer, snapshot);
+                rows.row(
+                        peer.label(),
+                        snapshot.index(),
+                        snapshot.term(),
+                        snapshot.revision(),
+                        ByteSize.format(snapshot.bytes()),
+                        snapshot.created());
                 objects.add(json(peer, snapshot));
             }
-        }
-
-        private static void addRow(Table table, Peer peer, Snapshot snapshot) {
-            table.row(
-                    peer.label(),
-                    Long.toString(snapshot.index()),
-                    Long.toString(snapshot.term()),
-                    Long.toString(snapshot.revision()),
-                    ByteSize.format(snapshot.bytes()),
-                    snapshot.created().toString());
         }
     }
 
@@ -166,9 +157,7 @@ public final class SnapshotCommand extends CommandGroup {
 
     /** The last bucket has no {@code up_to_micros}. */
     private static Json json(GapCount gap) {
-        long upTo = gap.upTo()
-                .map(bound -> TimeUnit.NANOSECONDS.toMicros(bound.toNanos()))
-                .orElse(0L);
+        long upTo = gap.upTo().map(TimeUnit.MICROSECONDS::convert).orElse(0L);
         return new Json().putUnlessEmpty("up_to_micros", upTo).put("count", gap.count());
     }
 }

@@ -3,7 +3,6 @@ package io.cairn.cli.members;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.Members.MemberProgress;
@@ -46,10 +45,8 @@ final class CatchUpProgress {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!isDone(done)) {
             if (System.nanoTime() - deadline > 0) {
-                throw new CliException(
-                        ExitCode.ERROR,
-                        name + " did not catch up within " + GoDuration.format(timeout)
-                                + "; it keeps catching up. To finish a member replace, rerun it");
+                throw new CliException(name + " did not catch up within " + GoDuration.format(timeout)
+                        + "; it keeps catching up. To finish a member replace, rerun it");
             }
             poll(id, name);
             pause();
@@ -117,7 +114,7 @@ final class CatchUpProgress {
             TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CliException(ExitCode.ERROR, "interrupted");
+            throw new CliException("interrupted");
         }
     }
 }

@@ -3,7 +3,6 @@ package io.cairn.cli.members;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberProgress;
@@ -41,7 +40,7 @@ record ClusterHealth(List<MemberHealth> all) {
         return all.stream()
                 .filter(member -> member.id() == id)
                 .findFirst()
-                .orElseThrow(() -> new CliException(ExitCode.ERROR, "etcdserver: member not found"));
+                .orElseThrow(() -> new CliException("etcdserver: member not found"));
     }
 
     /** The current voters. */

@@ -30,14 +30,12 @@ public final class LeaderCommand extends ClientCommand {
         List<Peer> peers = Peers.all(client);
         long id = Peers.leader(client, client.endpoints());
         if (id == 0) {
-            throw new CliException(ExitCode.ERROR, "no leader known at " + String.join(", ", client.endpoints()));
+            throw new CliException("no leader known at " + String.join(", ", client.endpoints()));
         }
         String name = Peers.name(peers, id);
-        if (wantsJson()) {
-            print(new Json().put("name", name).put("id", Long.toHexString(id)));
-        } else {
-            console().line(name.isEmpty() ? Long.toHexString(id) : name);
-        }
+        output(
+                new Json().put("name", name).put("id", Long.toHexString(id)),
+                name.isEmpty() ? Long.toHexString(id) : name);
         return ExitCode.OK;
     }
 
@@ -102,8 +100,8 @@ public final class LeaderCommand extends ClientCommand {
                     .filter(s -> s.voter() && s.responsive() && s.id() != leader.id())
                     .max(Comparator.comparingLong(MemberProgress::commit))
                     .map(MemberProgress::id)
-                    .orElseThrow(() -> new CliException(
-                            ExitCode.ERROR, "no other voter responds, so " + leader.label() + " remains the leader"));
+                    .orElseThrow(() ->
+                            new CliException("no other voter responds, so " + leader.label() + " remains the leader"));
         }
     }
 
@@ -127,13 +125,10 @@ public final class LeaderCommand extends ClientCommand {
         protected int run(CairnClient client) {
             Peer leader = Peers.leading(client);
             Header header = client.members().moveLeader(leader.endpoint(), target());
-            if (wantsJson()) {
-                print(new Json().put("header", KvJson.header(header)));
-            } else {
-                console()
-                        .line("Leadership transferred from " + Long.toHexString(leader.id()) + " to "
-                                + Long.toHexString(target()));
-            }
+            output(
+                    KvJson.withHeader(header),
+                    "Leadership transferred from " + Long.toHexString(leader.id()) + " to "
+                            + Long.toHexString(target()));
             return ExitCode.OK;
         }
 

@@ -58,8 +58,7 @@ public final class MemberCommand extends CommandGroup {
                     throw failure;
                 }
                 show(Peers.lastKnownMembers(client).orElseThrow(() -> failure));
-                throw new CliException(
-                        ExitCode.ERROR, "no majority confirmed this list, so it may be out of date; see cairn doctor");
+                throw new CliException("no majority confirmed this list, so it may be out of date; see cairn doctor");
             }
         }
 
@@ -80,7 +79,7 @@ public final class MemberCommand extends CommandGroup {
                     member.name(),
                     String.join(",", member.peerUrls()),
                     String.join(",", member.clientUrls()),
-                    Boolean.toString(member.learner()));
+                    member.learner());
         }
     }
 
@@ -122,11 +121,7 @@ public final class MemberCommand extends CommandGroup {
         }
 
         private int show(Plan shown) {
-            if (wantsJson()) {
-                print(shown.json());
-            } else {
-                shown.print(console());
-            }
+            output(shown::json, () -> shown.print(console()));
             if (!shown.refusal().isEmpty()) {
                 console().error("Error: the change would be rejected: " + shown.refusal());
                 return ExitCode.ERROR;
@@ -156,14 +151,6 @@ public final class MemberCommand extends CommandGroup {
                 throw badArguments("member ID is not provided");
             }
             return args.get(0);
-        }
-
-        final void print(MemberList list, String sentence) {
-            if (wantsJson()) {
-                print(json(list));
-            } else {
-                console().line(sentence);
-            }
         }
     }
 
@@ -201,8 +188,8 @@ public final class MemberCommand extends CommandGroup {
         final void change(CairnClient client) {
             long id = id(client);
             MemberList list = change(client, id);
-            print(
-                    list,
+            output(
+                    json(list),
                     "Member " + padded(id) + " " + done + " cluster "
                             + padded(list.header().clusterId()));
         }
@@ -318,11 +305,7 @@ public final class MemberCommand extends CommandGroup {
         @Override
         void change(CairnClient client) {
             MemberAdded added = client.members().add(peerUrls, learner);
-            if (wantsJson()) {
-                print(json(added));
-            } else {
-                show(added);
-            }
+            output(() -> json(added), () -> show(added));
             if (wait) {
                 console().flush();
                 long id = added.member().id();
@@ -407,31 +390,23 @@ public final class MemberCommand extends CommandGroup {
                     .noneMatch(m -> m.name().equals(onlyArg())
                             || Long.toHexString(m.id()).equals(onlyArg()));
             if (known.isPresent() && !known.get().learner()) {
-                failUnless(gone);
-                print(list, newName() + " is a member and " + onlyArg() + " is not: nothing to do");
+                if (!gone) {
+                    throw new CliException(newName() + " at " + String.join(",", newUrls()) + " is already a voter");
+                }
+                output(json(list), newName() + " is a member and " + onlyArg() + " is not: nothing to do");
                 return;
             }
             long leaving = Peers.memberId(client, onlyArg());
             if (gone) {
-                throw new CliException(ExitCode.ERROR, "etcdserver: member not found");
+                throw new CliException("etcdserver: member not found");
             }
             long by = known.map(Member::id).orElseGet(() -> addLearner(client));
             new CatchUpProgress(client, console(), timeout).await(by, newName(), () -> swapped(client, leaving, by));
             MemberList now = client.members().list();
-            if (wantsJson()) {
-                print(json(now).put("removed", Long.toHexString(leaving)).put("added", Long.toHexString(by)));
-            } else {
-                console()
-                        .line("Member " + padded(leaving) + " replaced by " + padded(by) + " in cluster "
-                                + padded(now.header().clusterId()));
-            }
-        }
-
-        private void failUnless(boolean done) {
-            if (!done) {
-                throw new CliException(
-                        ExitCode.ERROR, newName() + " at " + String.join(",", newUrls()) + " is already a voter");
-            }
+            output(
+                    json(now).put("removed", Long.toHexString(leaving)).put("added", Long.toHexString(by)),
+                    "Member " + padded(leaving) + " replaced by " + padded(by) + " in cluster "
+                            + padded(now.header().clusterId()));
         }
 
         /** The new member, if an earlier attempt has added it. */
@@ -467,12 +442,11 @@ public final class MemberCommand extends CommandGroup {
     }
 
     private static Json json(MemberList list) {
-        return new Json().put("header", KvJson.header(list.header())).putUnlessEmpty("members", json(list.members()));
+        return KvJson.withHeader(list.header()).putUnlessEmpty("members", json(list.members()));
     }
 
     private static Json json(MemberAdded added) {
-        return new Json()
-                .put("header", KvJson.header(added.list().header()))
+        return KvJson.withHeader(added.list().header())
                 .put("member", json(added.member()))
                 .putUnlessEmpty("members", json(added.list().members()));
     }

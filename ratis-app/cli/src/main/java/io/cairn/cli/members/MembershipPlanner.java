@@ -198,7 +198,7 @@ final class MembershipPlanner {
                     stage,
                     quorums.stream().map(q -> Integer.toString(q.voters())).collect(Collectors.joining(" and ")),
                     quorums.stream().map(q -> Integer.toString(q.responding())).collect(Collectors.joining(" and ")),
-                    Integer.toString(tolerates(quorums)));
+                    tolerates(quorums));
         }
 
         Json json() {

@@ -2,6 +2,7 @@ package io.cairn.cli.members;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.StoreProcess;
+import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
@@ -10,7 +11,6 @@ import io.cairn.client.CairnException;
 import io.cairn.client.admin.Members.MemberList;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -29,41 +29,34 @@ final class ResetCommand extends ClientCommand {
     protected int run(CairnClient client) {
         MemberList members = confirmedByMajority(client);
         long clusterId = members.header().clusterId();
-        List<Map<String, String>> report =
-                StoreProcess.recover(console(), List.of("reset", "--dir=" + directory, "--cluster=" + clusterId));
-        String aside = report.get(0).getOrDefault("moved_to", "");
-        if (wantsJson()) {
-            print(new Json().put("moved_to", aside));
-        } else {
-            console()
-                    .line("moved the files to " + aside
-                            + "; start the peer, and delete that directory once it is ready");
-            console()
-                    .line("it needs its name and URLs, and the settings of a first start: "
-                            + joinFlags(members, report.get(0)));
-        }
+        StoreReport report = StoreProcess.run(
+                        console(), List.of("reset", "--dir=" + directory, "--cluster=" + clusterId))
+                .get(0);
+        String aside = report.text("moved_to");
+        output(
+                new Json().put("moved_to", aside),
+                "moved the files to " + aside + "; start the peer, and delete that directory once it is ready",
+                "it needs its name and URLs, and the settings of a first start: " + joinFlags(members, report));
         return ExitCode.OK;
     }
 
     /** Later starts need none of them, so they may have been dropped from the peer's settings. */
-    private static String joinFlags(MemberList members, Map<String, String> report) {
+    private static String joinFlags(MemberList members, StoreReport report) {
         String cluster = members.members().stream()
                 .filter(member -> !member.name().isEmpty())
                 .map(member -> member.name() + "=" + member.peerUrls().get(0))
                 .collect(Collectors.joining(","));
         return "--initial-cluster-state=existing --initial-cluster=" + cluster + " --initial-cluster-token="
-                + report.getOrDefault("token", "TOKEN");
+                + report.fields().getOrDefault("token", "TOKEN");
     }
 
     private static MemberList confirmedByMajority(CairnClient client) {
         try {
             return client.members().list();
         } catch (CairnException failure) {
-            throw new CliException(
-                    ExitCode.ERROR,
-                    "nothing was changed, because no quorum is available without this peer ("
-                            + failure.getMessage() + "). Check --endpoints and --user, and start the other members."
-                            + " If there are none, or a majority is lost: cairn recover inspect --help");
+            throw new CliException("nothing was changed, because no quorum is available without this peer ("
+                    + failure.getMessage() + "). Check --endpoints and --user, and start the other members."
+                    + " If there are none, or a majority is lost: cairn recover inspect --help");
         }
     }
 }

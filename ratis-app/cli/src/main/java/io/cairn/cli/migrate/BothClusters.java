@@ -1,7 +1,6 @@
 package io.cairn.cli.migrate;
 
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
@@ -23,8 +22,7 @@ record BothClusters(CairnClient source, CairnClient target, Retry retry) {
     void requireTwoReachableClusters() throws InterruptedException {
         long old = clusterId(source, "old", "--from, --from-user, --from-cacert, --from-cert and --from-key");
         if (old == clusterId(target, "new", "--endpoints, --user, --cacert, --cert and --key")) {
-            throw new CliException(
-                    ExitCode.ERROR, "--from and --endpoints name the same cluster; --endpoints is for the new one");
+            throw new CliException("--from and --endpoints name the same cluster; --endpoints is for the new one");
         }
     }
 
@@ -34,10 +32,8 @@ record BothClusters(CairnClient source, CairnClient target, Retry retry) {
                     .header()
                     .clusterId();
         } catch (CairnException failure) {
-            throw new CliException(
-                    ExitCode.ERROR,
-                    "the " + which + " cluster cannot be read: " + failure.getMessage() + "; check " + flags
-                            + ". With authentication enabled, migrate needs the root role");
+            throw new CliException("the " + which + " cluster cannot be read: " + failure.getMessage() + "; check "
+                    + flags + ". With authentication enabled, migrate needs the root role");
         }
     }
 

@@ -15,18 +15,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Checks that both clusters hold the same data at a revision. */
-final class CopyCheck {
+record CopyCheck(BothClusters clusters) {
     /** Small, because values can be several megabytes. */
     private static final int PAGE = 100;
 
     /** Hashing scans the whole store, at a few hundred thousand keys per second. */
     private static final Duration HASH_TIMEOUT = Duration.ofMinutes(5);
-
-    private final BothClusters clusters;
-
-    CopyCheck(BothClusters clusters) {
-        this.clusters = clusters;
-    }
 
     /**
      * The first key that differs in value, revisions, version or lease; empty if none does. Scans everything, which

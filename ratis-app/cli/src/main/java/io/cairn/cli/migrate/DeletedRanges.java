@@ -15,12 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Reconstructs the old cluster's range deletes, which a watch reports only as individual keys. */
-final class DeletedRanges {
-    private final BothClusters clusters;
-
-    DeletedRanges(BothClusters clusters) {
-        this.clusters = clusters;
-    }
+record DeletedRanges(BothClusters clusters) {
 
     /**
      * The operations of a change.

@@ -72,15 +72,12 @@ public final class MigrateCommand extends ClientCommand {
     }
 
     @Override
-    protected int run(CairnClient client) {
+    protected int run(CairnClient client) throws InterruptedException {
         ClusterAccess old = new ClusterAccess(from, user, null, authorities, certificate, key, false);
         Printer printer = new Printer();
         try (CairnClient source = globals().connect(old)) {
             new Migration(source, client, quiet, holdLeases, printer).run();
             return ExitCode.OK;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return ExitCode.INTERRUPTED;
         } finally {
             printer.line.end();
         }
@@ -109,15 +106,13 @@ public final class MigrateCommand extends ClientCommand {
                         .error("users or roles of the old cluster were changed after the snapshot; repeat those"
                                 + " changes in the new cluster");
             }
-            if (wantsJson()) {
-                print(new Json()
-                        .put("revision", outcome.revision())
-                        .put("followed", outcome.followed())
-                        .put("leases", outcome.leases())
-                        .put("users_changed", outcome.usersChanged()));
-            } else {
-                show(outcome);
-            }
+            output(
+                    () -> new Json()
+                            .put("revision", outcome.revision())
+                            .put("followed", outcome.followed())
+                            .put("leases", outcome.leases())
+                            .put("users_changed", outcome.usersChanged()),
+                    () -> show(outcome));
             console().deliver();
         }
 

@@ -1,7 +1,6 @@
 package io.cairn.cli.migrate;
 
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
@@ -135,16 +134,13 @@ final class Migration {
         long old = clusters.sourceRevision();
         if (old < revision) {
             throw new CliException(
-                    ExitCode.ERROR,
                     "the new cluster is at revision " + revision + ", the old one only at " + old + "; " + advice);
         }
         try {
             Optional<Bytes> key = difference.at(revision);
             if (key.isPresent()) {
-                throw new CliException(
-                        ExitCode.ERROR,
-                        "the clusters differ at revision " + revision + ", first in the key " + key.get() + "; "
-                                + advice);
+                throw new CliException("the clusters differ at revision " + revision + ", first in the key " + key.get()
+                        + "; " + advice);
             }
         } catch (CairnException failure) {
             throw failure.kind() == Kind.COMPACTED ? historyCompacted(revision) : failure;
@@ -168,10 +164,8 @@ final class Migration {
     }
 
     private static CliException historyCompacted(long revision) {
-        return new CliException(
-                ExitCode.ERROR,
-                "the old cluster has compacted the history after revision " + revision
-                        + "; let it keep more history (for Kubernetes: --etcd-compaction-interval), and "
-                        + Replay.START_OVER);
+        return new CliException("the old cluster has compacted the history after revision " + revision
+                + "; let it keep more history (for Kubernetes: --etcd-compaction-interval), and "
+                + Replay.START_OVER);
     }
 }

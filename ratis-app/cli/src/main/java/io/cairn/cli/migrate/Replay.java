@@ -1,7 +1,6 @@
 package io.cairn.cli.migrate;
 
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
@@ -194,13 +193,11 @@ final class Replay {
                 .mapToLong(
                         event -> event.kv().key().length() + event.kv().value().length())
                 .sum();
-        return new CliException(
-                ExitCode.ERROR,
-                "the new cluster rejects revision " + change.revision() + ", which changes "
-                        + change.events().size()
-                        + " keys with " + bytes + " bytes: " + failure.getMessage()
-                        + ". Restart its peers with a higher"
-                        + " --max-request-bytes or --max-txn-ops, and run migrate again; it resumes from here");
+        return new CliException("the new cluster rejects revision " + change.revision() + ", which changes "
+                + change.events().size()
+                + " keys with " + bytes + " bytes: " + failure.getMessage()
+                + ". Restart its peers with a higher"
+                + " --max-request-bytes or --max-txn-ops, and run migrate again; it resumes from here");
     }
 
     private void reached(Change change, long now) {
@@ -212,7 +209,7 @@ final class Replay {
     }
 
     private static CliException diverged(String why) {
-        return new CliException(ExitCode.ERROR, why + "; " + START_OVER);
+        return new CliException(why + "; " + START_OVER);
     }
 
     /**

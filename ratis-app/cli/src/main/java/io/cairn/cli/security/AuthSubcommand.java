@@ -4,7 +4,6 @@ import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.cli.text.Json;
 import io.cairn.cli.text.KvJson;
 import io.cairn.client.Header;
 import io.cairn.client.admin.Auth.NameList;
@@ -45,20 +44,14 @@ abstract class AuthSubcommand extends ClientCommand {
     }
 
     final int done(Header header, String sentence) {
-        if (wantsJson()) {
-            print(new Json().put("header", KvJson.header(header)));
-        } else {
-            console().line(sentence);
-        }
+        output(KvJson.withHeader(header), sentence);
         return ExitCode.OK;
     }
 
     final int show(NameList list, String field) {
-        if (wantsJson()) {
-            print(new Json().put("header", KvJson.header(list.header())).putUnlessEmpty(field, list.names()));
-        } else {
-            list.names().forEach(console()::line);
-        }
+        output(
+                () -> KvJson.withHeader(list.header()).putUnlessEmpty(field, list.names()),
+                () -> list.names().forEach(console()::line));
         return ExitCode.OK;
     }
 }

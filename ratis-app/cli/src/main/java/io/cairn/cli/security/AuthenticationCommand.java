@@ -1,7 +1,6 @@
 package io.cairn.cli.security;
 
 import io.cairn.cli.command.CommandGroup;
-import io.cairn.cli.text.Json;
 import io.cairn.cli.text.KvJson;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
@@ -68,15 +67,12 @@ public final class AuthenticationCommand extends CommandGroup {
         @Override
         protected int run(CairnClient client) {
             AuthStatus status = client.auth().status();
-            if (wantsJson()) {
-                print(new Json()
-                        .put("header", KvJson.header(status.header()))
-                        .putUnlessEmpty("enabled", status.enabled())
-                        .putUnlessEmpty("authRevision", status.revision()));
-            } else {
-                console().line("Authentication Status: " + status.enabled());
-                console().line("AuthRevision: " + status.revision());
-            }
+            output(
+                    KvJson.withHeader(status.header())
+                            .putUnlessEmpty("enabled", status.enabled())
+                            .putUnlessEmpty("authRevision", status.revision()),
+                    "Authentication Status: " + status.enabled(),
+                    "AuthRevision: " + status.revision());
             return 0;
         }
     }

@@ -64,9 +64,9 @@ public final class CertCommand extends CommandGroup {
                 make();
                 return ExitCode.OK;
             } catch (NoSuchFileException e) {
-                throw new CliException(ExitCode.ERROR, "there is no " + e.getMessage());
+                throw new CliException("there is no " + e.getMessage());
             } catch (IOException e) {
-                throw new CliException(ExitCode.ERROR, String.valueOf(e.getMessage()));
+                throw new CliException(String.valueOf(e.getMessage()));
             }
         }
 
@@ -134,21 +134,16 @@ public final class CertCommand extends CommandGroup {
         @Option(names = "--days", description = "validity in days; default: 365")
         private int days = 365;
 
-        abstract String fileName();
-
-        abstract Profile profile();
-
         @Override
         final int days() {
             return days;
         }
 
-        @Override
-        final void make() throws IOException {
-            if (!fileName().matches("[A-Za-z0-9._-]+") || fileName().equals("ca")) {
-                throw badArguments("'" + fileName() + "' is not a valid certificate name");
+        final Authority authorityFor(String name) throws IOException {
+            if (!name.matches("[A-Za-z0-9._-]+") || name.equals("ca")) {
+                throw badArguments("'" + name + "' is not a valid certificate name");
             }
-            write(fileName(), authority().issue(profile()));
+            return authority();
         }
     }
 
@@ -166,13 +161,8 @@ public final class CertCommand extends CommandGroup {
         private List<String> hosts = new ArrayList<>();
 
         @Override
-        String fileName() {
-            return name;
-        }
-
-        @Override
-        Profile profile() {
-            return Profile.ofPeer(PEER_NAME, hosts, validity());
+        void make() throws IOException {
+            write(name, authorityFor(name).issue(Profile.ofPeer(PEER_NAME, hosts, validity())));
         }
     }
 
@@ -219,16 +209,12 @@ public final class CertCommand extends CommandGroup {
         private String user = "";
 
         @Override
-        String fileName() {
-            return name;
-        }
-
-        @Override
-        Profile profile() {
+        void make() throws IOException {
+            Authority authority = authorityFor(name);
             if (user.equals(PEER_NAME)) {
                 throw badArguments(PEER_NAME + " is reserved for peer certificates");
             }
-            return Profile.ofClient(user, validity());
+            write(name, authority.issue(Profile.ofClient(user, validity())));
         }
     }
 }

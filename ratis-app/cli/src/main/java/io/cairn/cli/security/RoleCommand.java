@@ -62,11 +62,7 @@ public final class RoleCommand extends CommandGroup {
         @Override
         protected int run(CairnClient client) {
             PermissionList list = client.auth().permissionsOf(arg(0));
-            if (wantsJson()) {
-                print(json(list));
-            } else {
-                RoleCommand.print(console(), arg(0), list);
-            }
+            output(() -> json(list), () -> RoleCommand.print(console(), arg(0), list));
             return ExitCode.OK;
         }
     }
@@ -203,8 +199,7 @@ public final class RoleCommand extends CommandGroup {
     }
 
     static Json json(PermissionList list) {
-        return new Json()
-                .put("header", KvJson.header(list.header()))
+        return KvJson.withHeader(list.header())
                 .putUnlessEmpty(
                         "perm",
                         list.permissions().stream().map(RoleCommand::json).toList());

@@ -5,7 +5,6 @@ import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Auth.NameList;
@@ -28,8 +27,52 @@ import picocli.CommandLine.Option;
             UserCommand.RevokeRole.class
         })
 public final class UserCommand extends CommandGroup {
+    /** A command that sets the password of one user. */
+    abstract static class SetsPassword extends AuthSubcommand {
+        @Option(
+                names = "--interactive",
+                negatable = true,
+                defaultValue = "true",
+                fallbackValue = "true",
+                description = "prompt on the terminal; otherwise read one line of standard input; default: true")
+        private boolean interactive;
+
+        SetsPassword(String whenWrong) {
+            super(1, 1, whenWrong);
+        }
+
+        /** Prompts for a password on a terminal, otherwise reads one line of standard input. */
+        final String readPassword(String user) {
+            java.io.Console terminal = interactive && console().in() == System.in ? System.console() : null;
+            if (terminal == null) {
+                return readLine();
+            }
+            String first = new String(terminal.readPassword("Password of %s: ", user));
+            String second = new String(terminal.readPassword("Type password of %s again for confirmation: ", user));
+            if (!first.equals(second)) {
+                throw badArguments("given passwords are different.");
+            }
+            return first;
+        }
+
+        /** Reads byte by byte, so that the rest of the input is left alone. */
+        private String readLine() {
+            ByteArrayOutputStream line = new ByteArrayOutputStream();
+            try {
+                int next = console().in().read();
+                while (next >= 0 && next != '\n') {
+                    line.write(next);
+                    next = console().in().read();
+                }
+            } catch (IOException e) {
+                throw new CliException(ExitCode.INVALID_INPUT, "cannot read the password: " + e.getMessage());
+            }
+            return line.toString(StandardCharsets.UTF_8).strip();
+        }
+    }
+
     @Command(name = "add", customSynopsis = SYNOPSIS + "USER[:PASSWORD]", description = "Adds a new user")
-    static final class Add extends AuthSubcommand {
+    static final class Add extends SetsPassword {
         @Option(
                 names = "--no-password",
                 description = "create the user without a password; only a certificate can log it in")
@@ -41,16 +84,8 @@ public final class UserCommand extends CommandGroup {
                 description = "the password, instead of a prompt")
         private String given = "";
 
-        @Option(
-                names = "--interactive",
-                negatable = true,
-                defaultValue = "true",
-                fallbackValue = "true",
-                description = "prompt on the terminal; otherwise read one line of standard input; default: true")
-        private boolean interactive;
-
         Add() {
-            super(1, 1, "user add command requires user name as its argument");
+            super("user add command requires user name as its argument");
         }
 
         @Override
@@ -71,7 +106,7 @@ public final class UserCommand extends CommandGroup {
             if (!given.isEmpty()) {
                 return given;
             }
-            return colon < 0 ? readPassword(console(), name, interactive) : arg(0).substring(colon + 1);
+            return colon < 0 ? readPassword(name) : arg(0).substring(colon + 1);
         }
     }
 
@@ -128,22 +163,15 @@ public final class UserCommand extends CommandGroup {
     }
 
     @Command(name = "passwd", customSynopsis = SYNOPSIS + "USER", description = "Changes password of user")
-    static final class Passwd extends AuthSubcommand {
-        @Option(
-                names = "--interactive",
-                negatable = true,
-                defaultValue = "true",
-                fallbackValue = "true",
-                description = "prompt on the terminal; otherwise read one line of standard input; default: true")
-        private boolean interactive;
+    static final class Passwd extends SetsPassword {
 
         Passwd() {
-            super(1, 1, "user passwd command requires user name as its argument");
+            super("user passwd command requires user name as its argument");
         }
 
         @Override
         protected int run(CairnClient client) {
-            String password = readPassword(console(), arg(0), interactive);
+            String password = readPassword(arg(0));
             return done(client.auth().changePassword(arg(0), password), "Password updated");
         }
     }
@@ -170,34 +198,5 @@ public final class UserCommand extends CommandGroup {
         protected int run(CairnClient client) {
             return done(client.auth().revokeRole(arg(0), arg(1)), "Role " + arg(1) + " is revoked from user " + arg(0));
         }
-    }
-
-    /** Prompts for a password on a terminal, otherwise reads one line of standard input. */
-    private static String readPassword(Console console, String user, boolean interactive) {
-        java.io.Console terminal = interactive && console.in() == System.in ? System.console() : null;
-        if (terminal == null) {
-            return readLine(console);
-        }
-        String first = new String(terminal.readPassword("Password of %s: ", user));
-        String second = new String(terminal.readPassword("Type password of %s again for confirmation: ", user));
-        if (!first.equals(second)) {
-            throw badArguments("given passwords are different.");
-        }
-        return first;
-    }
-
-    /** Reads byte by byte, so that the rest of the input is left alone. */
-    private static String readLine(Console console) {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        try {
-            int next = console.in().read();
-            while (next >= 0 && next != '\n') {
-                line.write(next);
-                next = console.in().read();
-            }
-        } catch (IOException e) {
-            throw new CliException(ExitCode.INVALID_INPUT, "cannot read the password: " + e.getMessage());
-        }
-        return line.toString(StandardCharsets.UTF_8).strip();
     }
 }

@@ -5,7 +5,6 @@ import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.command.Peers.Response;
 import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.Maintenance.Alarm;
@@ -26,7 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 record ClusterDiagnosis(
         List<Peer> peers,
         List<Response<PeerStatus>> statuses,
-        Map<Peer, Response<EtcdStatus>> stores,
+        Map<Peer, EtcdStatus> stores,
         List<Alarm> alarms,
         Map<Long, Set<String>> clusters,
         Connectivity connectivity,
@@ -91,7 +89,9 @@ record ClusterDiagnosis(
         return new ClusterDiagnosis(
                 peers,
                 peers.stream().map(members::get).toList(),
-                stores(client, queried),
+                Peers.successes(
+                        queried,
+                        Peers.query(Peers.endpoints(queried), client.status().async()::etcd)),
                 leaderKnown ? alarms(client) : List.of(),
                 clusters(endpoints, responses),
                 connectivity,
@@ -138,24 +138,15 @@ record ClusterDiagnosis(
         if (statuses.stream().anyMatch(Response::isSuccess)) {
             return;
         }
-        List<Response<EtcdStatus>> stores = Peers.query(
-                peers.stream().map(Peer::endpoint).toList(), client.status().async()::etcd);
+        List<Response<EtcdStatus>> stores =
+                Peers.query(Peers.endpoints(peers), client.status().async()::etcd);
         for (int i = 0; i < peers.size(); i++) {
             if (statuses.get(i).isRejection() || stores.get(i).isSuccess()) {
                 String refusal = statuses.get(i).error();
                 throw new CliException(
-                        ExitCode.ERROR,
                         refusal.endsWith("user name is empty") ? refusal + "; log in with --user" : refusal);
             }
         }
-    }
-
-    private static Map<Peer, Response<EtcdStatus>> stores(CairnClient client, List<Peer> running) {
-        List<Response<EtcdStatus>> responses = Peers.query(
-                running.stream().map(Peer::endpoint).toList(), client.status().async()::etcd);
-        return IntStream.range(0, running.size())
-                .boxed()
-                .collect(Collectors.toMap(running::get, responses::get, (first, same) -> first));
     }
 
     private static Map<Long, Set<String>> clusters(List<String> endpoints, List<Response<PeerStatus>> responses) {
@@ -338,17 +329,14 @@ record ClusterDiagnosis(
         }
     }
 
-    private static void quota(Peer peer, @Nullable Response<EtcdStatus> response, List<Finding> findings) {
-        if (response instanceof Response.Success<EtcdStatus> given) {
-            EtcdStatus store = given.value();
-            if (store.dbSizeQuota() > 0 && store.dbSizeInUse() > WARN_FRACTION * store.dbSizeQuota()) {
-                findings.add(new Finding(
-                        peer.label(),
-                        "has " + ByteSize.format(store.dbSizeInUse()) + " of data, its quota is "
-                                + ByteSize.format(store.dbSizeQuota()),
-                        "delete keys and compact, or restart the peers one at a time with a larger"
-                                + " --quota-backend-bytes"));
-            }
+    private static void quota(Peer peer, @Nullable EtcdStatus store, List<Finding> findings) {
+        if (store != null && store.dbSizeQuota() > 0 && store.dbSizeInUse() > WARN_FRACTION * store.dbSizeQuota()) {
+            findings.add(new Finding(
+                    peer.label(),
+                    "has " + ByteSize.format(store.dbSizeInUse()) + " of data, its quota is "
+                            + ByteSize.format(store.dbSizeQuota()),
+                    "delete keys and compact, or restart the peers one at a time with a larger"
+                            + " --quota-backend-bytes"));
         }
     }
 

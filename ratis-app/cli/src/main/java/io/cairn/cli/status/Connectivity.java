@@ -2,13 +2,11 @@ package io.cairn.cli.status;
 
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
-import io.cairn.cli.command.Peers.Response;
 import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Status.Probe;
 import io.cairn.client.admin.Status.Probes;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,15 +21,8 @@ import java.util.stream.Collectors;
  */
 record Connectivity(Map<Peer, Probes> probes) {
     static Connectivity of(CairnClient client, List<Peer> running) {
-        List<Response<Probes>> responses = Peers.query(
-                running.stream().map(Peer::endpoint).toList(), client.status().async()::probePeers);
-        Map<Peer, Probes> probes = new LinkedHashMap<>();
-        for (int i = 0; i < running.size(); i++) {
-            if (responses.get(i) instanceof Response.Success<Probes> given) {
-                probes.put(running.get(i), given.value());
-            }
-        }
-        return new Connectivity(probes);
+        return new Connectivity(Peers.successes(
+                running, Peers.query(Peers.endpoints(running), client.status().async()::probePeers)));
     }
 
     /** The members in the configurations of the peers that probed. */

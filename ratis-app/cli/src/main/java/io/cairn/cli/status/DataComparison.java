@@ -46,15 +46,13 @@ record DataComparison(Collection<List<String>> groups, List<String> notCompared)
                 || members.values().stream().map(PeerStatus::applied).distinct().count() > 1) {
             return false;
         }
-        List<List<Long>> again = Peers.query(endpoints(members), client.status().async()::peer).stream()
+        List<List<Long>> again = Peers.query(
+                        Peers.endpoints(members.keySet()), client.status().async()::peer)
+                .stream()
                 .map(response -> response.either(DataComparison::position, error -> List.<Long>of()))
                 .toList();
         return again.equals(
                 members.values().stream().map(DataComparison::position).toList());
-    }
-
-    private static List<String> endpoints(Map<Peer, PeerStatus> members) {
-        return members.keySet().stream().map(Peer::endpoint).toList();
     }
 
     private static List<Long> position(PeerStatus status) {
@@ -65,7 +63,8 @@ record DataComparison(Collection<List<String>> groups, List<String> notCompared)
         long revision = commonRevision(members.values());
         List<PeerStatus> statuses = List.copyOf(members.values());
         List<Response<KvHash>> hashes = Peers.query(
-                endpoints(members), endpoint -> client.status().async().hashKv(endpoint, revision));
+                Peers.endpoints(members.keySet()),
+                endpoint -> client.status().async().hashKv(endpoint, revision));
         long compacted = hashes.stream()
                 .mapToLong(hash -> hash.either(KvHash::compactRevision, error -> Long.MIN_VALUE))
                 .max()

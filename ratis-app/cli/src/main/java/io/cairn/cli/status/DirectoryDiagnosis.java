@@ -1,13 +1,13 @@
 package io.cairn.cli.status;
 
 import io.cairn.cli.command.StoreProcess;
+import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.Console;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param directories the report of {@code recover inspect} for each
  * @param cluster its summary
  */
-record DirectoryDiagnosis(List<Map<String, String>> directories, Map<String, String> cluster) {
+record DirectoryDiagnosis(List<StoreReport> directories, StoreReport cluster) {
     /** The default of --disk-refuse-bytes; a data directory does not record its peer's flags. */
     private static final long FREE_BYTES_MIN = 512L << 20;
 
@@ -27,19 +27,17 @@ record DirectoryDiagnosis(List<Map<String, String>> directories, Map<String, Str
     private static final Set<String> JOINING = Set.of("joining", "listed");
 
     static DirectoryDiagnosis of(Console console, List<String> paths) {
-        List<String> args = new ArrayList<>(List.of("inspect"));
-        paths.forEach(path -> args.add("--dir=" + path));
-        List<Map<String, String>> report = StoreProcess.recover(console, args);
+        List<StoreReport> report = StoreProcess.inspect(console, paths);
         return new DirectoryDiagnosis(report.subList(0, report.size() - 1), report.get(report.size() - 1));
     }
 
     /** @param freeBytes of the disk under a directory */
     List<Finding> findings(ToLongFunction<File> freeBytes) {
         List<Finding> findings = new ArrayList<>();
-        for (Map<String, String> directory : directories) {
-            String name = directory.getOrDefault("name", "");
-            List<String> problems = list(directory, "problem.");
-            if ("removed".equals(directory.get("phase"))) {
+        for (StoreReport directory : directories) {
+            String name = directory.text("name");
+            List<String> problems = directory.list("problem");
+            if ("removed".equals(directory.text("phase"))) {
                 findings.add(new Finding(
                         name,
                         "was removed from its cluster, and will not start",
@@ -47,13 +45,13 @@ record DirectoryDiagnosis(List<Map<String, String>> directories, Map<String, Str
                                 + name + " --peer-urls=URL`, then start it with --initial-cluster-state=existing"));
             } else if (!problems.isEmpty()) {
                 findings.add(new Finding(name, "is damaged: " + String.join("; ", problems), repair(directory)));
-            } else if (JOINING.contains(directory.getOrDefault("phase", ""))) {
+            } else if (JOINING.contains(directory.text("phase"))) {
                 findings.add(new Finding(
                         name,
                         "was stopped before it had joined",
                         "start it with the others: it resumes joining automatically"));
             }
-            long free = freeBytes.applyAsLong(new File(path(directory)));
+            long free = freeBytes.applyAsLong(new File(directory.text("path")));
             if (free < FREE_BYTES_MIN) {
                 findings.add(
                         new Finding(name, "has " + ByteSize.format(free) + " left on its disk", "free disk space"));
@@ -62,8 +60,8 @@ record DirectoryDiagnosis(List<Map<String, String>> directories, Map<String, Str
         return findings;
     }
 
-    private String repair(Map<String, String> directory) {
-        if (!hasMajority() && !Boolean.parseBoolean(directory.get("log_lost"))) {
+    private String repair(StoreReport directory) {
+        if (!hasMajority() && !directory.flag("log_lost")) {
             return "check its disk, then start it: if it reads the damaged data it stops, and the next start"
                     + " rebuilds its store";
         }
@@ -77,30 +75,19 @@ record DirectoryDiagnosis(List<Map<String, String>> directories, Map<String, Str
 
     /** For directories without findings. */
     String summary() {
-        List<String> missing = list(cluster, "missing.");
+        List<String> missing = cluster.list("missing");
         return "the data of "
-                + directories.stream().map(directory -> directory.get("name")).collect(Collectors.joining(", "))
+                + directories.stream().map(directory -> directory.text("name")).collect(Collectors.joining(", "))
                 + " is intact, " + (hasMajority() ? "and" : "but not") + " enough for a majority"
                 + (missing.isEmpty() ? "" : "; not checked: " + String.join(", ", missing));
     }
 
     private boolean hasMajority() {
-        return Boolean.parseBoolean(cluster.get("majority"));
-    }
-
-    private static String path(Map<String, String> directory) {
-        return directory.getOrDefault("path", "");
+        return cluster.flag("majority");
     }
 
     /** The path as one word of a shell command. */
-    private static String quoted(Map<String, String> directory) {
-        return "'" + path(directory).replace("'", "'\\''") + "'";
-    }
-
-    private static List<String> list(Map<String, String> fields, String prefix) {
-        return fields.keySet().stream()
-                .filter(name -> name.startsWith(prefix))
-                .map(fields::get)
-                .toList();
+    private static String quoted(StoreReport directory) {
+        return "'" + directory.text("path").replace("'", "'\\''") + "'";
     }
 }

@@ -92,11 +92,7 @@ public final class EndpointCommand extends CommandGroup {
                     exitCode = ExitCode.ERROR;
                 }
             }
-            if (wantsJson()) {
-                print(list);
-            } else {
-                print(table);
-            }
+            output(() -> list, () -> print(table));
             return exitCode;
         }
 
@@ -110,14 +106,14 @@ public final class EndpointCommand extends CommandGroup {
                     ByteSize.format(status.dbSizeInUse()),
                     percentageNotInUse(status) + "%",
                     ByteSize.format(status.dbSizeQuota()),
-                    Boolean.toString(status.leader() == status.header().memberId()),
-                    Boolean.toString(status.learner()),
-                    Long.toString(status.raftTerm()),
-                    Long.toString(status.raftIndex()),
-                    Long.toString(status.raftAppliedIndex()),
+                    status.leader() == status.header().memberId(),
+                    status.learner(),
+                    status.raftTerm(),
+                    status.raftIndex(),
+                    status.raftAppliedIndex(),
                     String.join(", ", status.errors()),
                     status.downgrade().target(),
-                    Boolean.toString(status.downgrade().enabled()));
+                    status.downgrade().enabled());
             list.add(new Json().put("Endpoint", endpoint).put("Status", json(status)));
         }
 
@@ -126,8 +122,7 @@ public final class EndpointCommand extends CommandGroup {
         }
 
         private static Json json(EtcdStatus status) {
-            return new Json()
-                    .put("header", KvJson.header(status.header()))
+            return KvJson.withHeader(status.header())
                     .putUnlessEmpty("version", status.version())
                     .putUnlessEmpty("dbSize", status.dbSize())
                     .putId("leader", status.leader())
@@ -177,7 +172,7 @@ public final class EndpointCommand extends CommandGroup {
                 case JSON -> print(list);
             }
             if (!healthy) {
-                throw new CliException(ExitCode.ERROR, "unhealthy cluster");
+                throw new CliException("unhealthy cluster");
             }
             return ExitCode.OK;
         }
@@ -191,7 +186,7 @@ public final class EndpointCommand extends CommandGroup {
                             ? () -> console()
                                     .line(endpoint + " is healthy: successfully committed proposal: took = " + time)
                             : () -> console().error(endpoint + " is unhealthy: failed to commit proposal: " + error));
-            table.row(endpoint, Boolean.toString(ok), time, error);
+            table.row(endpoint, ok, time, error);
             list.add(new Json()
                     .put("endpoint", endpoint)
                     .put("health", ok)
@@ -220,27 +215,22 @@ public final class EndpointCommand extends CommandGroup {
                 String endpoint = endpoints.get(i);
                 if (responses.get(i) instanceof Response.Success<KvHash> given) {
                     KvHash hash = given.value();
-                    table.row(endpoint, Long.toString(hash.hash()), Long.toString(hash.hashRevision()));
+                    table.row(endpoint, hash.hash(), hash.hashRevision());
                     list.add(new Json().put("Endpoint", endpoint).put("HashKV", json(hash)));
                 } else {
                     failed = responses.get(i).error();
                     console().error("Failed to get the hash of endpoint " + endpoint + " (" + failed + ")");
                 }
             }
-            if (wantsJson()) {
-                print(list);
-            } else {
-                print(table);
-            }
+            output(() -> list, () -> print(table));
             if (!failed.isEmpty()) {
-                throw new CliException(ExitCode.ERROR, failed);
+                throw new CliException(failed);
             }
             return ExitCode.OK;
         }
 
         private static Json json(KvHash hash) {
-            return new Json()
-                    .put("header", KvJson.header(hash.header()))
+            return KvJson.withHeader(hash.header())
                     .putUnlessEmpty("hash", hash.hash())
                     .putUnlessEmpty("compact_revision", hash.compactRevision())
                     .putUnlessEmpty("hash_revision", hash.hashRevision());

@@ -31,8 +31,8 @@ public final class StatusCommand extends ClientCommand {
     @Override
     protected int run(CairnClient client) {
         List<Peer> peers = Peers.all(client);
-        List<Response<PeerStatus>> responses = Peers.query(
-                peers.stream().map(Peer::endpoint).toList(), client.status().async()::peer);
+        List<Response<PeerStatus>> responses =
+                Peers.query(Peers.endpoints(peers), client.status().async()::peer);
         Table table = new Table(HEADINGS);
         List<Json> list = new ArrayList<>();
         boolean healthy = true;
@@ -57,11 +57,7 @@ public final class StatusCommand extends ClientCommand {
                         .noneMatch(response -> response.either(status -> status.leaderId() != 0, error -> false))) {
             console().error("there is no leader; run cairn doctor");
         }
-        if (wantsJson()) {
-            print(list);
-        } else {
-            printColumns(table);
-        }
+        output(list, table);
         return healthy ? ExitCode.OK : ExitCode.ERROR;
     }
 
@@ -97,31 +93,29 @@ public final class StatusCommand extends ClientCommand {
     private static final int ROLE_COLUMN = 3;
     private static final long SECONDS_SHOWN = 1;
 
-    private static String[] cells(Peer peer, PeerStatus status) {
-        return new String[] {
+    private static Object[] cells(Peer peer, PeerStatus status) {
+        return new Object[] {
             status.name(),
             peer.endpoint(),
             Long.toHexString(status.id()),
             role(status),
-            Long.toString(status.term()),
-            Long.toString(status.index()),
-            Long.toString(status.applied()),
-            Long.toString(status.lag()),
-            Long.toString(status.revision()),
+            status.term(),
+            status.index(),
+            status.applied(),
+            status.lag(),
+            status.revision(),
             status.snapshotIndex() == 0 ? "" : Long.toString(status.snapshotIndex()),
             status.snapshotAge().map(StatusCommand::age).orElse(""),
             ByteSize.format(status.log().bytes()),
             disk(status.disk()),
-            status.toleratedFailures().isPresent()
-                    ? Integer.toString(status.toleratedFailures().getAsInt())
-                    : "",
-            Boolean.toString(status.ready()),
+            status.toleratedFailures().isPresent() ? status.toleratedFailures().getAsInt() : "",
+            status.ready(),
             transfers(status.transfers())
         };
     }
 
-    private static String[] unreachableCells(Peer peer, String role) {
-        String[] cells = new String[HEADINGS.length];
+    private static Object[] unreachableCells(Peer peer, String role) {
+        Object[] cells = new Object[HEADINGS.length];
         Arrays.fill(cells, "");
         cells[0] = peer.name();
         cells[1] = peer.endpoint();

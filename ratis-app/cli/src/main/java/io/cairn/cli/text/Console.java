@@ -39,7 +39,7 @@ public record Console(InputStream in, PrintStream out, PrintStream err) {
     public void deliver() {
         err.flush();
         if (out.checkError()) {
-            throw new CliException(ExitCode.ERROR, "cannot write to standard output");
+            throw new CliException("cannot write to standard output");
         }
     }
 

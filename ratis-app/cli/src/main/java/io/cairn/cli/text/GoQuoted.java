@@ -1,7 +1,5 @@
 package io.cairn.cli.text;
 
-import java.util.OptionalInt;
-
 /** Go string literals, in double quotes with escapes or in back quotes without. etcdctl uses them in transactions. */
 public final class GoQuoted {
     private static final int HEX = 16;
@@ -66,17 +64,8 @@ public final class GoQuoted {
         if (at + digits > text.length()) {
             throw new IllegalArgumentException("unexpected EOF");
         }
-        OptionalInt code = parse(text.substring(at, at + digits), radix);
-        value.appendCodePoint(code.orElseThrow(() -> new IllegalArgumentException("invalid syntax")));
+        value.appendCodePoint(Integer.parseInt(text, at, at + digits, radix));
         at += digits;
-    }
-
-    private static OptionalInt parse(String digits, int radix) {
-        try {
-            return OptionalInt.of(Integer.parseInt(digits, radix));
-        } catch (NumberFormatException e) {
-            return OptionalInt.empty();
-        }
     }
 
     private char next() {

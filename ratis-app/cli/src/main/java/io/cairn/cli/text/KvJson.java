@@ -23,28 +23,33 @@ public final class KvJson {
                 .putUnlessEmpty("raft_term", header.term());
     }
 
+    /** A response, which begins with its header. */
+    public static Json withHeader(Header header) {
+        return new Json().put("header", header(header));
+    }
+
     public static Json get(GetResult result) {
-        return withHeader(result)
+        return withHeader(result.header())
                 .putUnlessEmpty("kvs", keyValues(result.kvs()))
                 .putUnlessEmpty("more", result.more())
                 .putUnlessEmpty("count", result.count());
     }
 
     public static Json put(PutResult result) {
-        Json json = withHeader(result);
+        Json json = withHeader(result.header());
         result.previous().ifPresent(kv -> json.put("prev_kv", keyValue(kv)));
         return json;
     }
 
     public static Json delete(DeleteResult result) {
-        return withHeader(result)
+        return withHeader(result.header())
                 .putUnlessEmpty("deleted", result.deleted())
                 .putUnlessEmpty("prev_kvs", keyValues(result.previous()));
     }
 
     public static Json txn(TxnResult result) {
         List<Json> responses = result.results().stream().map(KvJson::op).toList();
-        return withHeader(result)
+        return withHeader(result.header())
                 .putUnlessEmpty("succeeded", result.succeeded())
                 .putUnlessEmpty("responses", responses);
     }
@@ -77,10 +82,6 @@ public final class KvJson {
             response.put("response_txn", txn(txn));
         }
         return new Json().put("Response", response);
-    }
-
-    private static Json withHeader(OpResult result) {
-        return new Json().put("header", header(result.header()));
     }
 
     private static List<Json> keyValues(List<KeyValue> kvs) {

@@ -9,16 +9,12 @@ import io.cairn.client.Kv.TxnResult;
 import io.cairn.common.Bytes;
 import java.nio.charset.StandardCharsets;
 
-/** Results of KV calls in etcdctl's simple format. */
-public final class KvText {
-    private final Console console;
-    private final boolean hex;
-
-    /** @param hex whether to print every byte as {@code \x61} */
-    public KvText(Console console, boolean hex) {
-        this.console = console;
-        this.hex = hex;
-    }
+/**
+ * Results of KV calls in etcdctl's simple format.
+ *
+ * @param hex whether to print every byte as {@code \x61}
+ */
+public record KvText(Console console, boolean hex) {
 
     public void get(GetResult result, boolean valuesOnly) {
         for (KeyValue kv : result.kvs()) {

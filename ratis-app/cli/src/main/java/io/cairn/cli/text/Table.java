@@ -15,11 +15,11 @@ public final class Table {
         this.headings = List.of(headings);
     }
 
-    public void row(String... cells) {
+    public void row(Object... cells) {
         if (cells.length != headings.size()) {
             throw new IllegalArgumentException(cells.length + " cells under " + headings.size() + " headings");
         }
-        rows.add(List.of(cells));
+        rows.add(Arrays.stream(cells).map(Object::toString).toList());
     }
 
     /** Prints rows with cells separated by commas, without headings. */

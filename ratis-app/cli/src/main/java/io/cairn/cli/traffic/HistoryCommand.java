@@ -59,7 +59,7 @@ public final class HistoryCommand extends ClientCommand {
         if (response instanceof Response.Success<List<Change>> given) {
             return given.value();
         }
-        throw new CliException(ExitCode.ERROR, response.error());
+        throw new CliException(response.error());
     }
 
     private Map<Long, Author> authors(CairnClient client, List<Change> changes) {
@@ -74,7 +74,7 @@ public final class HistoryCommand extends ClientCommand {
 
     private static void add(Table table, Change change, @Nullable Author author) {
         table.row(
-                Long.toString(change.revision()),
+                change.revision(),
                 kind(change),
                 change.deleted() ? "" : ByteSize.format(change.valueBytes()),
                 change.lease() == 0 ? "" : Long.toHexString(change.lease()),

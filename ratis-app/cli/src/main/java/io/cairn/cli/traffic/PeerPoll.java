@@ -34,10 +34,9 @@ final class PeerPoll {
      * @throws CliException if all members fail
      */
     <T> Map<Peer, T> query(Function<String, CompletableFuture<T>> call) {
-        List<Response<T>> responses =
-                Peers.query(peers.stream().map(Peer::endpoint).toList(), call);
+        List<Response<T>> responses = Peers.query(Peers.endpoints(peers), call);
         if (responses.stream().noneMatch(Response::isSuccess)) {
-            throw new CliException(ExitCode.ERROR, responses.get(0).error());
+            throw new CliException(responses.get(0).error());
         }
         Map<Peer, T> byPeer = new LinkedHashMap<>();
         for (int i = 0; i < peers.size(); i++) {

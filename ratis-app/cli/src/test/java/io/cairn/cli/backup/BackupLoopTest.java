@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.common.concurrent.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,15 +34,20 @@ class BackupLoopTest {
     private final FakeCluster cluster = new FakeCluster();
     private final List<String> steps = new ArrayList<>();
 
-    private final class FakeTime implements BackupLoop.Time {
+    private final class FakeTime implements Clock {
         private Instant now = START;
         private Duration slept = Duration.ZERO;
         private Duration end = Duration.ZERO;
         private Duration jump = Duration.ZERO;
 
         @Override
-        public Instant now() {
-            return now;
+        public long currentTimeMillis() {
+            return now.toEpochMilli();
+        }
+
+        @Override
+        public long nanoTime() {
+            return slept.toNanos();
         }
 
         @Override

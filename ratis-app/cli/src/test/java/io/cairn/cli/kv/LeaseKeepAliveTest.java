@@ -9,6 +9,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.Header;
 import io.cairn.client.Leases.Lease;
+import io.cairn.common.concurrent.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,17 +24,22 @@ class LeaseKeepAliveTest {
     private final Virtual time = new Virtual();
     private int asked;
 
-    private static final class Virtual implements LeaseCommand.KeepAlive.Time {
+    private static final class Virtual implements Clock {
         private long now = -7;
 
         @Override
-        public long nanos() {
+        public long nanoTime() {
             return now;
         }
 
         @Override
-        public void sleep(long nanos) {
-            now += nanos;
+        public long currentTimeMillis() {
+            return Duration.ofNanos(now).toMillis();
+        }
+
+        @Override
+        public void sleep(Duration time) {
+            now += time.toNanos();
         }
     }
 
@@ -49,7 +55,7 @@ class LeaseKeepAliveTest {
     @Test
     void shouldContinueAfterAShortOutage() throws Exception {
         CairnException down = down();
-        long start = time.nanos();
+        long start = time.nanoTime();
         CairnException why = LeaseCommand.KeepAlive.keep(
                 () -> {
                     asked++;
@@ -62,7 +68,7 @@ class LeaseKeepAliveTest {
                 time);
         assertSame(down, why);
         assertEquals(List.of(LEASE, LEASE), shown, "renewed again after two failures");
-        Duration all = Duration.ofNanos(time.nanos() - start);
+        Duration all = Duration.ofNanos(time.nanoTime() - start);
         Duration sure = TTL.dividedBy(3).plus(TTL);
         assertTrue(all.compareTo(sure) > 0 && all.compareTo(sure.plusSeconds(10)) < 0, "gave up after " + all);
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,9 @@ import org.junit.jupiter.api.Test;
 /** The findings derived from a report. scripts/dev/test/secure.sh covers real directories. */
 class DirectoryDiagnosisTest {
     private static Finding finding(Map<String, String> directory, long freeBytes) {
-        List<Finding> findings =
-                new DirectoryDiagnosis(List.of(directory), Map.of("majority", "false")).findings(path -> freeBytes);
+        List<Finding> findings = new DirectoryDiagnosis(
+                        List.of(new StoreReport(directory)), new StoreReport(Map.of("majority", "false")))
+                .findings(path -> freeBytes);
         assertEquals(1, findings.size());
         return findings.get(0);
     }

@@ -22,7 +22,7 @@ public final class CallQueue {
     /** Roughly how many requests a cluster serves within the default timeout. */
     static final int WAITING_MAX = 65_536;
 
-    /** A call with under 1/LAST_PART of its timeout left is not sent: "not applied" is more useful than "unknown". */
+    /** A call with less of its timeout left than this fraction is not sent: "not applied" beats "unknown". */
     private static final int MIN_TIME_LEFT_DIVISOR = 10;
 
     private final Duration timeout;

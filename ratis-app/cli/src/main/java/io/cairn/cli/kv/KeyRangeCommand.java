@@ -2,17 +2,29 @@ package io.cairn.cli.kv;
 
 import static io.cairn.cli.text.CliException.badArguments;
 
+import io.cairn.cli.command.ClientCommand;
 import io.cairn.client.KeyRange;
 import io.cairn.common.Bytes;
+import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine.Parameters;
 
-/** Key arguments of get, del and watch: a key, an interval, a prefix, or all keys from one on. */
-final class KeyRangeArguments {
-    private static final int KEY_AND_END = 2;
+/** A command that takes a key, an interval, a prefix, or all keys from one on. */
+abstract class KeyRangeCommand extends ClientCommand {
+    static final int KEY_AND_END = 2;
 
-    private KeyRangeArguments() {}
+    @Parameters(
+            paramLabel = "KEY [RANGE_END]",
+            hideParamSyntax = true,
+            arity = "0..*",
+            description = "a key, or the range [KEY, RANGE_END)")
+    private List<String> args = new ArrayList<>();
 
-    static KeyRange parse(String command, List<String> args, boolean prefix, boolean fromKey) {
+    final List<String> args() {
+        return args;
+    }
+
+    final KeyRange range(String command, boolean prefix, boolean fromKey) {
         if (args.isEmpty() || args.size() > KEY_AND_END) {
             throw badArguments(command + " command needs one argument as key and an optional argument as range_end");
         }
