@@ -14,7 +14,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints why a command failed, in one line on standard error. */
 record ErrorHandler(Console console) implements IParameterExceptionHandler, IExecutionExceptionHandler {
-
     @Override
     public int handleParseException(ParameterException failure, String[] args) {
         console.error("Error: " + wrongFlag(failure));

@@ -13,9 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,12 +60,14 @@ final class BackupScheduleCommand extends ClientCommand {
     @Mixin
     private final BackupStaging staging = new BackupStaging();
 
-    private @Nullable BackupSchedule schedule;
-
     @Override
     protected void check() {
+        schedule();
+    }
+
+    private BackupSchedule schedule() {
         try {
-            schedule = new BackupSchedule(every, new RetentionRule(hourly, daily, weekly));
+            return new BackupSchedule(every, new RetentionRule(hourly, daily, weekly));
         } catch (IllegalArgumentException e) {
             throw badArguments(e);
         }
@@ -80,9 +80,8 @@ final class BackupScheduleCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) throws IOException, InterruptedException {
-        BackupSchedule checked = Objects.requireNonNull(schedule);
         try (BackupTarget opened = staging.open(target)) {
-            BackupLoop loop = new BackupLoop(checked, opened, new LiveCluster(client), Clock.SYSTEM, this::log);
+            BackupLoop loop = new BackupLoop(schedule(), opened, new LiveCluster(client), Clock.SYSTEM, this::log);
             if (once) {
                 loop.once();
             } else {

@@ -10,7 +10,6 @@ import java.util.function.Consumer;
  * peer.
  */
 record BucketTarget(BucketBackups store, StagingDirectory staging) implements BackupTarget {
-
     /** @param staging where a directory for this address is made */
     static BucketTarget open(S3Address address, Path staging) throws IOException {
         StagingDirectory directory = StagingDirectory.toUpload(staging, address);

@@ -12,24 +12,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** A local directory. Backups are made and verified in place. */
-final class DirectoryTarget implements BackupTarget {
-    private final Path root;
-    private final DirectoryBackups store;
-
+record DirectoryTarget(DirectoryBackups store) implements BackupTarget {
     /** @param root created if missing */
     DirectoryTarget(Path root) throws IOException {
-        this.root = Files.createDirectories(root.toAbsolutePath().normalize(), StagingDirectory.OWNER_ONLY);
-        this.store = new DirectoryBackups(this.root);
+        this(new DirectoryBackups(
+                Files.createDirectories(root.toAbsolutePath().normalize(), StagingDirectory.OWNER_ONLY)));
     }
 
     @Override
     public Path directory() {
-        return root;
-    }
-
-    @Override
-    public BackupStore store() {
-        return store;
+        return store.root();
     }
 
     @Override
@@ -40,13 +32,10 @@ final class DirectoryTarget implements BackupTarget {
             others.remove(added.get());
             Collections.reverse(others);
             for (DataFile file : added.get().files()) {
-                repair(
-                        others.stream()
-                                .filter(other -> other.files().contains(file))
-                                .toList(),
-                        file,
-                        added.get(),
-                        steps);
+                List<StoredBackup> sharing = others.stream()
+                        .filter(other -> other.files().contains(file))
+                        .toList();
+                repair(sharing, file, added.get(), steps);
             }
         }
         return new Added(backup.toString(), 0, 0);
@@ -70,7 +59,7 @@ final class DirectoryTarget implements BackupTarget {
                             || suspect && store.check(other, file).isPresent())) {
                 damaged.add(copy);
                 store.relink(other, file, added);
-                steps.accept("repaired " + file.in(root.resolve(other.name())) + ", which was damaged");
+                steps.accept("repaired " + file.in(directory().resolve(other.name())) + ", which was damaged");
             }
         }
     }

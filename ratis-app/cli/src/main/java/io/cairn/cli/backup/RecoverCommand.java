@@ -23,6 +23,8 @@ import picocli.CommandLine.Parameters;
         description = "Rebuilds a cluster from surviving data directories after permanent quorum loss",
         subcommands = {RecoverCommand.Inspect.class, RecoverCommand.Commit.class})
 public final class RecoverCommand extends CommandGroup {
+    private static final String DIRECTORIES = "data directories of stopped peers of one cluster";
+
     @Command(
             name = "inspect",
             description = {
@@ -42,10 +44,7 @@ public final class RecoverCommand extends CommandGroup {
                 "unsettled",
                 "lacks");
 
-        @Parameters(
-                arity = "1..*",
-                paramLabel = "DIR",
-                description = "data directories of stopped peers of one cluster")
+        @Parameters(arity = "1..*", paramLabel = "DIR", description = DIRECTORIES)
         private List<Path> directories = List.of();
 
         @Override
@@ -152,10 +151,7 @@ public final class RecoverCommand extends CommandGroup {
                         + " join the new cluster."
             })
     static final class Commit extends CliCommand {
-        @Parameters(
-                arity = "1..*",
-                paramLabel = "DIR",
-                description = "data directories of stopped peers of one cluster")
+        @Parameters(arity = "1..*", paramLabel = "DIR", description = DIRECTORIES)
         private List<Path> directories = List.of();
 
         @Mixin

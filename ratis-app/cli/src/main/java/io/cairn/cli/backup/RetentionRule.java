@@ -1,9 +1,9 @@
 package io.cairn.cli.backup;
 
+import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import java.time.temporal.IsoFields;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -32,7 +32,7 @@ record RetentionRule(int hourly, int daily, int weekly) {
         Set<BackupName> kept = new LinkedHashSet<>();
         keep(newestFirst, hourly, backup -> backup.time().truncatedTo(ChronoUnit.HOURS), kept);
         keep(newestFirst, daily, RetentionRule::day, kept);
-        keep(newestFirst, weekly, RetentionRule::week, kept);
+        keep(newestFirst, weekly, backup -> day(backup).with(DayOfWeek.MONDAY), kept);
         return Collections.unmodifiableSet(kept);
     }
 
@@ -52,11 +52,5 @@ record RetentionRule(int hourly, int daily, int weekly) {
 
     private static LocalDate day(BackupName backup) {
         return LocalDate.ofInstant(backup.time(), ZoneOffset.UTC);
-    }
-
-    /** The last week of a year may end in the next one. */
-    private static String week(BackupName backup) {
-        LocalDate day = day(backup);
-        return day.get(IsoFields.WEEK_BASED_YEAR) + " " + day.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR);
     }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +45,8 @@ final class Bench {
 
     /** Runs for the planned time. */
     BenchRecorder.Result run() {
-        List<ManagedChannel> channels = open();
-        try {
-            BenchWorkload workload = new BenchWorkload(plan, requests, loggedIn(channels));
+        return connected(channels -> {
+            BenchWorkload workload = new BenchWorkload(plan, requests, channels);
             workload.prepare();
             var operations = IntStream.range(0, plan.clients())
                     .mapToObj(workload::operation)
@@ -59,16 +59,20 @@ final class Bench {
             // Ends soon after the run, because every request has a deadline.
             clients.forEach(CompletableFuture::join);
             return recorder.result();
-        } finally {
-            channels.forEach(ManagedChannel::shutdownNow);
-        }
+        });
     }
 
     /** Writes every key once. */
     BenchFill.Filled fill() {
-        List<ManagedChannel> channels = open();
+        return connected(channels -> new BenchFill(plan, requests).run(channels));
+    }
+
+    private <T> T connected(Function<List<Channel>, T> work) {
+        List<ManagedChannel> channels = IntStream.range(0, plan.conns())
+                .mapToObj(i -> open(plan.endpoints().get(i % plan.endpoints().size())))
+                .toList();
         try {
-            return new BenchFill(plan, requests).run(loggedIn(channels));
+            return work.apply(loggedIn(channels));
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
         }
@@ -90,14 +94,6 @@ final class Bench {
         return channels.stream()
                 .map(channel -> ClientInterceptors.intercept(channel, token))
                 .toList();
-    }
-
-    private List<ManagedChannel> open() {
-        List<ManagedChannel> channels = new ArrayList<>();
-        for (int i = 0; i < plan.conns(); i++) {
-            channels.add(open(plan.endpoints().get(i % plan.endpoints().size())));
-        }
-        return channels;
     }
 
     /** The one place where the benchmark connects. */

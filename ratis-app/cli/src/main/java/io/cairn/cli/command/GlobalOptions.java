@@ -118,10 +118,6 @@ public final class GlobalOptions {
         return Objects.requireNonNullElse(commandTimeout, COMMAND_TIMEOUT);
     }
 
-    Duration dialTimeout() {
-        return Objects.requireNonNullElse(dialTimeout, DIAL_TIMEOUT);
-    }
-
     /** How to reach the cluster of this command. */
     public ClusterAccess access() {
         return new ClusterAccess(
@@ -141,7 +137,7 @@ public final class GlobalOptions {
 
     /** Connects to any cluster, with the time limits of this command. */
     public CairnClient connect(ClusterAccess access) {
-        return access.connect(commandTimeout(), dialTimeout());
+        return access.connect(commandTimeout(), Objects.requireNonNullElse(dialTimeout, DIAL_TIMEOUT));
     }
 
     /** Connects with longer default timeouts, for unattended commands. */

@@ -12,7 +12,6 @@ import picocli.CommandLine.Option;
 
 @Command(name = "del", description = "Removes the specified key or range of keys [key, range_end)")
 public final class DelCommand extends KeyRangeCommand implements TxnCommand.Operation {
-
     @Option(names = "--prefix", description = "delete keys with this prefix")
     private boolean prefix;
 

@@ -20,7 +20,6 @@ import picocli.CommandLine.Option;
 
 @Command(name = "get", description = "Gets the key or a range of keys")
 public final class GetCommand extends KeyRangeCommand implements TxnCommand.Operation {
-
     @Option(
             names = "--consistency",
             paramLabel = "l|s",

@@ -74,13 +74,6 @@ public final class LeaseCommand extends CommandGroup {
                         + ": invalid syntax), expecting ID in Hex");
             }
         }
-
-        abstract int run(CairnClient client, long id);
-
-        @Override
-        protected final int run(CairnClient client) {
-            return run(client, id());
-        }
     }
 
     static String hex(long id) {
@@ -134,7 +127,8 @@ public final class LeaseCommand extends CommandGroup {
         }
 
         @Override
-        int run(CairnClient client, long id) {
+        protected int run(CairnClient client) {
+            long id = id();
             Header header;
             try {
                 header = client.leases().revoke(id);
@@ -156,8 +150,8 @@ public final class LeaseCommand extends CommandGroup {
         }
 
         @Override
-        int run(CairnClient client, long id) {
-            LeaseInfo lease = client.leases().timeToLive(id, keys);
+        protected int run(CairnClient client) {
+            LeaseInfo lease = client.leases().timeToLive(id(), keys);
             output(json(lease), line(lease));
             return ExitCode.OK;
         }
@@ -219,7 +213,8 @@ public final class LeaseCommand extends CommandGroup {
         }
 
         @Override
-        int run(CairnClient client, long id) {
+        protected int run(CairnClient client) {
+            long id = id();
             if (once) {
                 return once(client, id);
             }

@@ -20,7 +20,6 @@ import picocli.CommandLine.Option;
 
 @Command(name = "watch", description = "Watches events stream on keys or prefixes")
 public final class WatchCommand extends KeyRangeCommand {
-
     @Option(names = "--prefix", description = "watch on a prefix")
     private boolean prefix;
 
@@ -43,12 +42,12 @@ public final class WatchCommand extends KeyRangeCommand {
 
     @Override
     protected int run(CairnClient client) throws InterruptedException {
-        CompletableFuture<CairnException> ended = new CompletableFuture<>();
         KeyRange range = range("watch", prefix, false);
         WatchOptions options = new WatchOptions(revision, prevKv);
-        Watch watch = client.watches().start(range, options, new Printer(ended));
+        Printer printer = new Printer();
+        Watch watch = client.watches().start(range, options, printer);
         try {
-            console().error("watch was canceled (" + CliException.describe(ended.get()) + ")");
+            console().error("watch was canceled (" + CliException.describe(printer.ended.get()) + ")");
             console().error("Error: watch is canceled by the server");
             return ExitCode.INTERRUPTED;
         } catch (ExecutionException e) {
@@ -60,11 +59,7 @@ public final class WatchCommand extends KeyRangeCommand {
 
     /** Called by one thread at a time. */
     private final class Printer implements WatchListener {
-        private final CompletableFuture<CairnException> ended;
-
-        Printer(CompletableFuture<CairnException> ended) {
-            this.ended = ended;
-        }
+        private final CompletableFuture<CairnException> ended = new CompletableFuture<>();
 
         @Override
         public void events(WatchEvents batch) {

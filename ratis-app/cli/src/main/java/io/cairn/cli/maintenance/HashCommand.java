@@ -12,7 +12,9 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Status.EtcdStatus;
 import io.cairn.client.admin.Status.KvHash;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -30,12 +32,9 @@ public final class HashCommand extends ClientCommand {
         List<Response<KvHash>> responses =
                 Peers.query(endpoints, endpoint -> client.status().async().hashKv(endpoint, revision));
         boolean complete = responses.stream().allMatch(Response::isSuccess);
-        boolean equal = complete
-                && responses.stream()
-                                .map(response -> response.either(KvHash::hash, error -> -1L))
-                                .distinct()
-                                .count()
-                        == 1;
+        Set<Long> hashes = new HashSet<>();
+        responses.forEach(response -> hashes.add(response.either(KvHash::hash, error -> -1L)));
+        boolean equal = complete && hashes.size() == 1;
         List<Json> members = new ArrayList<>();
         Table table = new Table("name", "endpoint", "revision", "hash");
         for (int i = 0; i < peers.size(); i++) {

@@ -15,10 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** All members as the leader sees them. */
 record ClusterHealth(List<MemberHealth> all) {
-    ClusterHealth {
-        all = List.copyOf(all);
-    }
-
     /** Queries the leader: only it knows which members respond. */
     static ClusterHealth of(CairnClient client) {
         Peer leader = Peers.leading(client);

@@ -176,11 +176,6 @@ final class MembershipPlanner {
      * @param refusal why the cluster would reject the change; empty if it would not
      */
     record Plan(String what, List<String> steps, Quorum before, List<Quorum> during, Quorum after, String refusal) {
-        Plan {
-            steps = List.copyOf(steps);
-            during = List.copyOf(during);
-        }
-
         void print(Console console) {
             console.line(what);
             for (int i = 0; i < steps.size(); i++) {

@@ -16,7 +16,6 @@ import java.util.stream.IntStream;
 
 /** Reconstructs the old cluster's range deletes, which a watch reports only as individual keys. */
 record DeletedRanges(BothClusters clusters) {
-
     /**
      * The operations of a change.
      *

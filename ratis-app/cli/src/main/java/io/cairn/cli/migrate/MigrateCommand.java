@@ -76,7 +76,8 @@ public final class MigrateCommand extends ClientCommand {
         ClusterAccess old = new ClusterAccess(from, user, null, authorities, certificate, key, false);
         Printer printer = new Printer();
         try (CairnClient source = globals().connect(old)) {
-            new Migration(source, client, quiet, holdLeases, printer).run();
+            BothClusters clusters = new BothClusters(source, client, new Retry(printer::waiting));
+            new Migration(clusters, quiet, holdLeases, printer).run();
             return ExitCode.OK;
         } finally {
             printer.line.end();
@@ -91,8 +92,8 @@ public final class MigrateCommand extends ClientCommand {
             line.update(() -> "at revision " + revision + ", " + behind + " behind");
         }
 
-        @Override
-        public void waiting(String why) {
+        /** A call to one of the clusters failed with a transient error. */
+        void waiting(String why) {
             line.end();
             console().error("waiting: " + why);
             console().flush();

@@ -12,31 +12,17 @@ import java.util.concurrent.TimeUnit;
 /**
  * Replicates changes from the old cluster to one restored from its snapshot, until writes to the old cluster stop.
  * Persists no state: it resumes from the new cluster's revision.
+ *
+ * @param clusters no other client may write to the new one
+ * @param quiet how long nothing must have been written to the old cluster before this ends
+ * @param holdLeases how long leases live on in the new one before their holders have to renew them there
  */
-final class Migration {
+record Migration(BothClusters clusters, Duration quiet, Duration holdLeases, Listener listener) {
     /** How often leases without keys are synced. Other leases are copied with their keys. */
     private static final Duration ALIGN_LEASES_INTERVAL = Duration.ofSeconds(10);
 
     /** Before 3.5, etcd does not report an auth revision. */
     private static final long NOT_REPORTED = 0;
-
-    private final BothClusters clusters;
-    private final Duration quiet;
-    private final Duration holdLeases;
-    private final Listener listener;
-
-    /**
-     * @param source the old cluster; it is only read
-     * @param target the new one, which no other client may write to
-     * @param quiet how long nothing must have been written to the old cluster before this ends
-     * @param holdLeases how long leases live on in the new one before their holders have to renew them there
-     */
-    Migration(CairnClient source, CairnClient target, Duration quiet, Duration holdLeases, Listener listener) {
-        this.clusters = new BothClusters(source, target, new Retry(listener::waiting));
-        this.quiet = quiet;
-        this.holdLeases = holdLeases;
-        this.listener = listener;
-    }
 
     /** Receives progress updates. */
     interface Listener {
@@ -46,9 +32,6 @@ final class Migration {
          * @param behind revisions that the old cluster is known to be ahead
          */
         void at(long revision, long behind);
-
-        /** A call to one of the clusters failed with a transient error. */
-        void waiting(String why);
 
         /** Both clusters hold the same data. Leases are kept alive for a while longer. */
         void done(Outcome outcome);

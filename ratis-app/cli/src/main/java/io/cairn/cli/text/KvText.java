@@ -8,6 +8,7 @@ import io.cairn.client.Kv.PutResult;
 import io.cairn.client.Kv.TxnResult;
 import io.cairn.common.Bytes;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /**
  * Results of KV calls in etcdctl's simple format.
@@ -15,7 +16,6 @@ import java.nio.charset.StandardCharsets;
  * @param hex whether to print every byte as {@code \x61}
  */
 public record KvText(Console console, boolean hex) {
-
     public void get(GetResult result, boolean valuesOnly) {
         for (KeyValue kv : result.kvs()) {
             if (!valuesOnly) {
@@ -57,13 +57,7 @@ public record KvText(Console console, boolean hex) {
     }
 
     private byte[] shown(Bytes bytes) {
-        if (!hex) {
-            return bytes.toByteArray();
-        }
-        StringBuilder text = new StringBuilder();
-        for (byte b : bytes.toByteArray()) {
-            text.append(String.format("\\x%02x", b));
-        }
-        return text.toString().getBytes(StandardCharsets.US_ASCII);
+        byte[] raw = bytes.toByteArray();
+        return hex ? HexFormat.of().withPrefix("\\x").formatHex(raw).getBytes(StandardCharsets.US_ASCII) : raw;
     }
 }

@@ -12,7 +12,9 @@ public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
 
     public Table(String... headings) {
-        this.headings = List.of(headings);
+        this.headings = Arrays.stream(headings)
+                .map(text -> text.toUpperCase(Locale.ROOT))
+                .toList();
     }
 
     public void row(Object... cells) {
@@ -35,7 +37,7 @@ public final class Table {
         console.line(border(widths, "┌┬┐"));
         StringBuilder head = new StringBuilder("│");
         for (int i = 0; i < widths.length; i++) {
-            head.append(' ').append(centred(heading(i), widths[i])).append(" │");
+            head.append(' ').append(centred(headings.get(i), widths[i])).append(" │");
         }
         console.line(head.toString());
         console.line(border(widths, "├┼┤"));
@@ -55,7 +57,7 @@ public final class Table {
     /** Prints left-aligned columns, easy to read and to cut. */
     public void printColumns(Console console) {
         int[] widths = widths();
-        console.line(columns(headings.stream().map(Table::upper).toList(), widths));
+        console.line(columns(headings, widths));
         rows.forEach(row -> console.line(columns(row, widths)));
     }
 
@@ -84,14 +86,6 @@ public final class Table {
         return Arrays.stream(widths)
                 .mapToObj(width -> "─".repeat(width + 2))
                 .collect(Collectors.joining(joints.substring(1, 2), joints.substring(0, 1), joints.substring(2)));
-    }
-
-    private String heading(int column) {
-        return upper(headings.get(column));
-    }
-
-    private static String upper(String text) {
-        return text.toUpperCase(Locale.ROOT);
     }
 
     private static String centred(String text, int width) {

@@ -9,7 +9,6 @@ import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.Calls;
-import io.cairn.client.internal.Connections;
 import io.cairn.client.internal.Errors;
 import io.cairn.common.DurableFiles;
 import io.grpc.CallOptions;
@@ -34,12 +33,10 @@ import java.util.function.Function;
  */
 public final class Backups {
     private final Calls calls;
-    private final Connections connections;
 
     /** Not part of the API; use {@link io.cairn.client.CairnClient#backups()}. */
     public Backups(Calls calls) {
         this.calls = calls;
-        this.connections = calls.connections();
     }
 
     /**
@@ -125,7 +122,7 @@ public final class Backups {
         Context before = context.attach();
         try (BackupWriter writer = new BackupWriter(root, earlier, progress)) {
             Iterator<SaveBackupResponse> parts = ClientCalls.blockingServerStreamingCall(
-                    connections.to(endpoint), AdminGrpc.getSaveBackupMethod(), options, request);
+                    calls.connections().to(endpoint), AdminGrpc.getSaveBackupMethod(), options, request);
             while (parts.hasNext()) {
                 writer.take(parts.next());
             }

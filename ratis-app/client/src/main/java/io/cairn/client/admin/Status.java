@@ -245,9 +245,7 @@ public final class Status {
 
         /** See {@link Status#hashKv(String, long)}. */
         public CompletableFuture<KvHash> hashKv(String endpoint, long revision) {
-            HashKVRequest request =
-                    HashKVRequest.newBuilder().setRevision(revision).build();
-            return calls.at(endpoint, MaintenanceGrpc.getHashKVMethod(), request, KvHash::of);
+            return hashKv(endpoint, revision, calls.requestTimeout());
         }
 
         /** See {@link Status#hashKv(String, long, Duration)}. */

@@ -1,6 +1,5 @@
 package io.cairn.client.internal;
 
-import com.google.protobuf.MessageLite;
 import io.cairn.api.channel.Endpoint;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
@@ -21,34 +20,14 @@ import org.jspecify.annotations.Nullable;
  * Sends requests, either to any endpoint that works or to a given one. Maps the response itself, so that callers get
  * the very future whose cancellation cancels the call.
  */
-public final class Calls {
-    private final Connections connections;
-    private final Duration requestTimeout;
-    private final Duration connectTimeout;
-
-    public Calls(Connections connections, Duration requestTimeout, Duration connectTimeout) {
-        this.connections = connections;
-        this.requestTimeout = requestTimeout;
-        this.connectTimeout = connectTimeout;
-    }
-
-    public Duration requestTimeout() {
-        return requestTimeout;
-    }
-
-    public Connections connections() {
-        return connections;
-    }
-
+public record Calls(Connections connections, Duration requestTimeout, Duration connectTimeout) {
     /** Reads from any endpoint. Retries on others until the request timeout. */
-    public <Q extends MessageLite, A, R> CompletableFuture<R> read(
-            MethodDescriptor<Q, A> method, Q request, Function<A, R> map) {
+    public <Q, A, R> CompletableFuture<R> read(MethodDescriptor<Q, A> method, Q request, Function<A, R> map) {
         return mapped(anywhere(method, request, Metadata::new, Failover.Effect.NONE, requestTimeout), map);
     }
 
     /** Writes through any endpoint. Retries only while it is certain that nothing was applied. */
-    public <Q extends MessageLite, A, R> CompletableFuture<R> write(
-            MethodDescriptor<Q, A> method, Q request, Function<A, R> map) {
+    public <Q, A, R> CompletableFuture<R> write(MethodDescriptor<Q, A> method, Q request, Function<A, R> map) {
         return mapped(anywhere(method, request, Metadata::new, Failover.Effect.EACH_TIME, requestTimeout), map);
     }
 
@@ -59,19 +38,17 @@ public final class Calls {
             Supplier<Metadata> headers,
             Failover.Effect effect,
             Duration timeout) {
-        Failover<Q, A> failover =
-                new Failover<>(connections, method, request, headers, effect, timeout, connectTimeout);
-        return failover.start();
+        return new Failover<>(connections, method, request, headers, effect, timeout, connectTimeout).start();
     }
 
     /** Reads from one endpoint, without retries. */
-    public <Q extends MessageLite, A, R> CompletableFuture<R> at(
+    public <Q, A, R> CompletableFuture<R> at(
             String endpoint, MethodDescriptor<Q, A> method, Q request, Function<A, R> map) {
         return at(endpoint, method, request, false, requestTimeout, map);
     }
 
     /** Writes through one endpoint, without retries. */
-    public <Q extends MessageLite, A, R> CompletableFuture<R> change(
+    public <Q, A, R> CompletableFuture<R> change(
             String endpoint, MethodDescriptor<Q, A> method, Q request, Function<A, R> map) {
         return at(endpoint, method, request, true, requestTimeout, map);
     }
@@ -81,7 +58,7 @@ public final class Calls {
      *
      * @param changes whether the call has an effect, so that a lost response leaves its outcome unknown
      */
-    public <Q extends MessageLite, A, R> CompletableFuture<R> at(
+    public <Q, A, R> CompletableFuture<R> at(
             String endpoint,
             MethodDescriptor<Q, A> method,
             Q request,

@@ -15,13 +15,7 @@ import io.grpc.Status;
 import java.time.Duration;
 
 /** Reports a connection's calls to a {@link CallObserver}. */
-final class ObservedCalls implements ClientInterceptor {
-    private final CallObserver observer;
-
-    ObservedCalls(CallObserver observer) {
-        this.observer = observer;
-    }
-
+record ObservedCalls(CallObserver observer) implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         ClientCall<Q, A> call = next.newCall(method, options);
