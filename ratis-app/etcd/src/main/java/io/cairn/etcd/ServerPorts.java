@@ -2,7 +2,6 @@ package io.cairn.etcd;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.HostPort;
-import io.cairn.etcd.admin.StatusPage;
 import io.cairn.etcd.budget.PortBudgets;
 import io.cairn.etcd.budget.SpoolDisk;
 import io.cairn.etcd.gateway.CommonNameFilter;
@@ -54,7 +53,7 @@ final class ServerPorts {
                 context.peer(),
                 context.reads(),
                 host.metrics(),
-                new StatusPage(services.admin()),
+                services.admin()::statusJson,
                 overview);
         resources.push(() -> http.close(HTTP_GRACE_PERIOD));
         listen(http, options.http());

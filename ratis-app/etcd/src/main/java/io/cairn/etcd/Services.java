@@ -27,7 +27,6 @@ import io.cairn.etcd.metrics.KvCounts;
 import io.cairn.etcd.metrics.MeteredProposals;
 import io.cairn.etcd.metrics.PeerGauges;
 import io.cairn.etcd.metrics.ProcessGauges;
-import io.cairn.etcd.metrics.WatchGauges;
 import io.cairn.etcd.overview.ConnectivityWarnings;
 import io.cairn.etcd.overview.Reachability;
 import io.cairn.etcd.port.GrpcServices;
@@ -50,6 +49,7 @@ import io.cairn.log.Proposals;
 import io.cairn.log.Replica;
 import io.cairn.log.ReplicatedLog;
 import io.cairn.log.WriteTrace;
+import io.cairn.log.metrics.ComputedCounter;
 import io.cairn.log.metrics.SlowRequests;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.statemachine.store.Applied;
@@ -159,7 +159,10 @@ final class Services {
                 options.quotaBytes());
         ProcessGauges.register(registry);
         WatchPump watches = backend.watches();
-        WatchGauges.register(registry, watches::streams, watches::watches, watches::slowWatches, watches::events);
+        registry.registerGauge("etcd_debugging_mvcc_watch_stream_total", () -> (long) watches.streams());
+        registry.registerGauge("etcd_debugging_mvcc_watcher_total", () -> (long) watches.watches());
+        registry.registerGauge("etcd_debugging_mvcc_slow_watcher_total", () -> (long) watches.slowWatches());
+        registry.register("etcd_debugging_mvcc_events_total", new ComputedCounter(watches::events));
         BudgetGauges.register(registry, budgets);
     }
 

@@ -1,5 +1,7 @@
 package io.cairn.etcd.admin;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.CreateSnapshotRequest;
 import io.cairn.api.admin.CreateSnapshotResponse;
@@ -156,5 +158,16 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);
         }
         return response.build();
+    }
+
+    /** The {@link #status()} as JSON for the HTTP port, where it is available even while the client port is closed. */
+    public String statusJson() {
+        JsonFormat.Printer printer =
+                JsonFormat.printer().preservingProtoFieldNames().alwaysPrintFieldsWithNoPresence();
+        try {
+            return printer.print(status()) + "\n";
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 }

@@ -11,7 +11,7 @@ import io.cairn.statemachine.store.AuthView;
 import java.util.List;
 
 /** Converts permissions between their wire and state machine forms. */
-final class AuthRoles {
+public final class AuthRoles {
     private static final String ROOT = "root";
 
     /** The root role allows everything, regardless of its grants. */
@@ -22,15 +22,11 @@ final class AuthRoles {
 
     private AuthRoles() {}
 
-    static io.cairn.statemachine.Permission fromWirePermission(Permission permission) {
+    /** @throws IllegalArgumentException if its type is unknown */
+    public static io.cairn.statemachine.Permission fromWirePermission(Permission permission) {
         return new io.cairn.statemachine.Permission(
-                switch (permission.getPermType()) {
-                    case READ -> io.cairn.statemachine.Permission.Type.READ;
-                    case WRITE -> io.cairn.statemachine.Permission.Type.WRITE;
-                    case READWRITE -> io.cairn.statemachine.Permission.Type.READWRITE;
-                    case UNRECOGNIZED ->
-                        throw new IllegalArgumentException("an unknown permission type passed validation");
-                },
+                io.cairn.statemachine.Permission.Type.valueOf(
+                        permission.getPermType().name()),
                 fromWire(permission.getKey()),
                 fromWire(permission.getRangeEnd()));
     }
@@ -47,14 +43,9 @@ final class AuthRoles {
         }
     }
 
-    private static Permission toWirePermission(io.cairn.statemachine.Permission permission) {
-        Permission.Type type = switch (permission.type()) {
-            case READ -> Permission.Type.READ;
-            case WRITE -> Permission.Type.WRITE;
-            case READWRITE -> Permission.Type.READWRITE;
-        };
+    public static Permission toWirePermission(io.cairn.statemachine.Permission permission) {
         return Permission.newBuilder()
-                .setPermType(type)
+                .setPermType(Permission.Type.valueOf(permission.type().name()))
                 .setKey(toWire(permission.key()))
                 .setRangeEnd(toWire(permission.end()))
                 .build();

@@ -2,7 +2,8 @@ package io.cairn.etcd.auth;
 
 import static io.cairn.etcd.rpc.WireBytes.fromWire;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.cairn.api.etcd.AuthDisableRequest;
 import io.cairn.api.etcd.AuthDisableResponse;
 import io.cairn.api.etcd.AuthEnableRequest;
@@ -38,12 +39,10 @@ import io.cairn.api.etcd.AuthUserRevokeRoleRequest;
 import io.cairn.api.etcd.AuthUserRevokeRoleResponse;
 import io.cairn.api.etcd.AuthenticateRequest;
 import io.cairn.api.etcd.AuthenticateResponse;
-import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.common.Bytes;
 import io.cairn.etcd.rpc.Audit;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.statemachine.PasswordHash;
@@ -67,7 +66,6 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** etcd's Auth service. Handlers run on event loops and never block. */
 public final class AuthService extends AuthGrpc.AuthImplBase {
@@ -77,14 +75,12 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     private final Passwords passwords;
     private final PasswordLogin logins;
     private final SecureRandom random = new SecureRandom();
-    private final Headers headers;
     private final Replies replies;
 
     public AuthService(ServiceContext context, Passwords passwords, Tokens tokens) {
         this.context = context;
         this.passwords = passwords;
         this.logins = new PasswordLogin(context, passwords, tokens);
-        this.headers = new Headers(context.peer());
         this.replies = context.replies();
     }
 
@@ -92,18 +88,12 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> call) {
         byte[] key = new byte[TOKEN_KEY_BYTES];
         random.nextBytes(key);
-        write(
-                new EnableAuth(new TokenKey(Bytes.unsafeWrap(key))),
-                call,
-                header -> AuthEnableResponse.newBuilder().setHeader(header).build());
+        write(new EnableAuth(new TokenKey(Bytes.unsafeWrap(key))), call, AuthEnableResponse.getDefaultInstance());
     }
 
     @Override
     public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> call) {
-        write(
-                new DisableAuth(),
-                call,
-                header -> AuthDisableResponse.newBuilder().setHeader(header).build());
+        write(new DisableAuth(), call, AuthDisableResponse.getDefaultInstance());
     }
 
     @Override
@@ -111,7 +101,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         context.linearizable(
                 call,
                 view -> AuthStatusResponse.newBuilder()
-                        .setHeader(headers.at(view.revision()))
+                        .setHeader(context.header(view.revision()))
                         .setEnabled(view.auth().tokenKey() != null)
                         .setAuthRevision(view.auth().revision())
                         .build());
@@ -131,17 +121,16 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                 login,
                 call,
                 granted -> AuthenticateResponse.newBuilder()
-                        .setHeader(headers.at(granted.revision()))
+                        .setHeader(context.header(granted.revision()))
                         .setToken(granted.token())
                         .build());
     }
 
     @Override
     public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> call) {
-        Function<ResponseHeader, AuthUserAddResponse> response =
-                header -> AuthUserAddResponse.newBuilder().setHeader(header).build();
+        AuthUserAddResponse response = AuthUserAddResponse.getDefaultInstance();
         boolean noPassword = request.getOptions().getNoPassword();
-        if (rejectIfInvalid(call, AuthValidation.checkUser(request.getName()), request)) {
+        if (context.rejectIfInvalid(call, AuthValidation.checkUser(request.getName()), request)) {
             return;
         }
         if (noPassword) {
@@ -154,11 +143,10 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void userChangePassword(
             AuthUserChangePasswordRequest request, StreamObserver<AuthUserChangePasswordResponse> call) {
-        if (rejectIfInvalid(call, null, request)) {
+        if (context.rejectIfInvalid(call, null, request)) {
             return;
         }
-        Function<ResponseHeader, AuthUserChangePasswordResponse> response = header ->
-                AuthUserChangePasswordResponse.newBuilder().setHeader(header).build();
+        AuthUserChangePasswordResponse response = AuthUserChangePasswordResponse.getDefaultInstance();
         if (request.getPassword().isEmpty()) {
             // As in etcd: from now on this user cannot log in.
             write(new ChangePassword(request.getName(), PasswordHash.NONE), call, response);
@@ -169,38 +157,25 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userDelete(AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> call) {
-        if (!rejectIfInvalid(call, null, request)) {
-            write(
-                    new DeleteUser(request.getName()),
-                    call,
-                    header -> AuthUserDeleteResponse.newBuilder()
-                            .setHeader(header)
-                            .build());
-        }
+        writeIfFits(request, new DeleteUser(request.getName()), call, AuthUserDeleteResponse.getDefaultInstance());
     }
 
     @Override
     public void userGrantRole(AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> call) {
-        if (!rejectIfInvalid(call, null, request)) {
-            write(
-                    new GrantRole(request.getUser(), request.getRole()),
-                    call,
-                    header -> AuthUserGrantRoleResponse.newBuilder()
-                            .setHeader(header)
-                            .build());
-        }
+        writeIfFits(
+                request,
+                new GrantRole(request.getUser(), request.getRole()),
+                call,
+                AuthUserGrantRoleResponse.getDefaultInstance());
     }
 
     @Override
     public void userRevokeRole(AuthUserRevokeRoleRequest request, StreamObserver<AuthUserRevokeRoleResponse> call) {
-        if (!rejectIfInvalid(call, null, request)) {
-            write(
-                    new RevokeRole(request.getName(), request.getRole()),
-                    call,
-                    header -> AuthUserRevokeRoleResponse.newBuilder()
-                            .setHeader(header)
-                            .build());
-        }
+        writeIfFits(
+                request,
+                new RevokeRole(request.getName(), request.getRole()),
+                call,
+                AuthUserRevokeRoleResponse.getDefaultInstance());
     }
 
     @Override
@@ -214,7 +189,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                 throw EtcdError.USER_NOT_FOUND.exception();
             }
             return AuthUserGetResponse.newBuilder()
-                    .setHeader(headers.at(view.revision()))
+                    .setHeader(context.header(view.revision()))
                     .addAllRoles(roles)
                     .build();
         });
@@ -225,58 +200,42 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         context.linearizable(
                 call,
                 view -> AuthUserListResponse.newBuilder()
-                        .setHeader(headers.at(view.revision()))
+                        .setHeader(context.header(view.revision()))
                         .addAllUsers(view.auth().users())
                         .build());
     }
 
     @Override
     public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> call) {
-        if (!rejectIfInvalid(call, AuthValidation.checkRole(request.getName()), request)) {
-            write(
-                    new AddRole(request.getName()),
-                    call,
-                    header -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
+        if (!context.rejectIfInvalid(call, AuthValidation.checkRole(request.getName()), request)) {
+            write(new AddRole(request.getName()), call, AuthRoleAddResponse.getDefaultInstance());
         }
     }
 
     @Override
     public void roleDelete(AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> call) {
-        if (!rejectIfInvalid(call, null, request)) {
-            write(
-                    new DeleteRole(request.getRole()),
-                    call,
-                    header -> AuthRoleDeleteResponse.newBuilder()
-                            .setHeader(header)
-                            .build());
-        }
+        writeIfFits(request, new DeleteRole(request.getRole()), call, AuthRoleDeleteResponse.getDefaultInstance());
     }
 
     @Override
     public void roleGrantPermission(
             AuthRoleGrantPermissionRequest request, StreamObserver<AuthRoleGrantPermissionResponse> call) {
-        if (!rejectIfInvalid(call, AuthValidation.check(request), request)) {
+        if (!context.rejectIfInvalid(call, AuthValidation.check(request), request)) {
             write(
                     new GrantPermission(request.getName(), AuthRoles.fromWirePermission(request.getPerm())),
                     call,
-                    header -> AuthRoleGrantPermissionResponse.newBuilder()
-                            .setHeader(header)
-                            .build());
+                    AuthRoleGrantPermissionResponse.getDefaultInstance());
         }
     }
 
     @Override
     public void roleRevokePermission(
             AuthRoleRevokePermissionRequest request, StreamObserver<AuthRoleRevokePermissionResponse> call) {
-        if (!rejectIfInvalid(call, null, request)) {
-            write(
-                    new RevokePermission(
-                            request.getRole(), fromWire(request.getKey()), fromWire(request.getRangeEnd())),
-                    call,
-                    header -> AuthRoleRevokePermissionResponse.newBuilder()
-                            .setHeader(header)
-                            .build());
-        }
+        writeIfFits(
+                request,
+                new RevokePermission(request.getRole(), fromWire(request.getKey()), fromWire(request.getRangeEnd())),
+                call,
+                AuthRoleRevokePermissionResponse.getDefaultInstance());
     }
 
     @Override
@@ -286,7 +245,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             boolean own = caller.hasRole(view, request.getRole());
             caller.check(view, own ? RequiredPermission.USER : RequiredPermission.ADMIN);
             AuthRoleGetResponse.Builder response =
-                    AuthRoleGetResponse.newBuilder().setHeader(headers.at(view.revision()));
+                    AuthRoleGetResponse.newBuilder().setHeader(context.header(view.revision()));
             AuthRoles.addPermissions(response, view.auth(), request.getRole());
             return response.build();
         });
@@ -297,40 +256,42 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         context.linearizable(
                 call,
                 view -> AuthRoleListResponse.newBuilder()
-                        .setHeader(headers.at(view.revision()))
+                        .setHeader(context.header(view.revision()))
                         .addAllRoles(view.auth().roles())
                         .build());
     }
 
-    private boolean rejectIfInvalid(StreamObserver<?> call, @Nullable EtcdError error, MessageLite request) {
-        EtcdError rejection = error != null ? error : context.limits().checkSize(request);
-        if (rejection != null) {
-            call.onError(rejection.exception());
+    private <R extends Message> void writeIfFits(
+            Message request, AuthCommand command, StreamObserver<R> call, R response) {
+        if (!context.rejectIfInvalid(call, null, request)) {
+            write(command, call, response);
         }
-        return rejection != null;
     }
 
-    private <R> void write(AuthCommand command, StreamObserver<R> call, Function<ResponseHeader, R> response) {
+    private <R extends Message> void write(AuthCommand command, StreamObserver<R> call, R response) {
         write(CompletableFuture.completedFuture(command), call, response);
     }
 
-    private <R> void hashed(
-            String password,
-            Function<PasswordHash, AuthCommand> command,
-            StreamObserver<R> call,
-            Function<ResponseHeader, R> response) {
+    private <R extends Message> void hashed(
+            String password, Function<PasswordHash, AuthCommand> command, StreamObserver<R> call, R response) {
         write(passwords.hash(Caller.ofCall().requester(), password).thenApply(command), call, response);
     }
 
-    private <R> void write(
-            CompletableFuture<AuthCommand> pending, StreamObserver<R> call, Function<ResponseHeader, R> response) {
+    private <R extends Message> void write(CompletableFuture<AuthCommand> pending, StreamObserver<R> call, R response) {
         Caller caller = Caller.ofCall();
         Audit audit = Audit.ofCall();
         CompletableFuture<Outcome> outcome =
                 pending.thenCompose(command -> caller.propose(context.proposals(), command));
         replies.write(outcome, call, done -> {
             audit.changed(pending.join());
-            return response.apply(headers.at(done.revision()));
+            return withHeader(response, done.revision());
         });
+    }
+
+    /** The response to every change has a header and nothing else. */
+    @SuppressWarnings("unchecked") // A message's builder builds messages of the same type.
+    private <R extends Message> R withHeader(R empty, long revision) {
+        FieldDescriptor header = empty.getDescriptorForType().findFieldByName("header");
+        return (R) empty.toBuilder().setField(header, context.header(revision)).build();
     }
 }

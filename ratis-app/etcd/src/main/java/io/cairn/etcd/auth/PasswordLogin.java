@@ -1,8 +1,6 @@
 package io.cairn.etcd.auth;
 
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.rpc.PeerInfo;
-import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.log.Reads;
 import io.cairn.log.Requester;
@@ -19,27 +17,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Exchanges passwords for tokens. Thread-safe; never blocks. */
-final class PasswordLogin {
+record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens) {
     private static final Status NO_PASSWORD_USER =
             Status.UNKNOWN.withDescription("auth: authentication failed, password was given for no password user");
 
     /** Not final, unlike etcd's rejection: the password may be newer than this state, so clients try another peer. */
     private static final Status UNCONFIRMED_REJECTION = Status.UNAVAILABLE.withDescription(
             "cairn: no leader, and the user ID or password is invalid in this peer's last state");
-
-    private final PeerInfo peer;
-    private final Reads reads;
-    private final Replies replies;
-    private final Passwords passwords;
-    private final Tokens tokens;
-
-    PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens) {
-        this.peer = context.peer();
-        this.reads = context.reads();
-        this.replies = context.replies();
-        this.passwords = passwords;
-        this.tokens = tokens;
-    }
 
     /** @param revision the store's revision */
     record Granted(String token, long revision) {}
@@ -54,11 +38,11 @@ final class PasswordLogin {
      */
     CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
         Function<View, Credentials> query = view -> credentials(view, user);
-        if (peer.leaderId() != 0) {
-            return check(replies.query(reads.linearizable(), query), requester, user, password);
+        if (context.peer().leaderId() != 0) {
+            return check(context.replies().query(context.reads().linearizable(), query), requester, user, password);
         }
         // Waits briefly for the barrier, in case this is only an election.
-        return check(replies.query(reads.fresh(Duration.ZERO), query), requester, user, password)
+        return check(context.replies().query(context.reads().fresh(Duration.ZERO), query), requester, user, password)
                 .exceptionallyCompose(failure -> cause(failure) instanceof Reads.TooStaleException
                         ? checkLocally(query, requester, user, password)
                         : CompletableFuture.failedFuture(failure));
@@ -66,7 +50,15 @@ final class PasswordLogin {
 
     private CompletableFuture<Granted> checkLocally(
             Function<View, Credentials> query, Requester requester, String user, String password) {
-        return check(replies.query(CompletableFuture.completedFuture(reads.local()), query), requester, user, password)
+        return check(
+                        context.replies()
+                                .query(
+                                        CompletableFuture.completedFuture(
+                                                context.reads().local()),
+                                        query),
+                        requester,
+                        user,
+                        password)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         isRejection(failure) ? UNCONFIRMED_REJECTION.asRuntimeException() : failure));
     }

@@ -90,15 +90,7 @@ final class Candidacy {
      * @param predecessor the newest older candidate, or null if it is this candidate's turn
      */
     private record QueuePosition(
-            long revision, boolean exists, @Nullable KeyValue predecessor) {
-        static QueuePosition in(View view, Candidates candidates, Bytes key, long created) {
-            KeyValue own = Candidates.in(view, Range.of(KeyRange.single(key))).kv();
-            return new QueuePosition(
-                    view.revision(),
-                    own != null && own.createRevision() == created,
-                    Candidates.in(view, candidates.newest(created - 1)).kv());
-        }
-    }
+            long revision, boolean exists, @Nullable KeyValue predecessor) {}
 
     /**
      * Completes with a revision at which no older candidate remains. Watches only the immediate predecessor, so that
@@ -132,8 +124,12 @@ final class Candidacy {
     }
 
     private QueuePosition position(View view, Candidates candidates, Bytes key, long created) {
-        caller.check(view, new RequiredPermission.Execute(candidates.newest(created - 1)));
-        return QueuePosition.in(view, candidates, key, created);
+        Range older = candidates.newest(created - 1);
+        caller.check(view, new RequiredPermission.Execute(older));
+        KeyValue own = Candidates.in(view, Range.of(KeyRange.single(key))).kv();
+        boolean exists = own != null && own.createRevision() == created;
+        return new QueuePosition(
+                view.revision(), exists, Candidates.in(view, older).kv());
     }
 
     private CompletableFuture<Void> deleted(Bytes key, long from, CompletableFuture<Void> cancelled) {

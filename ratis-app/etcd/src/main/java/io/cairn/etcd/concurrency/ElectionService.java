@@ -18,7 +18,6 @@ import io.cairn.etcd.concurrency.Elections.Candidate;
 import io.cairn.etcd.kv.KvResponses;
 import io.cairn.etcd.lease.LeaseTimes;
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.watch.WatchPump;
@@ -34,22 +33,18 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private final ServiceContext context;
     private final LeaseTimes leases;
     private final WatchPump pump;
-    private final Headers headers;
     private final Replies replies;
 
     public ElectionService(ServiceContext context, LeaseTimes leases, WatchPump pump) {
         this.context = context;
         this.leases = leases;
         this.pump = pump;
-        this.headers = new Headers(context.peer());
         this.replies = context.replies();
     }
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> call) {
-        EtcdError error = context.limits().checkSize(request);
-        if (error != null) {
-            replies.fail(new UntypedCall<>(call), error.exception());
+        if (context.rejectIfInvalid(new UntypedCall<>(call), null, request)) {
             return;
         }
         CompletableFuture<Void> cancelled = new CompletableFuture<>();
@@ -60,7 +55,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 elections().campaign(name, request.getLease(), value, cancelled),
                 new UntypedCall<>(call),
                 elected -> CampaignResponse.newBuilder()
-                        .setHeader(headers.at(elected.revision()))
+                        .setHeader(context.header(elected.revision()))
                         .setLeader(LeaderKey.newBuilder()
                                 .setName(request.getName())
                                 .setKey(toWire(elected.candidate().key()))
@@ -74,9 +69,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         if (rejectIfInvalid(request.hasLeader(), request.getLeader(), call)) {
             return;
         }
-        EtcdError error = context.limits().checkSize(request);
-        if (error != null) {
-            replies.fail(new UntypedCall<>(call), error.exception());
+        if (context.rejectIfInvalid(new UntypedCall<>(call), null, request)) {
             return;
         }
         LeaderKey leader = request.getLeader();
@@ -86,7 +79,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 proclaimed,
                 new UntypedCall<>(call),
                 revision -> ProclaimResponse.newBuilder()
-                        .setHeader(headers.at(revision))
+                        .setHeader(context.header(revision))
                         .build());
     }
 
@@ -101,7 +94,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 elections().resign(candidate),
                 new UntypedCall<>(call),
                 revision -> ResignResponse.newBuilder()
-                        .setHeader(headers.at(revision))
+                        .setHeader(context.header(revision))
                         .build());
     }
 
@@ -130,13 +123,13 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
             if (leader == null) {
                 throw unknown("election: no leader");
             }
-            return response(found.revision(), leader);
+            return response(context, found.revision(), leader);
         });
     }
 
-    private LeaderResponse response(long revision, KeyValue leader) {
+    static LeaderResponse response(ServiceContext context, long revision, KeyValue leader) {
         return LeaderResponse.newBuilder()
-                .setHeader(headers.at(revision))
+                .setHeader(context.header(revision))
                 .setKv(KvResponses.keyValue(leader))
                 .build();
     }
@@ -144,13 +137,6 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> call) {
         Bytes name = fromWire(request.getName());
-        new Observation(
-                        (ServerCallStreamObserver<LeaderResponse>) call,
-                        elections(),
-                        name,
-                        pump,
-                        this::response,
-                        replies)
-                .begin();
+        new Observation((ServerCallStreamObserver<LeaderResponse>) call, elections(), name, pump, context).begin();
     }
 }

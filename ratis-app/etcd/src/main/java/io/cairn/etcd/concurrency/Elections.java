@@ -1,7 +1,6 @@
 package io.cairn.etcd.concurrency;
 
 import io.cairn.common.Bytes;
-import io.cairn.etcd.rpc.Caller;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.command.Operation;
@@ -16,19 +15,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Leader election among clients, independent of the wire format. Thread-safe; never blocks. */
-final class Elections {
+record Elections(Candidacy candidacy) {
     /** etcd's error for a client that proclaims without being elected. */
     private static final String NOT_LEADER = "election: not leader";
-
-    private final Candidacy candidacy;
-
-    Elections(Candidacy candidacy) {
-        this.candidacy = candidacy;
-    }
-
-    Caller caller() {
-        return candidacy.caller();
-    }
 
     /**
      * A candidate's key.
@@ -71,19 +60,15 @@ final class Elections {
             Outcome.Txn entered = (Outcome.Txn) outcome;
             long revision = entered.revision();
             if (entered.succeeded()) {
-                return done(new Elected(new Candidate(key, lease, revision), revision));
+                return CompletableFuture.completedFuture(new Elected(new Candidate(key, lease, revision), revision));
             }
             KeyValue own =
                     Objects.requireNonNull(Candidates.first(entered.outcomes().get(0)));
             Elected again = new Elected(new Candidate(key, lease, own.createRevision()), revision);
             return own.value().equals(value)
-                    ? done(again)
+                    ? CompletableFuture.completedFuture(again)
                     : proclaim(again.candidate(), value).thenApply(proclaimed -> again);
         });
-    }
-
-    private static CompletableFuture<Elected> done(Elected elected) {
-        return CompletableFuture.completedFuture(elected);
     }
 
     /** Sets the candidate's value and returns the revision. Fails if its key was deleted or recreated. */

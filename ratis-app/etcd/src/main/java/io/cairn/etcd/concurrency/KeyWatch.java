@@ -4,7 +4,6 @@ import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.watch.WatchListener;
 import io.cairn.etcd.watch.WatchListener.Rejection;
-import io.cairn.etcd.watch.WatchMessages;
 import io.cairn.etcd.watch.WatchPump;
 import io.cairn.etcd.watch.WatchSpec;
 import io.cairn.etcd.watch.WatchStream;
@@ -73,11 +72,14 @@ final class KeyWatch implements WatchListener {
 
     @Override
     public void rejected(Rejection why, long revision) {
-        EtcdError denied = WatchMessages.denied(why);
         done.completeExceptionally(
-                denied == null
-                        ? new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)
-                        : denied.exception());
+                switch (why) {
+                    case NO_USER -> EtcdError.USER_NAME_EMPTY.exception();
+                    case LOGGED_OUT -> EtcdError.INVALID_TOKEN.exception();
+                    case DENIED -> EtcdError.PERMISSION_DENIED.exception();
+                    case EMPTY_RANGE, DUPLICATE_ID, COMPACTED, TOO_MANY ->
+                        new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS);
+                });
     }
 
     @Override

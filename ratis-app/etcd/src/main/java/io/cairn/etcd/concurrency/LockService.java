@@ -11,7 +11,6 @@ import io.cairn.api.etcd.lock.UnlockResponse;
 import io.cairn.common.Bytes;
 import io.cairn.etcd.lease.LeaseTimes;
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.watch.WatchPump;
@@ -35,14 +34,12 @@ public final class LockService extends LockGrpc.LockImplBase {
     private final ServiceContext context;
     private final LeaseTimes leases;
     private final WatchPump pump;
-    private final Headers headers;
     private final Replies replies;
 
     public LockService(ServiceContext context, LeaseTimes leases, WatchPump pump) {
         this.context = context;
         this.leases = leases;
         this.pump = pump;
-        this.headers = new Headers(context.peer());
         this.replies = context.replies();
     }
 
@@ -51,9 +48,7 @@ public final class LockService extends LockGrpc.LockImplBase {
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> call) {
-        EtcdError error = context.limits().checkSize(request);
-        if (error != null) {
-            replies.fail(new UntypedCall<>(call), error.exception());
+        if (context.rejectIfInvalid(new UntypedCall<>(call), null, request)) {
             return;
         }
         CompletableFuture<Void> cancelled = new CompletableFuture<>();
@@ -66,7 +61,7 @@ public final class LockService extends LockGrpc.LockImplBase {
                 locked,
                 new UntypedCall<>(call),
                 held -> LockResponse.newBuilder()
-                        .setHeader(headers.at(held.revision()))
+                        .setHeader(context.header(held.revision()))
                         .setKey(toWire(held.key()))
                         .build());
     }
@@ -112,7 +107,7 @@ public final class LockService extends LockGrpc.LockImplBase {
                 new Candidacy(context, leases, pump).release(delete),
                 new UntypedCall<>(call),
                 outcome -> UnlockResponse.newBuilder()
-                        .setHeader(headers.at(outcome.revision()))
+                        .setHeader(context.header(outcome.revision()))
                         .build());
     }
 }

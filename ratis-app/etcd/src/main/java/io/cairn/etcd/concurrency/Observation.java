@@ -2,7 +2,7 @@ package io.cairn.etcd.concurrency;
 
 import io.cairn.api.etcd.election.LeaderResponse;
 import io.cairn.common.Bytes;
-import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.watch.WatchPump;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.KeyRange;
@@ -18,18 +18,12 @@ import org.jspecify.annotations.Nullable;
  * stalls and values may be skipped.
  */
 final class Observation {
-    /** Builds the response. */
-    @FunctionalInterface
-    interface Encoder {
-        LeaderResponse response(long revision, KeyValue leader);
-    }
 
     private final ServerCallStreamObserver<LeaderResponse> call;
     private final Elections elections;
     private final Bytes name;
     private final WatchPump pump;
-    private final Encoder encoder;
-    private final Replies replies;
+    private final ServiceContext context;
     private final Executor replier;
     private final AtomicReference<KeyWatch.@Nullable Open> watch = new AtomicReference<>();
     private volatile boolean ended;
@@ -39,15 +33,13 @@ final class Observation {
             Elections elections,
             Bytes name,
             WatchPump pump,
-            Encoder encoder,
-            Replies replies) {
+            ServiceContext context) {
         this.call = call;
         this.elections = elections;
         this.name = name;
         this.pump = pump;
-        this.encoder = encoder;
-        this.replies = replies;
-        this.replier = replies.replier();
+        this.context = context;
+        this.replier = context.replies().replier();
     }
 
     void begin() {
@@ -86,7 +78,7 @@ final class Observation {
     }
 
     private void watch(Predicate<Event> last, KeyRange range, long from) {
-        KeyWatch.Open open = KeyWatch.open(pump, elections.caller(), range, from, last, call::isReady);
+        KeyWatch.Open open = KeyWatch.open(pump, elections.candidacy().caller(), range, from, last, call::isReady);
         watch.set(open);
         // The call may have become ready after the watch stalled but before the ready handler could reach the watch.
         open.stream().ready(() -> {});
@@ -111,7 +103,7 @@ final class Observation {
     }
 
     private void send(long revision, KeyValue leader) {
-        LeaderResponse response = encoder.response(revision, leader);
+        LeaderResponse response = ElectionService.response(context, revision, leader);
         replier.execute(() -> {
             if (!ended) {
                 call.onNext(response);
@@ -120,7 +112,7 @@ final class Observation {
     }
 
     private void fail(Throwable failure) {
-        replier.execute(() -> replies.fail(new UntypedCall<>(call), failure));
+        replier.execute(() -> context.replies().fail(new UntypedCall<>(call), failure));
     }
 
     private void end() {

@@ -8,7 +8,6 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Messages as etcd's gateway writes them: names as in the .proto files, 64 bit numbers as text, bytes in base64,
@@ -93,22 +92,19 @@ final class ProtoJson {
 
     /** Maps a gRPC code to an HTTP status, as gateways do since etcd 3.6. */
     static int httpStatus(Status.Code code) {
-        return HTTP.getOrDefault(code, 500);
+        return switch (code) {
+            case OK -> 200;
+            case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;
+            case UNAUTHENTICATED -> 401;
+            case PERMISSION_DENIED -> 403;
+            case NOT_FOUND -> 404;
+            case ALREADY_EXISTS, ABORTED -> 409;
+            case RESOURCE_EXHAUSTED -> 429;
+            case CANCELLED -> 499;
+            case UNKNOWN, INTERNAL, DATA_LOSS -> 500;
+            case UNIMPLEMENTED -> 501;
+            case UNAVAILABLE -> 503;
+            case DEADLINE_EXCEEDED -> 504;
+        };
     }
-
-    private static final Map<Status.Code, Integer> HTTP = Map.ofEntries(
-            Map.entry(Status.Code.OK, 200),
-            Map.entry(Status.Code.INVALID_ARGUMENT, 400),
-            Map.entry(Status.Code.FAILED_PRECONDITION, 400),
-            Map.entry(Status.Code.OUT_OF_RANGE, 400),
-            Map.entry(Status.Code.UNAUTHENTICATED, 401),
-            Map.entry(Status.Code.PERMISSION_DENIED, 403),
-            Map.entry(Status.Code.NOT_FOUND, 404),
-            Map.entry(Status.Code.ALREADY_EXISTS, 409),
-            Map.entry(Status.Code.ABORTED, 409),
-            Map.entry(Status.Code.RESOURCE_EXHAUSTED, 429),
-            Map.entry(Status.Code.CANCELLED, 499),
-            Map.entry(Status.Code.UNIMPLEMENTED, 501),
-            Map.entry(Status.Code.UNAVAILABLE, 503),
-            Map.entry(Status.Code.DEADLINE_EXCEEDED, 504));
 }

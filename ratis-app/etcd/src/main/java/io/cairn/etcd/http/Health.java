@@ -8,7 +8,6 @@ import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.store.View;
-import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,38 +16,26 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /** Checks whether this peer can serve linearizable or local reads. */
-final class Health implements Page.Source {
+record Health(PeerInfo peer, Reads reads) implements Page.Source {
     /** Probes give up after some seconds; by then the thread must be free again. */
     private static final long READ_DEADLINE_MILLIS = 3000;
 
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
 
-    private final PeerInfo peer;
-    private final Reads reads;
-
-    Health(PeerInfo peer, Reads reads) {
-        this.peer = peer;
-        this.reads = reads;
-    }
-
     /**
      * etcd's /health. With {@code serializable=true} it needs no leader; {@code exclude=NOSPACE} ignores those alarms.
      */
     @Override
     public Page.Response respond(Request request) {
-        String reason = alarmReason(request.values("exclude"));
+        String reason = alarm(type -> !request.values("exclude").contains(type.name()));
         if (reason.isEmpty()) {
-            reason = request.values("serializable").contains("true") ? localReason() : clusterReason();
+            reason = request.values("serializable").contains("true") ? rangeError(serializableRead()) : clusterReason();
         }
         JsonObject body = new JsonObject();
         body.addProperty("health", Boolean.toString(reason.isEmpty()));
         body.addProperty("reason", reason);
         return new Page.Response(reason.isEmpty() ? OK : UNAVAILABLE, Page.JSON, body + "\n");
-    }
-
-    private String alarmReason(List<String> excluded) {
-        return alarm(type -> !excluded.contains(type.name()));
     }
 
     /** The failure reason if a CORRUPT alarm is active, otherwise empty. */
@@ -71,15 +58,10 @@ final class Health implements Page.Source {
     }
 
     private String clusterReason() {
-        if (peer.leaderId() == 0) {
-            return "RAFT NO LEADER";
-        }
-        String failed = linearizableRead();
-        return failed.isEmpty() ? "" : "RANGE ERROR:" + failed;
+        return peer.leaderId() == 0 ? "RAFT NO LEADER" : rangeError(linearizableRead());
     }
 
-    private String localReason() {
-        String failed = serializableRead();
+    private static String rangeError(String failed) {
         return failed.isEmpty() ? "" : "RANGE ERROR:" + failed;
     }
 

@@ -42,12 +42,18 @@ public final class HttpEndpoints {
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
 
-    private final Map<String, Page> pages = new HashMap<>();
+    private final Map<String, Page.Source> pages = new HashMap<>();
 
     /** Non-blocking handlers, by path. */
     private final Map<String, HttpHandler> nonBlocking = new HashMap<>(BrowserFile.all());
 
-    private final ThreadPoolExecutor threads = threads();
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WAITING),
+            DaemonThreads.named("cairn-http"));
     private final HttpServer server;
 
     /**
@@ -64,26 +70,21 @@ public final class HttpEndpoints {
             MetricRegistry metrics,
             Supplier<String> status,
             Supplier<CompletableFuture<String>> cluster) {
-        probes(peer, new Health(peer, reads)).forEach((path, source) -> pages.put(path, new Page(source)));
-        pages.put("/version", new Page(request -> new Page.Response(OK, Page.JSON, versions())));
-        pages.put("/status", new Page(request -> new Page.Response(OK, Page.JSON, status.get())));
+        Health health = new Health(peer, reads);
+        HealthChecks live = new HealthChecks(Map.of("serializable_read", health::serializableRead));
+        pages.put("/livez", live);
+        pages.put("/livez/serializable_read", live);
+        Map<String, Supplier<String>> ready = ready(peer, health);
+        pages.put("/readyz", new HealthChecks(ready));
+        ready.forEach((name, check) -> pages.put("/readyz/" + name, new HealthChecks(Map.of(name, check))));
+        pages.put("/health", health);
+        pages.put("/version", request -> new Page.Response(OK, Page.JSON, versions()));
+        pages.put("/status", request -> new Page.Response(OK, Page.JSON, status.get()));
         pages.put(
                 "/metrics",
-                new Page(request ->
-                        new Page.Response(OK, PrometheusText.CONTENT_TYPE, PrometheusText.of(List.of(metrics)))));
+                request -> new Page.Response(OK, PrometheusText.CONTENT_TYPE, PrometheusText.of(List.of(metrics))));
         nonBlocking.put("/cluster", new SharedPage(cluster));
         server = new HttpServer(this::handle, budgets, 0);
-    }
-
-    private static Map<String, Page.Source> probes(PeerInfo peer, Health health) {
-        Map<String, Page.Source> probes = new HashMap<>();
-        probes.put("/livez", new HealthChecks(live(health)));
-        probes.put("/livez/serializable_read", new HealthChecks(live(health)));
-        probes.put("/readyz", new HealthChecks(ready(peer, health)));
-        ready(peer, health)
-                .forEach((name, check) -> probes.put("/readyz/" + name, new HealthChecks(Map.of(name, check))));
-        probes.put("/health", health);
-        return probes;
     }
 
     /**
@@ -122,14 +123,10 @@ public final class HttpEndpoints {
         if (nonBlocking.containsKey(path)) {
             nonBlocking.get(path).handle(exchange);
         } else if (pages.containsKey(path)) {
-            respond(pages.get(path), exchange);
+            respond(new Page(pages.get(path)), exchange);
         } else {
-            notFound(exchange);
+            new Page.Response(404, Page.TEXT, "404 page not found\n").send(exchange);
         }
-    }
-
-    private static void notFound(Exchange exchange) {
-        new Page.Response(404, Page.TEXT, "404 page not found\n").send(exchange);
     }
 
     private void respond(Page page, Exchange exchange) {
@@ -138,10 +135,6 @@ public final class HttpEndpoints {
         } catch (RejectedExecutionException busy) {
             new Page.Response(UNAVAILABLE, Page.TEXT, "too many requests\n").send(exchange);
         }
-    }
-
-    private static Map<String, Supplier<String>> live(Health health) {
-        return Map.of("serializable_read", health::serializableRead);
     }
 
     /** Most informative first, starting with Cairn's own readiness reason. */
@@ -162,15 +155,5 @@ public final class HttpEndpoints {
         body.addProperty("storage", EtcdVersion.STORAGE);
         body.addProperty("cairn", Version.current());
         return body + "\n";
-    }
-
-    private static ThreadPoolExecutor threads() {
-        return new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                0,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(WAITING),
-                DaemonThreads.named("cairn-http"));
     }
 }

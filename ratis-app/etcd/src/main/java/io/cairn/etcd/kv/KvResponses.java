@@ -10,37 +10,37 @@ import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.ResponseOp;
 import io.cairn.api.etcd.TxnResponse;
-import io.cairn.etcd.rpc.Headers;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.statemachine.command.Outcome;
 import java.util.List;
 
 /** Converts outcomes to KV responses. */
 public final class KvResponses {
-    private final Headers headers;
+    private final ServiceContext context;
 
-    KvResponses(Headers headers) {
-        this.headers = headers;
+    KvResponses(ServiceContext context) {
+        this.context = context;
     }
 
     PutResponse put(Outcome outcome) {
-        return put((Outcome.Put) outcome, headers.at(outcome.revision()));
+        return put((Outcome.Put) outcome, context.header(outcome.revision()));
     }
 
     DeleteRangeResponse deleteRange(Outcome outcome) {
-        return deleteRange((Outcome.Deleted) outcome, headers.at(outcome.revision()));
+        return deleteRange((Outcome.Deleted) outcome, context.header(outcome.revision()));
     }
 
     RangeResponse range(Outcome outcome) {
-        return range((Outcome.Range) outcome, headers.at(outcome.revision()));
+        return range((Outcome.Range) outcome, context.header(outcome.revision()));
     }
 
     TxnResponse txn(Outcome outcome) {
-        return txn((Outcome.Txn) outcome, headers.at(outcome.revision()));
+        return txn((Outcome.Txn) outcome, context.header(outcome.revision()));
     }
 
     CompactionResponse compact(Outcome outcome) {
         return CompactionResponse.newBuilder()
-                .setHeader(headers.at(outcome.revision()))
+                .setHeader(context.header(outcome.revision()))
                 .build();
     }
 
@@ -80,11 +80,11 @@ public final class KvResponses {
     private static ResponseOp operation(Outcome outcome) {
         ResponseOp.Builder response = ResponseOp.newBuilder();
         if (outcome instanceof Outcome.Range range) {
-            response.setResponseRange(range(range, Headers.inside(range.revision())));
+            response.setResponseRange(range(range, innerHeader(range.revision())));
         } else if (outcome instanceof Outcome.Put put) {
-            response.setResponsePut(put(put, Headers.inside(put.revision())));
+            response.setResponsePut(put(put, innerHeader(put.revision())));
         } else if (outcome instanceof Outcome.Deleted deleted) {
-            response.setResponseDeleteRange(deleteRange(deleted, Headers.inside(deleted.revision())));
+            response.setResponseDeleteRange(deleteRange(deleted, innerHeader(deleted.revision())));
         } else if (outcome instanceof Outcome.Txn txn) {
             // In etcd, a nested transaction's header is present but all zero.
             response.setResponseTxn(txn(txn, ResponseHeader.getDefaultInstance()));
@@ -103,5 +103,10 @@ public final class KvResponses {
                 .setValue(toWire(kv.value()))
                 .setLease(kv.lease())
                 .build();
+    }
+
+    /** The header of an operation's response inside a transaction. */
+    static ResponseHeader innerHeader(long revision) {
+        return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 }

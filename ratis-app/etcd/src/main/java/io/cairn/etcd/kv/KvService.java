@@ -15,7 +15,6 @@ import io.cairn.api.etcd.TxnResponse;
 import io.cairn.etcd.metrics.KvCounts;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.MaxStaleness;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
@@ -46,7 +45,6 @@ public final class KvService extends KVGrpc.KVImplBase {
     private final PhysicalCompaction compaction;
 
     private final KvCounts counts;
-    private final Headers headers;
     private final KvResponses responses;
     private final Replies replies;
 
@@ -55,8 +53,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         this.context = context;
         this.compaction = compaction;
         this.counts = counts;
-        this.headers = new Headers(context.peer());
-        this.responses = new KvResponses(headers);
+        this.responses = new KvResponses(context);
         this.replies = context.replies();
     }
 
@@ -76,7 +73,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         if (!lookup || MaxStaleness.ofCall() != null) {
             replies.encode(view(request.getSerializable()), call, (view, attempt, out) -> {
                 caller.check(view, new RequiredPermission.Execute(range));
-                counts.add(new RangeEncoder(view, attempt, headers).range(range, out));
+                counts.add(new RangeEncoder(view, attempt, context).range(range, out));
             });
         } else if (request.getSerializable()) {
             replies.respond(context.reads().local(), call, response);
@@ -111,35 +108,23 @@ public final class KvService extends KVGrpc.KVImplBase {
             return;
         }
         ServerCallStreamObserver<RangeStreamResponse> observer = (ServerCallStreamObserver<RangeStreamResponse>) call;
-        RangeStream stream = new RangeStream(context, caller, headers, range, observer);
+        RangeStream stream = new RangeStream(context, caller, range, observer);
         observer.setOnReadyHandler(stream::ready);
         stream.begin(view(request.getSerializable()));
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> call) {
-        EtcdError error = KvValidation.check(request);
-        if (error == null) {
-            error = context.limits().checkSize(request);
+        if (!context.rejectIfInvalid(call, KvValidation.check(request), request)) {
+            write(KvRequests.put(request), call, responses::put);
         }
-        if (error != null) {
-            call.onError(error.exception());
-            return;
-        }
-        write(KvRequests.put(request), call, responses::put);
     }
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
-        EtcdError error = KvValidation.check(request);
-        if (error == null) {
-            error = context.limits().checkSize(request);
+        if (!context.rejectIfInvalid(call, KvValidation.check(request), request)) {
+            write(KvRequests.deleteRange(request), call, responses::deleteRange);
         }
-        if (error != null) {
-            call.onError(error.exception());
-            return;
-        }
-        write(KvRequests.deleteRange(request), call, responses::deleteRange);
     }
 
     @Override
@@ -159,7 +144,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             Caller caller = Caller.ofCall();
             replies.encode(view(serializable), call, (view, attempt, out) -> {
                 caller.check(view, new RequiredPermission.Execute(txn));
-                counts.add(new RangeEncoder(view, attempt, headers).txn(txn, out));
+                counts.add(new RangeEncoder(view, attempt, context).txn(txn, out));
             });
         } else {
             write(txn, call, responses::txn);

@@ -4,10 +4,10 @@ import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.ResponseOp;
 import io.cairn.api.etcd.TxnResponse;
-import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.ReadAttempt;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ResponseWriter;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Operation.Range;
@@ -20,23 +20,23 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Encodes the results of ranges key by key as it reads them, so that their size is not limited by the heap. */
-record RangeEncoder(View view, ReadAttempt attempt, Headers headers) {
+record RangeEncoder(View view, ReadAttempt attempt, ServiceContext context) {
     /** Writes a {@link RangeResponse}, and returns its outcome without the keys. */
     Outcome range(Range range, ResponseWriter out) {
-        return range(range, headers.at(view.revision()), out);
+        return range(range, context.header(view.revision()), out);
     }
 
     /** Writes the {@link TxnResponse} of a transaction that has only ranges, and returns its outcome without the keys. */
     Outcome txn(Txn txn, ResponseWriter out) {
         Outcome.Txn branch = (Outcome.Txn) Replies.accepted(view.branch(txn));
         out.merge(TxnResponse.newBuilder()
-                .setHeader(headers.at(view.revision()))
+                .setHeader(context.header(view.revision()))
                 .setSucceeded(branch.succeeded())
                 .build());
         List<Outcome> outcomes = new ArrayList<>();
         for (Operation operation : branch.succeeded() ? txn.success() : txn.failure()) {
             try (ResponseWriter inner = new ResponseWriter(attempt.spool())) {
-                outcomes.add(range((Range) operation, Headers.inside(view.revision()), inner));
+                outcomes.add(range((Range) operation, KvResponses.innerHeader(view.revision()), inner));
                 out.add(inner, TxnResponse.RESPONSES_FIELD_NUMBER, ResponseOp.RESPONSE_RANGE_FIELD_NUMBER);
             }
         }

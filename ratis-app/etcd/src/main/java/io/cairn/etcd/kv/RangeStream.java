@@ -4,11 +4,9 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.RangeStreamResponse;
 import io.cairn.etcd.rpc.Caller;
-import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.rpc.Workers.Lane;
-import io.cairn.log.Reads;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.command.Operation.Range;
@@ -36,10 +34,9 @@ final class RangeStream {
 
     private static final int MAX_KEYS = 1 << 16;
 
-    private final Reads reads;
+    private final ServiceContext context;
     private final Caller caller;
     private final Replies replies;
-    private final Headers headers;
     private final Range range;
     private final ServerCallStreamObserver<RangeStreamResponse> call;
     private final AtomicBoolean running = new AtomicBoolean();
@@ -51,15 +48,10 @@ final class RangeStream {
     private int keys = FIRST_KEYS;
 
     RangeStream(
-            ServiceContext context,
-            Caller caller,
-            Headers headers,
-            Range range,
-            ServerCallStreamObserver<RangeStreamResponse> call) {
-        this.reads = context.reads();
+            ServiceContext context, Caller caller, Range range, ServerCallStreamObserver<RangeStreamResponse> call) {
+        this.context = context;
         this.caller = caller;
         this.replies = context.replies();
-        this.headers = headers;
         this.range = range;
         this.rest = range.range();
         this.call = call;
@@ -118,7 +110,7 @@ final class RangeStream {
     private void send() {
         long left = range.limit() <= 0 ? Long.MAX_VALUE : range.limit() - sent;
         RangeResponse.Builder chunk = RangeResponse.newBuilder();
-        try (View view = reads.local()) {
+        try (View view = context.reads().local()) {
             caller.check(view, new RequiredPermission.Execute(range));
             int wanted = (int) Math.min(keys, left);
             Outcome.Range page = (Outcome.Range)
@@ -132,7 +124,7 @@ final class RangeStream {
             boolean cut = page.more() && kvs.size() == left;
             open = page.more() && !cut;
             if (!open) {
-                chunk.setHeader(headers.at(headerRevision)).setMore(cut).setCount(sent + (cut ? count(view) : 0));
+                chunk.setHeader(context.header(headerRevision)).setMore(cut).setCount(sent + (cut ? count(view) : 0));
             }
             keys = kvs.size() == wanted ? Math.min(MAX_KEYS, 2 * keys) : Math.max(1, kvs.size());
         }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,19 +138,11 @@ final class TxnKeys {
             for (Map.Entry<ByteString, ByteString> near = intervals.floorEntry(end);
                     near != null && ORDER.compare(near.getValue(), start) >= 0;
                     near = intervals.floorEntry(end)) {
-                first = smaller(first, near.getKey());
-                last = larger(last, near.getValue());
+                first = BinaryOperator.minBy(ORDER).apply(first, near.getKey());
+                last = BinaryOperator.maxBy(ORDER).apply(last, near.getValue());
                 intervals.remove(near.getKey());
             }
             intervals.put(first, last);
-        }
-
-        private static ByteString smaller(ByteString a, ByteString b) {
-            return ORDER.compare(a, b) <= 0 ? a : b;
-        }
-
-        private static ByteString larger(ByteString a, ByteString b) {
-            return ORDER.compare(a, b) >= 0 ? a : b;
         }
     }
 }

@@ -4,7 +4,6 @@ import io.cairn.api.etcd.LeaseKeepAliveRequest;
 import io.cairn.api.etcd.LeaseKeepAliveResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.etcd.rpc.Caller;
-import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.log.Reads;
@@ -27,8 +26,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> call;
     private final Caller caller = Caller.ofCall();
     private final LeaseTimes leases;
+    private final ServiceContext context;
     private final Reads reads;
-    private final Headers headers;
     private final Replies replies;
     private final RenewalWindow window;
     private final Executor replier;
@@ -37,32 +36,26 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     /** Confined to the replier. */
     private boolean ended;
 
-    private KeepAliveStream(
+    KeepAliveStream(
             ServerCallStreamObserver<LeaseKeepAliveResponse> call,
             ServiceContext context,
             LeaseTimes leases,
             RenewalWindow window) {
         this.call = call;
         this.leases = leases;
+        this.context = context;
         this.reads = context.reads();
-        this.headers = new Headers(context.peer());
         this.replies = context.replies();
         this.window = window;
         this.replier = replies.replier();
     }
 
-    static KeepAliveStream begin(
-            ServerCallStreamObserver<LeaseKeepAliveResponse> call,
-            ServiceContext context,
-            LeaseTimes leases,
-            RenewalWindow window) {
-        KeepAliveStream stream = new KeepAliveStream(call, context, leases, window);
+    void begin() {
         call.disableAutoRequest();
-        call.setOnReadyHandler(stream::flushSoon);
-        call.setOnCancelHandler(stream::close);
-        call.setOnCloseHandler(stream::close);
+        call.setOnReadyHandler(this::flushSoon);
+        call.setOnCancelHandler(this::close);
+        call.setOnCloseHandler(this::close);
         call.request(RenewalWindow.INITIAL);
-        return stream;
     }
 
     @Override
@@ -70,7 +63,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         // As in etcd, the header reflects the state before the renewal.
         ResponseHeader header;
         try (View view = reads.local()) {
-            header = headers.at(view.revision());
+            header = context.header(view.revision());
         }
         CompletableFuture<Long> seconds = renew(request.getID());
         inProgress.add(new Renewal(request.getID(), header, seconds));

@@ -15,14 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Handles lease requests forwarded by other peers while this peer is leader. */
-final class LeaseCallService implements PeerService.Call {
-    private final Lessor lessor;
-    private final LogState log;
-
-    LeaseCallService(Lessor lessor, LogState log) {
-        this.lessor = lessor;
-        this.log = log;
-    }
+record LeaseCallService(Lessor lessor, LogState log) implements PeerService.Call {
 
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {

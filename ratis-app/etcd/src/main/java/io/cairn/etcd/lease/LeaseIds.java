@@ -11,10 +11,6 @@ public final class LeaseIds {
 
     /** A positive id. 63 random bits make a collision unlikely; the second grant would be rejected. */
     public long next() {
-        long id = 0;
-        while (id == 0) {
-            id = random.nextLong() & Long.MAX_VALUE;
-        }
-        return id;
+        return random.nextLong(1, Long.MAX_VALUE);
     }
 }

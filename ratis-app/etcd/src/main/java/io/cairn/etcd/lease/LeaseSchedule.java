@@ -7,7 +7,6 @@ import io.cairn.statemachine.store.Applied;
 import io.cairn.statemachine.store.View;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +30,7 @@ final class LeaseSchedule {
     private final LongSupplier currentTerm;
     private final LongSupplier millis;
     private final LeaseChanges changes;
-    private final ReentrantLock lock = new ReentrantLock();
-    /** Guarded by the lock, as are the next two. */
+    /** Guarded by this, as are the next two. */
     private Deadlines deadlines = new Deadlines();
     /** 0 while this peer is not tracking leases. */
     private long term;
@@ -58,36 +56,25 @@ final class LeaseSchedule {
     void applied(long index, List<Applied> applied) {
         if (changes.isFull()) {
             // The lessor thread is starved, so drain the queue here.
-            lock.lock();
-            try {
+            synchronized (this) {
                 drain();
-            } finally {
-                lock.unlock();
             }
         }
         changes.applied(index, applied);
     }
 
     /** The term being tracked, or 0 if none. */
-    long term() {
-        lock.lock();
-        try {
-            return term;
-        } finally {
-            lock.unlock();
-        }
+    synchronized long term() {
+        return term;
     }
 
     void end() {
-        lock.lock();
-        try {
+        synchronized (this) {
             if (term != 0) {
                 ended = new Ended(term, deadlines, millis.getAsLong());
             }
             term = 0;
             deadlines = new Deadlines();
-        } finally {
-            lock.unlock();
         }
         changes.stop();
     }
@@ -103,15 +90,12 @@ final class LeaseSchedule {
     void begin(long leading, View view, long extensionMillis) {
         Deadlines all = new Deadlines();
         view.leases().forEach(lease -> all.assume(lease, fullTime(lease, millis.getAsLong()) + extensionMillis));
-        lock.lock();
-        try {
+        synchronized (this) {
             if (!changes.isFull()) {
                 deadlines = all;
                 readAt = view.position().index();
                 term = leading;
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -148,21 +132,16 @@ final class LeaseSchedule {
     }
 
     /** Returns the leases past their deadline and marks them expiring. */
-    Due takeDue(long leading, int max) {
-        lock.lock();
-        try {
-            drain();
-            long now = millis.getAsLong();
-            renewDuringMigration(now);
-            int limit = term == leading ? max : 0;
-            List<Lease> due = deadlines.takeDue(now, limit).stream()
-                    .map(Deadlines.Entry::lease)
-                    .toList();
-            long next = limit > 0 ? Math.max(1, deadlines.next() - now) : Long.MAX_VALUE;
-            return new Due(due, next);
-        } finally {
-            lock.unlock();
-        }
+    synchronized Due takeDue(long leading, int max) {
+        drain();
+        long now = millis.getAsLong();
+        renewDuringMigration(now);
+        int limit = term == leading ? max : 0;
+        List<Lease> due = deadlines.takeDue(now, limit).stream()
+                .map(Deadlines.Entry::lease)
+                .toList();
+        long next = limit > 0 ? Math.max(1, deadlines.next() - now) : Long.MAX_VALUE;
+        return new Due(due, next);
     }
 
     /** See {@link Lease#MIGRATION}. The caller must hold the lock. */
@@ -188,15 +167,10 @@ final class LeaseSchedule {
      * Renews leases. Returns for each, in order: seconds granted, {@link #UNKNOWN} or {@link #EXPIRING}. Fails with
      * {@link UnavailableException} if the term has changed.
      */
-    List<Long> restart(List<Long> ids, long expected) {
-        lock.lock();
-        try {
-            drain();
-            check(expected);
-            return ids.stream().map(this::restart).toList();
-        } finally {
-            lock.unlock();
-        }
+    synchronized List<Long> restart(List<Long> ids, long expected) {
+        drain();
+        check(expected);
+        return ids.stream().map(this::restart).toList();
     }
 
     private long restart(long id) {
@@ -212,13 +186,8 @@ final class LeaseSchedule {
     }
 
     /** The leases that have their full TTL only because this leader does not know their remaining time. */
-    List<Lease> assumed(long leading) {
-        lock.lock();
-        try {
-            return term == leading ? deadlines.assumed() : List.of();
-        } finally {
-            lock.unlock();
-        }
+    synchronized List<Lease> assumed(long leading) {
+        return term == leading ? deadlines.assumed() : List.of();
     }
 
     /**
@@ -229,25 +198,20 @@ final class LeaseSchedule {
      * @param minMillis minimum remaining time, so that a client that got no response during the leader change can
      *     renew. Not added to the remaining TTL, or repeated leader changes would keep a lease alive forever
      */
-    void takeOver(long leading, List<Lease> leases, List<Long> left, long minMillis) {
-        lock.lock();
-        try {
-            drain();
-            long now = millis.getAsLong();
-            for (int i = 0; i < leases.size() && term == leading; i++) {
-                Deadlines.Entry entry = deadlines.get(leases.get(i).id());
-                long at = now + Math.max(left.get(i), minMillis);
-                if (left.get(i) >= 0
-                        && entry != null
-                        && entry.assumed()
-                        && !entry.expiring()
-                        && entry.lease().equals(leases.get(i))
-                        && at < entry.at()) {
-                    deadlines.move(entry, at);
-                }
+    synchronized void takeOver(long leading, List<Lease> leases, List<Long> left, long minMillis) {
+        drain();
+        long now = millis.getAsLong();
+        for (int i = 0; i < leases.size() && term == leading; i++) {
+            Deadlines.Entry entry = deadlines.get(leases.get(i).id());
+            long at = now + Math.max(left.get(i), minMillis);
+            if (left.get(i) >= 0
+                    && entry != null
+                    && entry.assumed()
+                    && !entry.expiring()
+                    && entry.lease().equals(leases.get(i))
+                    && at < entry.at()) {
+                deadlines.move(entry, at);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -259,22 +223,16 @@ final class LeaseSchedule {
      * @return milliseconds left, negative where unknown; null if this peer tracked no leases in that term, or did so
      *     before its last restart
      */
-    @Nullable
-    List<Long> handOver(long of, List<Long> ids, List<Long> grants) {
-        lock.lock();
-        try {
-            if (of == 0 || (of != term && of != ended.term())) {
-                return null;
-            }
-            drain();
-            Deadlines last = of == term ? deadlines : ended.deadlines();
-            long at = of == term ? millis.getAsLong() : ended.atMillis();
-            return IntStream.range(0, ids.size())
-                    .mapToObj(i -> leftAt(at, last.get(ids.get(i)), grants.get(i)))
-                    .toList();
-        } finally {
-            lock.unlock();
+    synchronized @Nullable List<Long> handOver(long of, List<Long> ids, List<Long> grants) {
+        if (of == 0 || (of != term && of != ended.term())) {
+            return null;
         }
+        drain();
+        Deadlines last = of == term ? deadlines : ended.deadlines();
+        long at = of == term ? millis.getAsLong() : ended.atMillis();
+        return IntStream.range(0, ids.size())
+                .mapToObj(i -> leftAt(at, last.get(ids.get(i)), grants.get(i)))
+                .toList();
     }
 
     private static long leftAt(long millis, Deadlines.@Nullable Entry entry, long granted) {
@@ -285,15 +243,10 @@ final class LeaseSchedule {
     }
 
     /** The remaining TTLs, in order. Fails like {@link #restart}. */
-    List<Left> left(List<Long> ids, long expected) {
-        lock.lock();
-        try {
-            drain();
-            check(expected);
-            return ids.stream().map(this::left).toList();
-        } finally {
-            lock.unlock();
-        }
+    synchronized List<Left> left(List<Long> ids, long expected) {
+        drain();
+        check(expected);
+        return ids.stream().map(this::left).toList();
     }
 
     private Left left(long id) {
@@ -306,14 +259,9 @@ final class LeaseSchedule {
     }
 
     /** Returns the result if the term is unchanged; otherwise fails like {@link #restart}. */
-    <T> T still(long expected, T result) {
-        lock.lock();
-        try {
-            check(expected);
-            return result;
-        } finally {
-            lock.unlock();
-        }
+    synchronized <T> T still(long expected, T result) {
+        check(expected);
+        return result;
     }
 
     /** The caller must hold the lock. */

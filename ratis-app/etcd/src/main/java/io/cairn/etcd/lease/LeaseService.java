@@ -15,7 +15,6 @@ import io.cairn.api.etcd.LeaseTimeToLiveResponse;
 import io.cairn.etcd.budget.Budget;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.rpc.WireBytes;
@@ -41,7 +40,6 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final LeaseTimes leases;
     private final LeaseIds ids = new LeaseIds();
     private final Budget renewals;
-    private final Headers headers;
     private final Replies replies;
 
     /** @param renewals for the renewals that streams have in progress */
@@ -49,7 +47,6 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         this.context = context;
         this.leases = leases;
         this.renewals = renewals;
-        this.headers = new Headers(context.peer());
         this.replies = context.replies();
     }
 
@@ -64,7 +61,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         replies.write(Caller.ofCall().propose(context.proposals(), new LeaseGrant(id, ttl)), call, outcome -> {
             Outcome.Granted granted = (Outcome.Granted) outcome;
             return LeaseGrantResponse.newBuilder()
-                    .setHeader(headers.at(granted.revision()))
+                    .setHeader(context.header(granted.revision()))
                     .setID(granted.lease().id())
                     .setTTL(granted.lease().ttlSeconds())
                     .build();
@@ -78,7 +75,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 revoke(Caller.ofCall().detached(), request.getID()),
                 call,
                 outcome -> LeaseRevokeResponse.newBuilder()
-                        .setHeader(headers.at(outcome.revision()))
+                        .setHeader(context.header(outcome.revision()))
                         .build());
     }
 
@@ -96,8 +93,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> call) {
-        return KeepAliveStream.begin(
+        KeepAliveStream stream = new KeepAliveStream(
                 (ServerCallStreamObserver<LeaseKeepAliveResponse>) call, context, leases, new RenewalWindow(renewals));
+        stream.begin();
+        return stream;
     }
 
     @Override
@@ -121,7 +120,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     private LeaseTimeToLiveResponse timeToLive(long id, OptionalLong left, View view) {
         LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
-                .setHeader(headers.at(view.revision()))
+                .setHeader(context.header(view.revision()))
                 .setID(id);
         Lease lease = left.isEmpty() ? null : view.lease(id);
         return lease == null
@@ -136,7 +135,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> call) {
         Caller caller = Caller.ofCall();
         replies.encode(CompletableFuture.completedFuture(context.reads().local()), call, (view, attempt, out) -> {
-            out.add(LeaseLeasesResponse.HEADER_FIELD_NUMBER, headers.at(view.revision()));
+            out.add(LeaseLeasesResponse.HEADER_FIELD_NUMBER, context.header(view.revision()));
             view.leases(lease -> {
                 attempt.count(Long.BYTES);
                 caller.check(view, new RequiredPermission.ReadLease(lease.id()));

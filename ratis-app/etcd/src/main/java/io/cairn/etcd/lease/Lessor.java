@@ -240,12 +240,8 @@ final class Lessor implements AutoCloseable {
             }
             return found
                     ? leadership.barrier().index().thenApply(later -> schedule.still(before, second))
-                    : done(schedule.still(before, second));
+                    : CompletableFuture.completedFuture(schedule.still(before, second));
         });
-    }
-
-    private static CompletableFuture<List<Long>> done(List<Long> results) {
-        return CompletableFuture.completedFuture(results);
     }
 
     private static List<Long> unknown(List<Long> ids, List<Long> results) {

@@ -6,8 +6,6 @@ import io.cairn.api.etcd.AlarmResponse;
 import io.cairn.api.etcd.AlarmType;
 import io.cairn.etcd.rpc.Audit;
 import io.cairn.etcd.rpc.Caller;
-import io.cairn.etcd.rpc.Headers;
-import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
@@ -18,16 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The alarms of etcd's Maintenance service. */
-final class Alarms {
-    private final ServiceContext context;
-    private final Headers headers;
-    private final Replies replies;
-
-    Alarms(ServiceContext context) {
-        this.context = context;
-        this.headers = new Headers(context.peer());
-        this.replies = context.replies();
-    }
+record Alarms(ServiceContext context) {
 
     /** Raising or clearing NONE or an unknown alarm type is a no-op, as in etcd. */
     void handle(AlarmRequest request, StreamObserver<AlarmResponse> call) {
@@ -39,7 +28,7 @@ final class Alarms {
             boolean active = request.getAction() == AlarmRequest.AlarmAction.ACTIVATE;
             SetAlarm command = new SetAlarm(new Alarm(request.getMemberID(), type, false), active);
             Audit audit = Audit.ofCall();
-            replies.write(caller.propose(context.proposals(), command), call, outcome -> {
+            context.replies().write(caller.propose(context.proposals(), command), call, outcome -> {
                 audit.changed(command);
                 return response(outcome.revision(), ((Outcome.Alarms) outcome).alarms());
             });
@@ -60,7 +49,7 @@ final class Alarms {
     }
 
     private AlarmResponse response(long revision, List<Alarm> alarms) {
-        AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.at(revision));
+        AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(context.header(revision));
         alarms.forEach(a -> response.addAlarms(
                 AlarmMember.newBuilder().setMemberID(a.member()).setAlarm(type(a.type()))));
         return response.build();

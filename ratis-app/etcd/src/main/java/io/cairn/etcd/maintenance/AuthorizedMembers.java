@@ -2,12 +2,10 @@ package io.cairn.etcd.maintenance;
 
 import io.cairn.etcd.rpc.Audit;
 import io.cairn.etcd.rpc.Caller;
-import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.log.MemberControl;
 import io.cairn.log.MemberControl.MemberChange;
 import io.cairn.log.MemberControl.MemberProgress;
-import io.cairn.log.Reads;
 import io.cairn.statemachine.command.RequiredPermission;
 import io.cairn.statemachine.store.View;
 import java.util.List;
@@ -19,13 +17,11 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class AuthorizedMembers implements MemberControl {
     private final MemberControl members;
-    private final Reads reads;
-    private final Replies replies;
+    private final ServiceContext context;
 
     public AuthorizedMembers(ServiceContext context, MemberControl members) {
         this.members = members;
-        this.reads = context.reads();
-        this.replies = context.replies();
+        this.context = context;
     }
 
     /** Call from a gRPC handler: uses the current caller. */
@@ -33,7 +29,8 @@ public final class AuthorizedMembers implements MemberControl {
     public CompletableFuture<View> change(MemberChange change) {
         Caller caller = Caller.ofCall();
         Audit audit = Audit.ofCall();
-        return replies.query(reads.linearizable(), view -> {
+        return context.replies()
+                .query(context.reads().linearizable(), view -> {
                     caller.check(view, RequiredPermission.ADMIN);
                     return change;
                 })

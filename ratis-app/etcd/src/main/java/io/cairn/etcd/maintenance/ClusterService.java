@@ -14,7 +14,6 @@ import io.cairn.api.etcd.MemberRemoveResponse;
 import io.cairn.api.etcd.MemberUpdateRequest;
 import io.cairn.api.etcd.MemberUpdateResponse;
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.log.MemberControl;
@@ -34,14 +33,12 @@ import java.util.stream.Stream;
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final ServiceContext context;
     private final MemberControl members;
-    private final Headers headers;
     private final Replies replies;
     private final RandomGenerator ids = new SecureRandom();
 
     public ClusterService(ServiceContext context, MemberControl members) {
         this.context = context;
         this.members = members;
-        this.headers = new Headers(context.peer());
         this.replies = context.replies();
     }
 
@@ -66,7 +63,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 replies.reader(),
                 call,
                 view -> MemberAddResponse.newBuilder()
-                        .setHeader(headers.at(0))
+                        .setHeader(context.header(0))
                         .setMember(Member.newBuilder()
                                 .setID(add.id())
                                 .addAllPeerURLs(urls)
@@ -76,12 +73,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     private boolean rejectIfInvalid(MessageLite request, List<String> urls, StreamObserver<?> call) {
-        EtcdError error =
-                MemberUrls.areValid(urls) ? context.limits().checkSize(request) : EtcdError.MEMBER_URLS_INVALID;
-        if (error != null) {
-            call.onError(error.exception());
-        }
-        return error != null;
+        return context.rejectIfInvalid(call, MemberUrls.areValid(urls) ? null : EtcdError.MEMBER_URLS_INVALID, request);
     }
 
     private long newId() {
@@ -101,7 +93,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 replies.reader(),
                 call,
                 view -> MemberRemoveResponse.newBuilder()
-                        .setHeader(headers.at(0))
+                        .setHeader(context.header(0))
                         .addAllMembers(all(view).filter(m -> m.getID() != id).toList())
                         .build());
     }
@@ -117,7 +109,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 replies.reader(),
                 call,
                 view -> MemberUpdateResponse.newBuilder()
-                        .setHeader(headers.at(0))
+                        .setHeader(context.header(0))
                         .addAllMembers(all(view).toList())
                         .build());
     }
@@ -130,14 +122,14 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 replies.reader(),
                 call,
                 view -> MemberPromoteResponse.newBuilder()
-                        .setHeader(headers.at(0))
+                        .setHeader(context.header(0))
                         .addAllMembers(all(view).toList())
                         .build());
     }
 
     private MemberListResponse list(View view) {
         return MemberListResponse.newBuilder()
-                .setHeader(headers.at(0))
+                .setHeader(context.header(0))
                 .addAllMembers(all(view).toList())
                 .build();
     }

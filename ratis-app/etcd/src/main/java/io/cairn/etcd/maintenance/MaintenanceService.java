@@ -24,7 +24,6 @@ import io.cairn.etcd.rpc.Audit;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.EtcdVersion;
-import io.cairn.etcd.rpc.Headers;
 import io.cairn.etcd.rpc.Replies;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.rpc.Streaming;
@@ -48,7 +47,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final long quotaBytes;
     private final LeaderTransfer leadership;
     private final Defragmentation defragmentation;
-    private final Headers headers;
     private final Alarms alarms;
     private final SnapshotSender snapshots;
     private final Replies replies;
@@ -65,7 +63,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         this.quotaBytes = quotaBytes;
         this.leadership = leadership;
         this.defragmentation = defragmentation;
-        this.headers = new Headers(context.peer());
         this.replies = context.replies();
         this.alarms = new Alarms(context);
         this.snapshots = new SnapshotSender(backups, replies);
@@ -91,7 +88,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         scan(
                 call,
                 view -> HashResponse.newBuilder()
-                        .setHeader(headers.at(view.revision()))
+                        .setHeader(context.header(view.revision()))
                         .setHash(view.stateHash())
                         .build());
     }
@@ -127,7 +124,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             context.local(
                     call,
                     view -> DowngradeResponse.newBuilder()
-                            .setHeader(headers.at(view.revision()))
+                            .setHeader(context.header(view.revision()))
                             .setVersion(EtcdVersion.CLUSTER.substring(0, EtcdVersion.CLUSTER.lastIndexOf('.')))
                             .build());
             return;
@@ -151,7 +148,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         // Clients interpret a size of 0 as unknown.
         long bytes = Math.max(1, size.bytes());
         StatusResponse.Builder response = StatusResponse.newBuilder()
-                .setHeader(headers.at(view.revision()))
+                .setHeader(context.header(view.revision()))
                 .setVersion(EtcdVersion.SERVER)
                 .setStorageVersion(EtcdVersion.STORAGE)
                 .setDbSize(bytes)
@@ -178,7 +175,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         }
         HashResult.Hash hash = (HashResult.Hash) result;
         return HashKVResponse.newBuilder()
-                .setHeader(headers.at(view.revision()))
+                .setHeader(context.header(view.revision()))
                 .setHash(hash.hash())
                 .setCompactRevision(hash.compactedRevision())
                 .setHashRevision(hash.revision())

@@ -1,6 +1,5 @@
 package io.cairn.etcd.metrics;
 
-import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.cairn.log.metrics.MetricName;
@@ -21,13 +20,13 @@ public final class ProcessGauges {
     private ProcessGauges() {}
 
     public static void register(MetricRegistry registry) {
-        add(registry, "process_resident_memory_bytes", ProcessGauges::residentBytes);
+        registry.registerGauge("process_resident_memory_bytes", ProcessGauges::residentBytes);
         double start = ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS_PER_SECOND;
-        add(registry, "process_start_time_seconds", () -> start);
+        registry.registerGauge("process_start_time_seconds", () -> start);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-            add(registry, "process_cpu_seconds_total", () -> system.getProcessCpuTime() / NANOS_PER_SECOND);
-            add(registry, "process_open_fds", system::getOpenFileDescriptorCount);
-            add(registry, "process_max_fds", system::getMaxFileDescriptorCount);
+            registry.registerGauge("process_cpu_seconds_total", () -> system.getProcessCpuTime() / NANOS_PER_SECOND);
+            registry.registerGauge("process_open_fds", system::getOpenFileDescriptorCount);
+            registry.registerGauge("process_max_fds", system::getMaxFileDescriptorCount);
         }
         addJvm(registry);
     }
@@ -35,27 +34,22 @@ public final class ProcessGauges {
     private static void addJvm(MetricRegistry registry) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         String used = "jvm_memory_used_bytes";
-        add(
-                registry,
+        registry.registerGauge(
                 MetricName.of(used, "area", "heap"),
                 () -> memory.getHeapMemoryUsage().getUsed());
-        add(
-                registry,
+        registry.registerGauge(
                 MetricName.of(used, "area", "nonheap"),
                 () -> memory.getNonHeapMemoryUsage().getUsed());
-        add(
-                registry,
+        registry.registerGauge(
                 MetricName.of("jvm_memory_max_bytes", "area", "heap"),
                 () -> memory.getHeapMemoryUsage().getMax());
-        add(
-                registry,
-                "jvm_threads_current",
-                () -> ManagementFactory.getThreadMXBean().getThreadCount());
+        registry.registerGauge(
+                "jvm_threads_current", () -> ManagementFactory.getThreadMXBean().getThreadCount());
         for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
             String count = MetricName.of("jvm_gc_collection_seconds_count", "gc", gc.getName());
             String seconds = MetricName.of("jvm_gc_collection_seconds_sum", "gc", gc.getName());
-            add(registry, count, gc::getCollectionCount);
-            add(registry, seconds, () -> gc.getCollectionTime() / MILLIS_PER_SECOND);
+            registry.registerGauge(count, gc::getCollectionCount);
+            registry.registerGauge(seconds, () -> gc.getCollectionTime() / MILLIS_PER_SECOND);
         }
     }
 
@@ -71,9 +65,5 @@ public final class ProcessGauges {
             return "unknown";
         }
         return "unknown";
-    }
-
-    private static void add(MetricRegistry registry, String name, Gauge<Object> gauge) {
-        registry.register(name, gauge);
     }
 }

@@ -5,9 +5,10 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.CallDurations;
 import io.cairn.api.admin.PeerOverview;
 import io.cairn.api.admin.PeerStatusResponse;
-import io.cairn.etcd.metrics.CallTimes;
+import io.cairn.log.metrics.BucketTimer;
 import io.cairn.log.metrics.MetricName;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 public final class OwnOverview implements Supplier<PeerOverview> {
     private static final String KEYS = "etcdserverpb.KV";
     private static final List<String> PORTS = List.of("client", "peer");
+    private static final double MICROS_PER_SECOND = 1e6;
 
     private final Supplier<PeerStatusResponse> status;
     private final MetricRegistry registry;
@@ -34,8 +36,8 @@ public final class OwnOverview implements Supplier<PeerOverview> {
                 .setDbInUseBytes((long) gauge("etcd_mvcc_db_total_size_in_use_in_bytes", 0))
                 .setDbMaxBytes((long) gauge("etcd_server_quota_backend_bytes", 0))
                 .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
-                .setReads(message(CallTimes.of(registry, KEYS, "Range")))
-                .setWrites(message(CallTimes.of(registry, KEYS, "Put", "DeleteRange", "Txn")));
+                .setReads(durations("Range"))
+                .setWrites(durations("Put", "DeleteRange", "Txn"));
         for (String port : PORTS) {
             double days = gauge(MetricName.of("cairn_certificate_days_left", "port", port), Double.NaN);
             if (!Double.isNaN(days)) {
@@ -51,11 +53,30 @@ public final class OwnOverview implements Supplier<PeerOverview> {
                 : otherwise;
     }
 
-    private static CallDurations message(CallTimes times) {
-        return CallDurations.newBuilder()
-                .addAllUpToMicros(times.upToMicros())
-                .addAllCounts(times.counts())
-                .setTotalMicros(times.totalMicros())
-                .build();
+    /** The latencies of these unary methods together; empty if none is served yet. All have the same buckets. */
+    private CallDurations durations(String... methods) {
+        List<BucketTimer> timers = new ArrayList<>();
+        for (String method : methods) {
+            String name = MetricName.of(
+                    "grpc_server_handling_seconds", "grpc_type", "unary", "grpc_service", KEYS, "grpc_method", method);
+            if (registry.getMetrics().get(name) instanceof BucketTimer timer) {
+                timers.add(timer);
+            }
+        }
+        if (timers.isEmpty()) {
+            return CallDurations.getDefaultInstance();
+        }
+        CallDurations.Builder sum = CallDurations.newBuilder();
+        BucketTimer first = timers.get(0);
+        for (int i = 0; i <= first.buckets(); i++) {
+            int bucket = i;
+            sum.addCounts(
+                    timers.stream().mapToLong(timer -> timer.countIn(bucket)).sum());
+            if (i < first.buckets()) {
+                sum.addUpToMicros(Math.round(first.boundSeconds(i) * MICROS_PER_SECOND));
+            }
+        }
+        double seconds = timers.stream().mapToDouble(BucketTimer::sumSeconds).sum();
+        return sum.setTotalMicros(Math.round(seconds * MICROS_PER_SECOND)).build();
     }
 }

@@ -22,19 +22,11 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Identifies the caller and enforces {@link MethodRules}, for both network and in-process calls. */
-final class Authorization implements ServerInterceptor {
+record Authorization(Reads reads, Tokens tokens) implements ServerInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
-
-    private final Reads reads;
-    private final Tokens tokens;
-
-    Authorization(Reads reads, Tokens tokens) {
-        this.reads = reads;
-        this.tokens = tokens;
-    }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -99,18 +91,13 @@ final class Authorization implements ServerInterceptor {
     }
 
     private static @Nullable String token(Metadata headers) {
-        String token = first(headers, TOKEN);
+        String token = RoleInterceptor.first(headers, TOKEN);
         if (token != null) {
             return token;
         }
-        String authorization = first(headers, AUTHORIZATION);
+        String authorization = RoleInterceptor.first(headers, AUTHORIZATION);
         return authorization != null && authorization.startsWith(BEARER)
                 ? authorization.substring(BEARER.length())
                 : authorization;
-    }
-
-    private static @Nullable String first(Metadata headers, Metadata.Key<String> key) {
-        Iterable<String> all = headers.getAll(key);
-        return all == null ? null : all.iterator().next();
     }
 }

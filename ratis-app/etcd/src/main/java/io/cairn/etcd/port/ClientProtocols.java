@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegotiator {
     /** The start of the HTTP/2 preface; no HTTP/1 method starts this way. */
-    private static final byte[] HTTP_2 = "PRI".getBytes(StandardCharsets.US_ASCII);
+    private static final String HTTP_2 = "PRI";
 
     /** Clients always send first. Same as etcd's TLS handshake timeout. */
     private static final long FIRST_BYTES_SECONDS = 10;
@@ -154,10 +154,10 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
 
         @Override
         protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-            if (in.readableBytes() < HTTP_2.length) {
+            if (in.readableBytes() < HTTP_2.length()) {
                 return;
             }
-            if (startsWith(in, HTTP_2)) {
+            if (HTTP_2.equals(in.toString(in.readerIndex(), HTTP_2.length(), StandardCharsets.US_ASCII))) {
                 ctx.pipeline()
                         .addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(connection));
                 GrpcConnection metered = GrpcConnection.install(ctx, connection, connections.messageBytesMax());
@@ -179,15 +179,6 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
                     .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.localAddress())
                     .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ClientAddress.of(channel))
                     .build();
-        }
-
-        private static boolean startsWith(ByteBuf in, byte[] prefix) {
-            for (int i = 0; i < prefix.length; i++) {
-                if (in.getByte(in.readerIndex() + i) != prefix[i]) {
-                    return false;
-                }
-            }
-            return true;
         }
     }
 }

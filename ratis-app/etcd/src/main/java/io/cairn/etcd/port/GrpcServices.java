@@ -81,7 +81,9 @@ public final class GrpcServices implements AutoCloseable {
             ServerServiceDefinition limited = RequestLimiter.around(
                     admitted, context.limits(), budgets, context.replies().failures());
             definitions.add(
-                    traces == null ? limited : ServerInterceptors.intercept(limited, new TraceInterceptor(traces)));
+                    traces == null
+                            ? limited
+                            : ServerInterceptors.intercept(limited, new TraceInterceptor(traces.tracer())));
         }
         counts = new CallCounts(telemetry.metrics(), definitions);
         inProcess = build(InProcessServerBuilder.forName(InProcessServerBuilder.generateName()))

@@ -66,7 +66,9 @@ final class OpenStreams {
 
     /** Ends the streams that require a leader. Thread-safe. */
     void loseLeader() {
-        open.stream().filter(stream -> stream.needsLeader).forEach(stream -> stream.end(EtcdError.NO_LEADER.status()));
+        open.stream()
+                .filter(stream -> stream.needsLeader)
+                .forEach(stream -> stream.close(EtcdError.NO_LEADER.status(), new Metadata()));
     }
 
     /** Ends all current and future calls that would not end by themselves. Thread-safe. */
@@ -87,14 +89,7 @@ final class OpenStreams {
 
         private void stop() {
             if (isEndless(getMethodDescriptor())) {
-                end(EtcdError.STOPPED.status());
-            }
-        }
-
-        private synchronized void end(Status status) {
-            if (!ended) {
-                ended = true;
-                super.close(status, new Metadata());
+                close(EtcdError.STOPPED.status(), new Metadata());
             }
         }
 

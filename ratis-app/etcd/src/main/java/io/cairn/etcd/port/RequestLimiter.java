@@ -23,14 +23,7 @@ import java.io.InputStream;
  * one is too long or malformed, where grpc-java would say "Application error processing RPC". It also catches anything
  * a handler throws: the client gets a status and the event loop survives.
  */
-final class RequestLimiter {
-    private final int messageBytes;
-    private final Failures failures;
-
-    private RequestLimiter(int messageBytes, Failures failures) {
-        this.messageBytes = messageBytes;
-        this.failures = failures;
-    }
+record RequestLimiter(int messageBytes, Failures failures) {
 
     /** Also puts each method within the budgets, and lets it respond with a {@link Spool}. */
     static ServerServiceDefinition around(

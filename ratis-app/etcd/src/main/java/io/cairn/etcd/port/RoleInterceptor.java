@@ -124,7 +124,7 @@ final class RoleInterceptor implements ServerInterceptor {
     }
 
     /** etcd uses the first of several values, where {@link Metadata#get} takes the last. */
-    private static <T> @Nullable T first(Metadata headers, Metadata.Key<T> key) {
+    static <T> @Nullable T first(Metadata headers, Metadata.Key<T> key) {
         Iterable<T> all = headers.getAll(key);
         return all == null ? null : all.iterator().next();
     }

@@ -2,7 +2,6 @@ package io.cairn.etcd.port;
 
 import io.cairn.etcd.kv.SessionService;
 import io.cairn.etcd.rpc.Origin;
-import io.cairn.etcd.trace.Traces;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -21,7 +20,7 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Gives each sampled unary call a span, in its client's trace if it has one. Streams last too long for a span. */
-final class TraceInterceptor implements ServerInterceptor {
+record TraceInterceptor(Tracer tracer) implements ServerInterceptor {
     private static final TextMapGetter<Metadata> HEADERS = new TextMapGetter<>() {
         @Override
         @SuppressWarnings("deprecation") // An embedding program may have a version in which it is abstract.
@@ -34,12 +33,6 @@ final class TraceInterceptor implements ServerInterceptor {
             return headers == null ? null : headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
         }
     };
-
-    private final Tracer tracer;
-
-    TraceInterceptor(Traces traces) {
-        this.tracer = traces.tracer();
-    }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

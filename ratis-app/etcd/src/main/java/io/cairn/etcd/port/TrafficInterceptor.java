@@ -20,17 +20,11 @@ import java.util.Set;
  * Reports calls to {@link TrafficMonitor}. With no recording active, reads pass through and only the author of a write
  * is recorded. Runs after {@link Authorization}, which identifies the user.
  */
-final class TrafficInterceptor implements ServerInterceptor {
+record TrafficInterceptor(TrafficMonitor traffic) implements ServerInterceptor {
     private static final Set<String> WRITES = Set.of(
             KVGrpc.getPutMethod().getFullMethodName(),
             KVGrpc.getDeleteRangeMethod().getFullMethodName(),
             KVGrpc.getTxnMethod().getFullMethodName());
-
-    private final TrafficMonitor traffic;
-
-    TrafficInterceptor(TrafficMonitor traffic) {
-        this.traffic = traffic;
-    }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

@@ -1,15 +1,41 @@
 package io.cairn.etcd.rpc;
 
+import com.google.protobuf.MessageLite;
+import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.log.Proposals;
 import io.cairn.log.Reads;
 import io.cairn.statemachine.store.View;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** What the gRPC services share. Thread-safe. */
 public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, RequestLimits limits, Replies replies) {
     public ServiceContext withProposals(Proposals other) {
         return new ServiceContext(peer, other, reads, limits, replies);
+    }
+
+    /** @param revision the store's revision, never the requested one; 0 in responses about the cluster */
+    public ResponseHeader header(long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(peer.clusterId())
+                .setMemberId(peer.memberId())
+                .setRevision(revision)
+                .setRaftTerm(peer.term())
+                .build();
+    }
+
+    /**
+     * For requests that go through the log. Returns whether it failed the call.
+     *
+     * @param invalid the result of the request's own validation, which comes before the size limit
+     */
+    public boolean rejectIfInvalid(StreamObserver<?> call, @Nullable EtcdError invalid, MessageLite request) {
+        EtcdError error = invalid != null ? invalid : limits.checkSize(request);
+        if (error != null) {
+            call.onError(error.exception());
+        }
+        return error != null;
     }
 
     /** Responds on a read thread, from a view that includes every write acknowledged so far. */

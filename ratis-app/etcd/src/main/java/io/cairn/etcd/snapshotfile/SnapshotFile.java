@@ -2,11 +2,12 @@ package io.cairn.etcd.snapshotfile;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.Lease;
-import io.cairn.api.etcd.Permission;
 import io.cairn.api.etcd.Role;
 import io.cairn.api.etcd.User;
 import io.cairn.api.etcd.UserAddOptions;
 import io.cairn.common.Bytes;
+import io.cairn.etcd.auth.AuthRoles;
+import io.cairn.etcd.rpc.WireBytes;
 import io.cairn.etcd.snapshotfile.BackupSource.Backup;
 import io.cairn.etcd.snapshotfile.bolt.BoltStream;
 import io.cairn.statemachine.PasswordHash;
@@ -82,18 +83,11 @@ final class SnapshotFile implements Backup {
         AuthView auth = view.auth();
         for (String name : auth.roles()) {
             Role.Builder role = Role.newBuilder().setName(ByteString.copyFromUtf8(name));
-            Objects.requireNonNull(auth.permissionsOf(name)).forEach(p -> role.addKeyPermission(permission(p)));
+            Objects.requireNonNull(auth.permissionsOf(name))
+                    .forEach(p -> role.addKeyPermission(AuthRoles.toWirePermission(p)));
             roles.with(name, role.build().toByteArray());
         }
         return roles;
-    }
-
-    private static Permission permission(io.cairn.statemachine.Permission permission) {
-        return Permission.newBuilder()
-                .setPermType(Permission.Type.valueOf(permission.type().name()))
-                .setKey(bytes(permission.key()))
-                .setRangeEnd(bytes(permission.end()))
-                .build();
     }
 
     private SmallBucket users() {
@@ -103,7 +97,7 @@ final class SnapshotFile implements Backup {
             PasswordHash password = Objects.requireNonNull(auth.passwordOf(name));
             User user = User.newBuilder()
                     .setName(ByteString.copyFromUtf8(name))
-                    .setPassword(bytes(password.bytes()))
+                    .setPassword(WireBytes.toWire(password.bytes()))
                     .addAllRoles(Objects.requireNonNull(auth.rolesOf(name)))
                     .setOptions(UserAddOptions.newBuilder().setNoPassword(auth.isWithoutPassword(name)))
                     .build();
@@ -135,10 +129,6 @@ final class SnapshotFile implements Backup {
                     .with(Schema.FINISHED_COMPACTION, Schema.revision(view.compactedRevision()));
         }
         return meta;
-    }
-
-    private static ByteString bytes(Bytes bytes) {
-        return ByteString.copyFrom(bytes.unsafeArray());
     }
 
     @Override

@@ -7,9 +7,9 @@ import io.cairn.api.etcd.Lease;
 import io.cairn.api.etcd.Role;
 import io.cairn.api.etcd.User;
 import io.cairn.common.Bytes;
+import io.cairn.etcd.auth.AuthRoles;
 import io.cairn.etcd.snapshotfile.bolt.BoltFile;
 import io.cairn.statemachine.PasswordHash;
-import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.store.StoreImport;
 import java.io.IOException;
@@ -203,7 +203,7 @@ public final class SnapshotReader {
                 (name, value) -> store.role(
                         text(name),
                         Role.parseFrom(value).getKeyPermissionList().stream()
-                                .map(SnapshotReader::permission)
+                                .map(AuthRoles::fromWirePermission)
                                 .toList()));
         Map<String, byte[]> auth = table(database, Schema.AUTH);
         byte[] enabled = auth.getOrDefault(Schema.AUTH_ENABLED, new byte[0]);
@@ -211,13 +211,6 @@ public final class SnapshotReader {
         store.authentication(
                 revision == null ? 1 : Schema.number(revision),
                 enabled.length == 1 && enabled[0] == 1 ? new TokenKey(Bytes.unsafeWrap(secret.digest())) : null);
-    }
-
-    private static Permission permission(io.cairn.api.etcd.Permission permission) {
-        return new Permission(
-                Permission.Type.valueOf(permission.getPermType().name()),
-                Bytes.unsafeWrap(permission.getKey().toByteArray()),
-                Bytes.unsafeWrap(permission.getRangeEnd().toByteArray()));
     }
 
     static Map<String, byte[]> table(BoltFile database, String bucket) throws IOException {

@@ -1,11 +1,17 @@
 package io.cairn.etcd.watch;
 
+import com.google.protobuf.CodedOutputStream;
+import io.cairn.api.etcd.Event;
 import io.cairn.api.etcd.WatchResponse;
 import io.cairn.etcd.budget.Spool;
 import io.cairn.etcd.budget.Spools;
+import io.cairn.etcd.kv.KvResponses;
+import io.cairn.statemachine.KeyValue;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes a watch's events into one message, or into several if they are many and the client accepts fragments. */
 final class EventsResponse implements WatchListener.Response {
@@ -36,7 +42,7 @@ final class EventsResponse implements WatchListener.Response {
 
     @Override
     public void add(SharedEvent event) {
-        byte[] encoded = event.encoded(previous, WatchMessages::encode);
+        byte[] encoded = event.encoded(previous, EventsResponse::encode);
         if (fragments.isEmpty()) {
             beginFragment();
         } else if (last().size() + FRAGMENT.length + encoded.length >= fragmentBytes) {
@@ -65,5 +71,23 @@ final class EventsResponse implements WatchListener.Response {
     @Override
     public void close() {
         fragments.forEach(Spool::close);
+    }
+
+    /** The event as a field of a response. */
+    private static byte[] encode(io.cairn.statemachine.Event event, @Nullable KeyValue previous) {
+        Event.Builder message = Event.newBuilder()
+                .setType(event.deleted() ? Event.EventType.DELETE : Event.EventType.PUT)
+                .setKv(KvResponses.keyValue(event.kv()));
+        if (previous != null) {
+            message.setPrevKv(KvResponses.keyValue(previous));
+        }
+        Event built = message.build();
+        byte[] bytes = new byte[CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, built)];
+        try {
+            CodedOutputStream.newInstance(bytes).writeMessage(WatchResponse.EVENTS_FIELD_NUMBER, built);
+        } catch (IOException e) {
+            throw new IllegalStateException("writing to memory failed", e);
+        }
+        return bytes;
     }
 }

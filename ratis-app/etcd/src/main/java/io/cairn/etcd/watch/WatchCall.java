@@ -5,12 +5,12 @@ import io.cairn.api.etcd.WatchCreateRequest.FilterType;
 import io.cairn.api.etcd.WatchRequest;
 import io.cairn.api.etcd.WatchResponse;
 import io.cairn.common.Bytes;
+import io.cairn.etcd.budget.Spools;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
-import io.cairn.etcd.rpc.Replies;
+import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.rpc.SpooledStream;
 import io.cairn.etcd.rpc.WireBytes;
-import io.cairn.etcd.watch.WatchListener.Rejection;
 import io.cairn.statemachine.KeyRange;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -25,18 +25,19 @@ final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
     /** What an empty key stands for. */
     private static final Bytes FIRST_KEY = Bytes.unsafeWrap(new byte[1]);
 
+    /** The watch id of responses that concern all watches of a stream, or none. */
+    private static final long NO_ID = -1;
+
     private final ServerCallStreamObserver<WatchResponse> call;
-    private final WatchMessages messages;
-    private final Replies replies;
+    private final ServiceContext context;
     private final Caller caller = Caller.ofCall();
     private @Nullable WatchStream stream;
     /** Whether to read the next request as soon as the call is writable again. Pump thread only. */
     private boolean owesRequest;
 
-    WatchCall(ServerCallStreamObserver<WatchResponse> call, WatchMessages messages, Replies replies) {
+    WatchCall(ServerCallStreamObserver<WatchResponse> call, ServiceContext context) {
         this.call = call;
-        this.messages = messages;
-        this.replies = replies;
+        this.context = context;
     }
 
     void begin(WatchPump pump) {
@@ -115,51 +116,79 @@ final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
 
     @Override
     public void created(long id, long revision) {
-        call.onNext(messages.created(id, revision));
+        call.onNext(response(id, revision).setCreated(true).build());
     }
 
     @Override
     public void rejected(Rejection why, long revision) {
-        call.onNext(messages.rejected(why, revision));
+        call.onNext(cancellation(NO_ID, why, revision).setCreated(true).build());
     }
 
     @Override
     public Response events(long id, long revision, WatchSpec spec) {
-        return messages.events(id, revision, spec, encoded -> SpooledStream.send(encoded, call));
+        long fragmentBytes = spec.fragment() ? context.limits().messageBytes() : Long.MAX_VALUE;
+        WatchResponse head = response(id, revision).build();
+        Spools spools = context.replies().spools();
+        return new EventsResponse(spools, head, spec.previous(), fragmentBytes, part -> SpooledStream.send(part, call));
     }
 
     @Override
     public void progress(long id, long revision) {
-        call.onNext(messages.progress(id, revision));
+        call.onNext(response(id, revision).build());
     }
 
     @Override
     public void progressOfAll(long revision) {
-        call.onNext(messages.progressOfAll(revision));
+        progress(NO_ID, revision);
     }
 
     @Override
     public void ended(long id, Rejection why, long revision) {
-        call.onNext(messages.ended(id, why, revision));
+        call.onNext(cancellation(id, why, revision).build());
     }
 
     @Override
     public void canceled(long id, long revision) {
-        call.onNext(messages.canceled(id, revision));
+        call.onNext(response(id, revision).setCanceled(true).build());
     }
 
+    /** As in etcd, has no header revision and no cancel reason. */
     @Override
     public void compacted(long id, long compactedRevision) {
-        call.onNext(messages.compacted(id, compactedRevision));
+        call.onNext(response(id, 0)
+                .setCanceled(true)
+                .setCompactRevision(compactedRevision)
+                .build());
     }
 
     @Override
     public void stopped() {
-        replies.fail(call, EtcdError.STOPPED.exception());
+        context.replies().fail(call, EtcdError.STOPPED.exception());
     }
 
     @Override
     public void failed(RuntimeException why) {
-        replies.fail(call, why);
+        context.replies().fail(call, why);
+    }
+
+    private WatchResponse.Builder response(long id, long revision) {
+        return WatchResponse.newBuilder().setHeader(context.header(revision)).setWatchId(id);
+    }
+
+    private WatchResponse.Builder cancellation(long id, Rejection why, long revision) {
+        return response(id, revision).setCanceled(true).setCancelReason(text(why));
+    }
+
+    private static String text(Rejection why) {
+        return switch (why) {
+            // Clients match on these texts, which are in grpc-go's format.
+            case NO_USER -> "rpc error: code = InvalidArgument desc = " + EtcdError.USER_NAME_EMPTY.text();
+            case LOGGED_OUT -> "rpc error: code = Unauthenticated desc = " + EtcdError.INVALID_TOKEN.text();
+            case DENIED -> "rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();
+            case EMPTY_RANGE -> "mvcc: watcher range is empty";
+            case DUPLICATE_ID -> "mvcc: duplicate watch ID provided on the WatchStream";
+            case COMPACTED -> EtcdError.COMPACTED.text();
+            case TOO_MANY -> "cairn: this peer has as many watches as it can hold";
+        };
     }
 }
