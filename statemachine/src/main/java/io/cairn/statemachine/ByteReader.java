@@ -53,11 +53,7 @@ public final class ByteReader {
     }
 
     public long readFixed64() {
-        long value = 0;
-        for (int i = 0; i < Long.BYTES; i++) {
-            value = value << 8 | readByte();
-        }
-        return value;
+        return buffer.getLong();
     }
 
     public Bytes readBytes() {

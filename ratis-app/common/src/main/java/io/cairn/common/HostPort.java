@@ -17,8 +17,8 @@ public record HostPort(String host, int port, boolean secure) {
 
     public static final Pattern HOST_PORT = Pattern.compile("((?<name>[\\w.-]+)|\\[(?<ipv6>[^\\]]+)]):(?<port>\\d+)");
 
-    /** Only matching text is passed to {@link InetAddress}, which parses it without a DNS lookup. */
-    private static final Pattern IP_LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
+    /** Text of this shape is an address or malformed; {@link InetAddress} would look up anything else in the DNS. */
+    public static final Pattern IP_LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
     /** Throws {@link IllegalArgumentException} for an empty host or a port out of range. */
     public HostPort {

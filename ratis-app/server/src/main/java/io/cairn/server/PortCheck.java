@@ -1,10 +1,10 @@
 package io.cairn.server;
 
+import io.cairn.common.CloseStack;
 import io.cairn.common.HostPort;
 import io.cairn.log.StartRefusedException;
 import io.cairn.server.config.PeerConfig;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -14,8 +14,6 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Checks before startup that the peer can bind its addresses: Ratis exits the process if its port is in use. */
 final class PortCheck {
@@ -31,19 +29,16 @@ final class PortCheck {
             requireSocket(file);
         }
         // Keep all sockets bound until the end, to detect duplicate addresses and overlaps with a wildcard address.
-        List<ServerSocket> held = new ArrayList<>();
-        try {
+        try (CloseStack held = new CloseStack()) {
             for (HostPort endpoint : config.etcd().clients().listen()) {
-                held.add(listen("--listen-client-urls", endpoint));
+                listen("--listen-client-urls", endpoint, held);
             }
-            held.add(listen("--listen-peer-urls", config.log().address().listen()));
+            listen("--listen-peer-urls", config.log().address().listen(), held);
             if (config.etcd().http().explicit()) {
                 for (HostPort endpoint : config.etcd().http().listen()) {
-                    held.add(listen("--listen-metrics-urls", endpoint));
+                    listen("--listen-metrics-urls", endpoint, held);
                 }
             }
-        } finally {
-            held.forEach(PortCheck::close);
         }
     }
 
@@ -72,17 +67,12 @@ final class PortCheck {
         }
     }
 
-    private static ServerSocket listen(String flag, HostPort endpoint) throws StartRefusedException {
-        ServerSocket socket = null;
+    private static void listen(String flag, HostPort endpoint, CloseStack held) throws StartRefusedException {
         try {
-            socket = new ServerSocket();
+            ServerSocket socket = held.push(new ServerSocket());
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(endpoint.host(), endpoint.port()));
-            return socket;
         } catch (IOException e) {
-            if (socket != null) {
-                close(socket);
-            }
             throw new StartRefusedException("cannot listen on " + endpoint.hostPort() + " (" + flag + "): "
                     + e.getMessage() + "; " + advice(endpoint));
         }
@@ -95,14 +85,6 @@ final class PortCheck {
             return "stop the process that uses the port, or choose another port";
         } catch (IOException notLocal) {
             return endpoint.host() + " is not an address of this machine; use one that is, or 0.0.0.0";
-        }
-    }
-
-    private static void close(ServerSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

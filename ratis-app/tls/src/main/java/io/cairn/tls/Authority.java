@@ -1,5 +1,6 @@
 package io.cairn.tls;
 
+import io.cairn.common.HostPort;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
-import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
@@ -35,8 +35,12 @@ import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A minimal certificate authority (CA) for deployments that have none. */
-public final class Authority {
+/**
+ * A minimal certificate authority (CA) for deployments that have none.
+ *
+ * @param own the CA's certificate, for others to trust, and its key, which must stay private
+ */
+public record Authority(Authority.Issued own) {
     /** Handshakes are much faster than with RSA, and every client supports this curve. */
     private static final String CURVE = "secp256r1";
 
@@ -45,19 +49,7 @@ public final class Authority {
     /** Public CAs are required to use 64 bits; collisions are negligible either way. */
     private static final int SERIAL_BITS = 127;
 
-    private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
     private static final SecureRandom RANDOM = new SecureRandom();
-
-    private final Issued own;
-
-    private Authority(Issued own) {
-        this.own = own;
-    }
-
-    /** Wraps an existing CA certificate and key. */
-    public static Authority of(Issued own) {
-        return new Authority(own);
-    }
 
     /** Creates a self-signed CA. */
     public static Authority create(String name, Duration validity) {
@@ -77,11 +69,6 @@ public final class Authority {
         } catch (GeneralSecurityException | CertIOException | OperatorCreationException e) {
             throw new IllegalStateException("cannot create a certificate authority", e);
         }
-    }
-
-    /** The CA's certificate, for others to trust, and its key, which must stay private. */
-    public Issued own() {
-        return own;
     }
 
     /** Generates a key and issues a certificate for it. */
@@ -116,9 +103,10 @@ public final class Authority {
     public X509CRL revoke(Collection<BigInteger> serialNumbers, Duration validity) {
         Instant now = Instant.now();
         try {
-            X509v2CRLBuilder builder = new JcaX509v2CRLBuilder(own.certificate().getSubjectX500Principal(), date(now));
-            builder.setNextUpdate(date(now.plus(validity)));
-            serialNumbers.forEach(number -> builder.addCRLEntry(number, date(now), CRLReason.unspecified));
+            X509v2CRLBuilder builder =
+                    new JcaX509v2CRLBuilder(own.certificate().getSubjectX500Principal(), Date.from(now));
+            builder.setNextUpdate(Date.from(now.plus(validity)));
+            serialNumbers.forEach(number -> builder.addCRLEntry(number, Date.from(now), CRLReason.unspecified));
             return new JcaX509CRLConverter().getCRL(builder.build(signer(own.key())));
         } catch (GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalStateException("cannot create a revocation list", e);
@@ -129,14 +117,10 @@ public final class Authority {
         return new JcaX509v3CertificateBuilder(
                 issuer,
                 new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE),
-                date(profile.from()),
-                date(profile.until()),
+                Date.from(profile.from()),
+                Date.from(profile.until()),
                 new X500Principal(profile.subject()),
                 pair.getPublic());
-    }
-
-    private static Date date(Instant instant) {
-        return Date.from(instant);
     }
 
     private static ExtendedKeyUsage purposes(Profile profile) {
@@ -151,7 +135,8 @@ public final class Authority {
     private static GeneralNames names(Profile profile) {
         return new GeneralNames(profile.hosts().stream()
                 .map(host -> new GeneralName(
-                        IP_ADDRESS.matcher(host).matches() ? GeneralName.iPAddress : GeneralName.dNSName, host))
+                        HostPort.IP_LITERAL.matcher(host).matches() ? GeneralName.iPAddress : GeneralName.dNSName,
+                        host))
                 .toArray(GeneralName[]::new));
     }
 

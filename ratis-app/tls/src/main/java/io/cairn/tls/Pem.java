@@ -38,8 +38,8 @@ import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
-import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.util.io.pem.PemObject;
 
 /** PEM as OpenSSL, cfssl, cert-manager and kubeadm write it: keys in PKCS#8, PKCS#1 and SEC 1. */
 public final class Pem {
@@ -181,31 +181,25 @@ public final class Pem {
 
     /** Encodes certificates as PEM. */
     public static String text(List<X509Certificate> certificates) {
-        return written(writer -> {
-            for (X509Certificate certificate : certificates) {
-                writer.writeObject(certificate);
-            }
-        });
+        return written(certificates);
     }
 
     /** Encodes a private key as PKCS#8 PEM. */
     public static String text(PrivateKey key) {
-        return written(writer -> writer.writeObject(new JcaPKCS8Generator(key, null)));
+        return written(List.of(new PemObject("PRIVATE KEY", key.getEncoded())));
     }
 
     /** Encodes a revocation list as PEM. */
     public static String text(X509CRL list) {
-        return written(writer -> writer.writeObject(list));
+        return written(List.of(list));
     }
 
-    private interface Content {
-        void writeTo(JcaPEMWriter writer) throws IOException;
-    }
-
-    private static String written(Content content) {
+    private static String written(List<?> objects) {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
-            content.writeTo(writer);
+            for (Object object : objects) {
+                writer.writeObject(object);
+            }
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }

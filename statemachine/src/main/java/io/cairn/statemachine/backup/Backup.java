@@ -1,10 +1,15 @@
 package io.cairn.statemachine.backup;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import io.cairn.statemachine.snapshot.Manifest;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Verification;
+import io.cairn.statemachine.store.Seed;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.StoreOptions;
+import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -70,6 +75,41 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
      */
     public void checkContents() throws IOException {
         Verification.contents(files(), manifest);
+    }
+
+    /**
+     * Opens a copy of the backup, reads it in full, and compares it with what the source peer reported. Checksums only
+     * show that the files arrived intact; this shows that they hold the right state.
+     *
+     * @param copy a store that {@link Seed} has made of {@link #files}
+     * @throws CorruptSnapshotException if it fails to open or holds a different state
+     */
+    public void checkState(Path copy) throws IOException {
+        try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
+                View view = store.view()) {
+            compare((View.HashResult.Hash) view.hash(0));
+        } catch (FaultException e) {
+            throw new CorruptSnapshotException(Snapshot.FILES, "do not open: " + e.getMessage(), e);
+        }
+    }
+
+    private void compare(View.HashResult.Hash found) throws CorruptSnapshotException {
+        boolean same = state.revision() == found.revision()
+                && state.compactedRevision() == found.compactedRevision()
+                && state.hash() == found.hash();
+        if (!same) {
+            throw new CorruptSnapshotException(
+                    Snapshot.FILES,
+                    String.format(
+                            "hold revision %d (compacted %d, hash %08x), but %s had revision %d (compacted %d, hash %08x)",
+                            found.revision(),
+                            found.compactedRevision(),
+                            found.hash(),
+                            state.peer(),
+                            state.revision(),
+                            state.compactedRevision(),
+                            state.hash()));
+        }
     }
 
     /** Durably records a successful verification. */

@@ -63,7 +63,7 @@ public final class BatchCodec {
 
     /** @throws IllegalArgumentException for transactions nested deeper than {@link #MAX_TXN_DEPTH} */
     public static byte[] encode(Batch batch) {
-        return BatchEncoder.of(batch).encode(batch);
+        return new BatchEncoder(batch).encode(batch);
     }
 
     public static Batch decode(byte[] bytes) throws MalformedBatchException {

@@ -27,17 +27,13 @@ final class BatchEncoder {
     private final ByteWriter out;
     private int depth;
 
-    private BatchEncoder(ByteWriter out) {
-        this.out = out;
-    }
-
-    /** Returns an encoder presized for the whole batch. */
-    static BatchEncoder of(Batch batch) {
+    /** Presizes the buffer for the whole batch. */
+    BatchEncoder(Batch batch) {
         long size = HEADER_BYTES_MAX;
         for (Command command : batch.commands()) {
             size += BatchCodec.encodedSize(command);
         }
-        return new BatchEncoder(new ByteWriter(Math.toIntExact(size)));
+        out = new ByteWriter(Math.toIntExact(size));
     }
 
     byte[] encode(Batch batch) {

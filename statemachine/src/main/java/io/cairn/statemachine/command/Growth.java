@@ -20,7 +20,7 @@ public final class Growth {
     /** Bytes; 0 for what never needs space. A transaction counts as the larger of its branches. */
     public static long of(Command command) {
         if (command instanceof Put put) {
-            return of(put);
+            return PER_PUT + put.key().length() + put.value().length();
         }
         if (command instanceof UserCommand userCommand) {
             return of(userCommand.command());
@@ -34,24 +34,14 @@ public final class Growth {
         if (command instanceof ApplicationCommand own) {
             return own.mayPut() ? PER_PUT + own.body().length() : 0;
         }
-        return command instanceof Txn txn ? of(txn) : 0;
-    }
-
-    private static long of(Put put) {
-        return PER_PUT + put.key().length() + put.value().length();
-    }
-
-    private static long of(Txn txn) {
-        return Math.max(of(txn.success()), of(txn.failure()));
+        return command instanceof Txn txn ? Math.max(of(txn.success()), of(txn.failure())) : 0;
     }
 
     private static long of(List<Operation> operations) {
         long bytes = 0;
         for (Operation operation : operations) {
-            if (operation instanceof Put put) {
-                bytes += of(put);
-            } else if (operation instanceof Txn txn) {
-                bytes += of(txn);
+            if (operation instanceof Command write) {
+                bytes += of(write);
             }
         }
         return bytes;

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Computes file checksums. An earlier snapshot's checksum is reused only for the same file on disk: RocksDB reuses
@@ -66,7 +65,7 @@ final class Checksums {
             if (!attributes.isRegularFile()) {
                 throw new IOException(path + " is not a plain file");
             }
-            FileSum same = known(attributes);
+            FileSum same = known.get(attributes.fileKey());
             if (same == null) {
                 DurableFiles.sync(path);
                 files.add(new FileSum(name, attributes.size(), crc32c(path)));
@@ -75,10 +74,6 @@ final class Checksums {
             }
         }
         return files;
-    }
-
-    private @Nullable FileSum known(BasicFileAttributes attributes) {
-        return attributes.fileKey() == null ? null : known.get(attributes.fileKey());
     }
 
     /** Reads the whole file. */

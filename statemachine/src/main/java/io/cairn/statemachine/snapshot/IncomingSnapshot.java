@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -234,16 +235,35 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
 
     /**
-     * Links missing files from a snapshot on the same file system, if they pass verification. The caller must keep
-     * that snapshot pinned.
+     * Hard-links missing files from a snapshot on the same file system, which the caller must keep pinned. Only
+     * RocksDB's immutable tables are linked, and only after verification, since a link would share any corruption.
      */
     void linkFrom(Snapshot local) throws IOException {
         close();
         try {
-            new FileReuse(files, manifest).from(local);
+            Set<FileSum> offered = new HashSet<>(local.manifest().files());
+            for (FileSum file : manifest.files()) {
+                if (file.name().endsWith(".sst") && offered.contains(file)) {
+                    linkIfMissing(local.files(), file);
+                }
+            }
         } finally {
             restart();
         }
+    }
+
+    private void linkIfMissing(Path from, FileSum file) throws IOException {
+        Path target = files.resolve(file.name());
+        if (DurableFiles.exists(target) && DurableFiles.attributes(target).size() == file.size()) {
+            return;
+        }
+        try {
+            Verification.file(from, file);
+        } catch (CorruptSnapshotException e) {
+            return; // the local copy is corrupt, so fetch the file
+        }
+        DurableFiles.delete(target);
+        Files.createLink(target, from.resolve(file.name()));
     }
 
     /** Deletes files that are unlisted or longer than the manifest says; {@link #write} cannot have produced them. */

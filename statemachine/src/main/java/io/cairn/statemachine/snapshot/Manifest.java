@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,29 +100,15 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
         /** RocksDB's file names have at most about 20 characters. */
         static final int MAX_NAME = 64;
 
+        private static final Pattern VALID_NAME = Pattern.compile("[\\w-][\\w.-]*");
+
         public FileSum {
-            if (!isName(name)) {
+            if (name.length() > MAX_NAME || !VALID_NAME.matcher(name).matches()) {
                 throw new IllegalArgumentException("not a file name of a snapshot: '" + printable(name) + "'");
             }
             if (size < 0) {
                 throw new IllegalArgumentException(name + ": size " + size);
             }
-        }
-
-        private static boolean isName(String name) {
-            return !name.isEmpty()
-                    && name.length() <= MAX_NAME
-                    && name.charAt(0) != '.'
-                    && name.chars().allMatch(FileSum::isNameCharacter);
-        }
-
-        private static boolean isNameCharacter(int c) {
-            return (c >= 'a' && c <= 'z')
-                    || (c >= 'A' && c <= 'Z')
-                    || (c >= '0' && c <= '9')
-                    || c == '.'
-                    || c == '-'
-                    || c == '_';
         }
 
         /** Sanitizes an untrusted name for a one-line message. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -36,31 +37,23 @@ final class SnapshotDirectory {
         this.dir = dir;
     }
 
-    /** The directory's contents when it was opened. */
-    record Found(List<Snapshot> snapshots, List<CorruptSnapshotException> problems) {
-        Found {
-            snapshots = List.copyOf(snapshots);
-            problems = List.copyOf(problems);
-        }
-    }
-
-    Found open() throws IOException {
+    /** Passes on the readable snapshots, quarantines the others, and returns their errors. */
+    List<CorruptSnapshotException> open(Consumer<Snapshot> found) throws IOException {
         DurableFiles.createDirectories(dir);
         removeTemporary();
-        List<Snapshot> snapshots = new ArrayList<>();
         List<CorruptSnapshotException> problems = new ArrayList<>();
         for (String name : DurableFiles.names(dir)) {
             Path directory = dir.resolve(name);
             if (SNAPSHOT.matcher(name).matches() && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
                 try {
-                    snapshots.add(load(directory, name));
+                    found.accept(load(directory, name));
                 } catch (CorruptSnapshotException e) {
                     problems.add(new CorruptSnapshotException(e.file(), e.reason() + ", in " + directory, e));
                     quarantine(directory);
                 }
             }
         }
-        return new Found(snapshots, problems);
+        return List.copyOf(problems);
     }
 
     private static Snapshot load(Path directory, String name) throws IOException {
@@ -125,19 +118,15 @@ final class SnapshotDirectory {
         try {
             DurableFiles.sync(dir);
         } catch (IOException e) {
-            rollBack(directory, complete, e);
+            try {
+                DurableFiles.rename(directory, complete);
+            } catch (IOException rollback) {
+                e.addSuppressed(rollback);
+            }
             throw e;
         }
         CrashPoint.SNAPSHOT_DURABLE.reached();
         return new Snapshot(directory, manifest);
-    }
-
-    private static void rollBack(Path directory, Path complete, IOException cause) {
-        try {
-            DurableFiles.rename(directory, complete);
-        } catch (IOException e) {
-            cause.addSuppressed(e);
-        }
     }
 
     /** Each is renamed durably first: a crash cannot leave a snapshot that lacks files. */

@@ -33,11 +33,10 @@ public final class SnapshotStore {
     private final SnapshotIndex snapshotIndex = new SnapshotIndex();
     private final List<CorruptSnapshotException> problems;
 
-    private SnapshotStore(SnapshotDirectory directory, int keep, SnapshotDirectory.Found found) {
-        this.directory = directory;
+    private SnapshotStore(Path dir, int keep) throws IOException {
+        this.directory = new SnapshotDirectory(dir);
         this.keep = keep;
-        this.problems = found.problems();
-        found.snapshots().forEach(snapshotIndex::add);
+        this.problems = directory.open(snapshotIndex::add);
     }
 
     /**
@@ -50,8 +49,7 @@ public final class SnapshotStore {
         if (keep < 1) {
             throw new IllegalArgumentException("at least one snapshot must be kept, not " + keep);
         }
-        SnapshotDirectory directory = new SnapshotDirectory(dir);
-        return new SnapshotStore(directory, keep, directory.open());
+        return new SnapshotStore(dir, keep);
     }
 
     /** The errors of the snapshots quarantined on open, if any. */
@@ -156,8 +154,7 @@ public final class SnapshotStore {
         if (expected == null) {
             throw new IllegalArgumentException(snapshot.lastIncluded() + " has no file " + file);
         }
-        Verification.size(snapshot.files(), expected);
-        Verification.content(snapshot.files(), expected);
+        Verification.file(snapshot.files(), expected);
     }
 
     /**
@@ -205,18 +202,37 @@ public final class SnapshotStore {
     }
 
     /**
-     * Reads a part of a file, to send it. Hold a pin meanwhile.
+     * Reads a part of a file for another peer, whose requests are untrusted. Hold a pin meanwhile.
      *
      * @param length 1 to {@link #MAX_CHUNK}
      * @throws IllegalArgumentException no such file in the manifest, or not a part of it
      * @throws CorruptSnapshotException the file on disk is missing or shorter than the manifest says
      * @throws NoSuchFileException it is no longer listed
      */
-    public byte[] read(Snapshot snapshot, String file, long offset, int length) throws IOException {
+    public byte[] read(Snapshot snapshot, String name, long offset, int length) throws IOException {
         if (!list().contains(snapshot)) {
             throw gone(snapshot);
         }
-        return Chunk.read(snapshot, file, offset, length);
+        FileSum file = snapshot.manifest().file(name);
+        if (file == null) {
+            throw new IllegalArgumentException("no such file in the snapshot at " + snapshot.lastIncluded());
+        }
+        if (length < 1 || length > MAX_CHUNK || offset < 0 || offset > file.size() - length) {
+            throw new IllegalArgumentException(name + ": no " + length + " bytes at " + offset + " of " + file.size());
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        try (FileChannel channel =
+                FileChannel.open(snapshot.files().resolve(name), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
+            while (bytes.hasRemaining()) {
+                if (channel.read(bytes, offset + bytes.position()) < 0) {
+                    throw new CorruptSnapshotException(
+                            name, "has " + channel.size() + " bytes, the manifest says " + file.size());
+                }
+            }
+        } catch (NoSuchFileException e) {
+            throw new CorruptSnapshotException(name, "is missing", e);
+        }
+        return bytes.array();
     }
 
     /** @return the newest snapshot if it is at exactly this position; null if the position is newer than all */
@@ -272,35 +288,6 @@ public final class SnapshotStore {
             if (closed.compareAndSet(false, true)) {
                 release.run();
             }
-        }
-    }
-
-    /** Reads chunks of a snapshot's files for another peer, whose requests are untrusted. */
-    static final class Chunk {
-        private Chunk() {}
-
-        static byte[] read(Snapshot snapshot, String name, long offset, int length) throws IOException {
-            FileSum file = snapshot.manifest().file(name);
-            if (file == null) {
-                throw new IllegalArgumentException("no such file in the snapshot at " + snapshot.lastIncluded());
-            }
-            if (length < 1 || length > SnapshotStore.MAX_CHUNK || offset < 0 || offset > file.size() - length) {
-                throw new IllegalArgumentException(
-                        name + ": no " + length + " bytes at " + offset + " of " + file.size());
-            }
-            ByteBuffer bytes = ByteBuffer.allocate(length);
-            try (FileChannel channel = FileChannel.open(
-                    snapshot.files().resolve(name), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
-                while (bytes.hasRemaining()) {
-                    if (channel.read(bytes, offset + bytes.position()) < 0) {
-                        throw new CorruptSnapshotException(
-                                name, "has " + channel.size() + " bytes, the manifest says " + file.size());
-                    }
-                }
-            } catch (NoSuchFileException e) {
-                throw new CorruptSnapshotException(name, "is missing", e);
-            }
-            return bytes.array();
         }
     }
 }

@@ -15,7 +15,7 @@ public final class Verification {
     private Verification() {}
 
     /** Checks names and sizes without reading any file. */
-    static void shape(Path directory, Manifest manifest) throws IOException {
+    public static void shape(Path directory, Manifest manifest) throws IOException {
         shape(directory, manifest, Set.of(Manifest.NAME, Snapshot.FILES));
     }
 
@@ -31,13 +31,12 @@ public final class Verification {
         for (FileSum file : manifest.files()) {
             size(files, file);
         }
-        if (DurableFiles.exists(files)) {
-            noExtra(
-                    DurableFiles.names(files),
-                    manifest.files().stream().map(FileSum::name).collect(Collectors.toSet()));
-        } else {
+        if (!DurableFiles.exists(files)) {
             throw new CorruptSnapshotException(Snapshot.FILES, "is missing");
         }
+        noExtra(
+                DurableFiles.names(files),
+                manifest.files().stream().map(FileSum::name).collect(Collectors.toSet()));
     }
 
     /** Reads everything: the manifest and all files. */
@@ -56,9 +55,13 @@ public final class Verification {
      */
     public static void contents(Path files, Manifest manifest) throws IOException {
         for (FileSum file : manifest.files()) {
-            size(files, file);
-            content(files, file);
+            file(files, file);
         }
+    }
+
+    static void file(Path files, FileSum file) throws IOException {
+        size(files, file);
+        content(files, file);
     }
 
     static void size(Path files, FileSum file) throws IOException {

@@ -7,7 +7,6 @@ import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.store.State.MetaState;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -123,10 +122,7 @@ record AuthTable(MetaState state) implements AuthView {
 
     private List<String> names(String prefix) {
         List<String> names = new ArrayList<>();
-        state.rows(
-                Bytes.utf8(prefix),
-                (key, row) ->
-                        names.add(new String(key.unsafeArray(), StandardCharsets.UTF_8).substring(prefix.length())));
+        state.rows(Bytes.utf8(prefix), (key, row) -> names.add(key.text().substring(prefix.length())));
         return names;
     }
 }

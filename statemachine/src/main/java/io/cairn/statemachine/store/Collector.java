@@ -1,7 +1,6 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.store.RowKeys.IndexValue;
 import org.rocksdb.ReadOptions;
@@ -31,9 +30,7 @@ final class Collector implements AutoCloseable {
 
     /** Returns the number of rows examined; 0 if there was nothing to do. */
     int collect(int maxRows) {
-        byte[] stored = rows.read(Family.META, MetaRows.COLLECTED);
-        CollectorRow begin = stored == null ? CollectorRow.NONE : MetaRows.parse(stored, CollectorRow::decode);
-        CollectorRow from = begin.towards(rows.compactedRevision());
+        CollectorRow from = CollectorRow.read(rows).towards(rows.compactedRevision());
         if (from.isDone()) {
             return 0;
         }
@@ -77,21 +74,16 @@ final class Collector implements AutoCloseable {
                 && RowKeys.indexMain(index.key()) == main
                 && RowKeys.indexSub(index.key()) == RowKeys.historySub(row);
         if (!newest) {
-            batch.delete(database.handle(Family.INDEX), RowKeys.index(key, main, RowKeys.historySub(row)));
+            byte[] indexRow = RowKeys.index(key, main, RowKeys.historySub(row));
+            batch.delete(database.handle(Family.INDEX), indexRow);
             batch.delete(database.handle(Family.HISTORY), row);
-            return RowKeys.isTombstone(row)
-                    ? deleteOlder(index, RowKeys.index(key, main, RowKeys.historySub(row)), batch, key)
-                    : 0;
+            // The versions before a tombstone go with it; otherwise a later put would appear to continue them.
+            return RowKeys.isTombstone(row) && index.seek(indexRow) ? deleteOlder(index, batch, key) : 0;
         }
         if (RowKeys.isTombstone(row) && isPast(main, target)) {
             delete(index, batch);
         }
         return deleteOlder(index, batch, key);
-    }
-
-    /** Deletes the versions before a tombstone along with it; otherwise a later put would appear to continue them. */
-    private int deleteOlder(Scan index, byte[] than, WriteBatch batch, Bytes key) throws RocksDBException {
-        return index.seek(than) ? deleteOlder(index, batch, key) : 0;
     }
 
     /** Deletes the key's rows that are older than the scan's current row, and returns their count. */
@@ -127,7 +119,7 @@ final class Collector implements AutoCloseable {
     /**
      * Garbage collection progress.
      *
-     * @param target the compacted revision being collected
+     * @param target the compacted revision being collected, or -1; states from it on, and events after it, are intact
      * @param main main revision of the next history row to examine; above the target when done
      * @param sub sub revision of that row
      */
@@ -151,8 +143,11 @@ final class Collector implements AutoCloseable {
                     .toArray();
         }
 
-        static CollectorRow decode(ByteReader in) {
-            return new CollectorRow(in.readFixed64(), in.readFixed64(), in.readFixed64());
+        static CollectorRow read(Rows rows) {
+            byte[] row = rows.read(Family.META, MetaRows.COLLECTED);
+            return row == null
+                    ? NONE
+                    : MetaRows.parse(row, in -> new CollectorRow(in.readFixed64(), in.readFixed64(), in.readFixed64()));
         }
     }
 }

@@ -8,6 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
@@ -90,6 +92,20 @@ final class Database {
     void flush() throws RocksDBException {
         try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true).setWaitForFlush(true)) {
             rocks.flush(flush, handles);
+        }
+    }
+
+    /** Rewrites all files to drop deleted data, concurrently with reads and writes. */
+    void compact() {
+        try (CompactRangeOptions options = new CompactRangeOptions()
+                // Otherwise this would block RocksDB's automatic compactions and eventually stall writes.
+                .setExclusiveManualCompaction(false)
+                .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)) {
+            for (ColumnFamilyHandle family : handles) {
+                rocks.compactRange(family, null, null, options);
+            }
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
         }
     }
 

@@ -23,7 +23,7 @@ final class EventScan {
     private EventScan() {}
 
     static Events read(Rows rows, long from, long to, Events.Limits limits) {
-        long collected = collected(rows);
+        long collected = CollectorRow.read(rows).target();
         if (from <= collected && from < rows.compactedRevision()) {
             return new Events.Compacted(rows.compactedRevision());
         }
@@ -80,15 +80,9 @@ final class EventScan {
 
     static @Nullable KeyValue previous(Rows rows, Event event) {
         long before = event.revision() - 1;
-        if (event.isCreation() || before < collected(rows)) {
+        if (event.isCreation() || before < CollectorRow.read(rows).target()) {
             return null;
         }
         return rows.get(event.key(), before);
-    }
-
-    /** States at or after this revision, and events after it, are intact; -1 if nothing was ever collected. */
-    private static long collected(Rows rows) {
-        byte[] row = rows.read(Family.META, MetaRows.COLLECTED);
-        return row == null ? -1 : MetaRows.parse(row, CollectorRow::decode).target();
     }
 }

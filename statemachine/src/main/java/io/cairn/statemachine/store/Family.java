@@ -1,6 +1,7 @@
 package io.cairn.statemachine.store;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** The column families, in the order in which they are opened. */
 enum Family {
@@ -28,11 +29,6 @@ enum Family {
     }
 
     static boolean isKnown(byte[] label) {
-        for (Family family : values()) {
-            if (family.label.equals(new String(label, StandardCharsets.UTF_8))) {
-                return true;
-            }
-        }
-        return false;
+        return Arrays.stream(values()).anyMatch(family -> Arrays.equals(family.label(), label));
     }
 }

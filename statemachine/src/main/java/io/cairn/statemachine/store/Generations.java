@@ -125,12 +125,11 @@ final class Generations {
         return DurableFiles.list(database).stream().anyMatch(Generations::isTable);
     }
 
-    /** Tables never change, so they are linked; RocksDB rewrites the few small files, so those are copied. */
-    static void cloneDatabase(Path from, Path to) throws IOException {
-        Files.createDirectory(to);
+    /** Tables never change, so they can be linked; RocksDB rewrites the few small files, so those are always copied. */
+    static void copyFiles(Path from, Path to, boolean linkTables) throws IOException {
         for (Path file : DurableFiles.list(from)) {
             Path target = to.resolve(file.getFileName());
-            if (isTable(file)) {
+            if (linkTables && isTable(file)) {
                 Files.createLink(target, file);
             } else {
                 Files.copy(file, target);

@@ -6,7 +6,15 @@ import io.cairn.statemachine.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /**
  * Metadata read from a store's files without modifying them.
@@ -14,12 +22,13 @@ import java.util.List;
  * @param members the member table; names are set once published
  */
 public record Inspection(StoredState state, Configuration configuration, List<Member> members) {
-    public Inspection {
-        members = List.copyOf(members);
+
+    static {
+        NativeLibrary.load();
     }
 
-    Inspection(StoredState state, Membership membership) {
-        this(state, membership.configuration(), membership.members());
+    public Inspection {
+        members = List.copyOf(members);
     }
 
     /**
@@ -32,7 +41,11 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         if (!Files.isDirectory(files)) {
             throw new IOException(files + " is not a directory");
         }
-        return ReadOnlyStore.inspect(files);
+        return read(files, List.of(Family.DEFAULT.label(), Family.META.label()), (rocks, meta) -> {
+            StoredState state = MetaRows.state(rocks.get(meta, MetaRows.APPLIED));
+            Membership membership = MetaRows.membership(rocks.get(meta, MetaRows.MEMBERSHIP));
+            return new Inspection(state, membership.configuration(), membership.members());
+        });
     }
 
     /**
@@ -42,7 +55,16 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      * @throws IOException they cannot be read
      */
     public static void verify(Path files) throws IOException {
-        ReadOnlyStore.verify(files);
+        List<byte[]> all;
+        try (Options options = new Options()) {
+            all = RocksDB.listColumnFamilies(options, files.toString());
+        } catch (RocksDBException e) {
+            throw RocksFailures.opening(files, e);
+        }
+        read(files, all, (rocks, first) -> {
+            rocks.verifyChecksum();
+            return files;
+        });
     }
 
     /**
@@ -53,5 +75,28 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      */
     public static Path live(Path directory) throws IOException {
         return Generations.existing(directory);
+    }
+
+    private interface Reader<T> {
+        T read(RocksDB rocks, ColumnFamilyHandle meta) throws RocksDBException;
+    }
+
+    /** @param labels of the families to open; the last is that of the meta rows, if it matters */
+    private static <T> T read(Path files, List<byte[]> labels, Reader<T> reader) throws IOException {
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        // Pass options to every descriptor; otherwise it allocates its own, which leak.
+        try (DBOptions options = new DBOptions();
+                ColumnFamilyOptions plain = new ColumnFamilyOptions();
+                RocksDB rocks = RocksDB.openReadOnly(options, files.toString(), families(labels, plain), handles)) {
+            return reader.read(rocks, handles.get(handles.size() - 1));
+        } catch (RocksDBException e) {
+            throw RocksFailures.opening(files, e);
+        }
+    }
+
+    private static List<ColumnFamilyDescriptor> families(List<byte[]> labels, ColumnFamilyOptions options) {
+        return labels.stream()
+                .map(label -> new ColumnFamilyDescriptor(label, options))
+                .toList();
     }
 }

@@ -4,7 +4,6 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.Restore;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -23,11 +22,8 @@ final class LineageRow {
     }
 
     private static List<Restore> decode(ByteReader in) {
-        List<Restore> lineage = new ArrayList<>();
-        for (long left = in.readVarint(); left > 0; left--) {
-            lineage.add(new Restore(in.readFixed64(), in.readFixed64(), in.readFixed64(), in.readFixed64()));
-        }
-        return List.copyOf(lineage);
+        return List.copyOf(
+                in.readList(() -> new Restore(in.readFixed64(), in.readFixed64(), in.readFixed64(), in.readFixed64())));
     }
 
     static byte[] encode(Restore newest, List<Restore> earlier) {

@@ -121,22 +121,12 @@ record Membership(
 
     @Nullable
     Member member(long id) {
-        for (Member member : members) {
-            if (member.id() == id) {
-                return member;
-            }
-        }
-        return null;
+        return members.stream().filter(m -> m.id() == id).findFirst().orElse(null);
     }
 
     @Nullable
     Invitation invitation(long id) {
-        for (Invitation invitation : invitations) {
-            if (invitation.id() == id) {
-                return invitation;
-            }
-        }
-        return null;
+        return invitations.stream().filter(i -> i.id() == id).findFirst().orElse(null);
     }
 
     /** Whether any member has an active alarm of this type. */

@@ -1,5 +1,6 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.FaultException;
@@ -7,6 +8,7 @@ import io.cairn.statemachine.Position;
 import io.cairn.statemachine.store.Collector.CollectorRow;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -39,8 +41,8 @@ final class MetaRows {
     static final byte[] COLLECTED = ascii("collected");
 
     private static final byte[] FORMAT_ROW = ascii("format");
-    private static final byte[] APPLIED = ascii("applied");
-    private static final byte[] MEMBERSHIP = ascii("membership");
+    static final byte[] APPLIED = ascii("applied");
+    static final byte[] MEMBERSHIP = ascii("membership");
     private static final byte[] ORIGIN = ascii("origin");
     private static final byte[] AFTER_ORIGINS = ascii("origio");
 
@@ -61,12 +63,16 @@ final class MetaRows {
         if (applied == null) {
             return StoreMetadata.EMPTY;
         }
-        byte[] membership = rows.read(Family.META, MEMBERSHIP);
+
         DedupTable origins = readOrigins(rows);
-        Membership members = membership == null ? Membership.NONE : parse(membership, MembershipCodec::decode);
+        Membership members = membership(rows.read(Family.META, MEMBERSHIP));
         return parse(
                 applied,
                 in -> new StoreMetadata(readPosition(in), in.readFixed64(), in.readFixed64(), members, origins));
+    }
+
+    static Membership membership(byte @Nullable [] row) {
+        return row == null ? Membership.NONE : parse(row, MembershipCodec::decode);
     }
 
     private static Position readPosition(ByteReader in) {
@@ -133,19 +139,7 @@ final class MetaRows {
         return !Arrays.equals(key, APPLIED)
                 && !Arrays.equals(key, COLLECTED)
                 && !Arrays.equals(key, FORMAT_ROW)
-                && !startsWith(key, ORIGIN);
-    }
-
-    private static boolean startsWith(byte[] key, byte[] prefix) {
-        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
-    }
-
-    static byte[] appliedKey() {
-        return APPLIED.clone();
-    }
-
-    static byte[] membershipKey() {
-        return MEMBERSHIP.clone();
+                && !Bytes.unsafeWrap(key).startsWith(Bytes.unsafeWrap(ORIGIN));
     }
 
     private static byte[] applied(StoreMetadata metadata) {
@@ -158,10 +152,10 @@ final class MetaRows {
     }
 
     private static byte[] originKey(long id) {
-        byte[] number = new ByteWriter().writeFixed64(id).toArray();
-        byte[] key = Arrays.copyOf(ORIGIN, ORIGIN.length + number.length);
-        System.arraycopy(number, 0, key, ORIGIN.length, number.length);
-        return key;
+        return ByteBuffer.allocate(ORIGIN.length + Long.BYTES)
+                .put(ORIGIN)
+                .putLong(id)
+                .array();
     }
 
     private static byte[] originValue(DedupEntry row) {

@@ -20,7 +20,6 @@ import io.cairn.statemachine.store.View.Events;
 import io.cairn.statemachine.store.View.HashResult;
 import io.cairn.statemachine.store.View.KeyChange;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -93,14 +92,6 @@ final class PinnedView implements View {
     @Override
     public HashResult hash(long revision) {
         return HistoryHash.of(rows(), revision);
-    }
-
-    boolean hasSessions() {
-        return Sessions.areUsed(rows().meta());
-    }
-
-    Map<Long, Long> entryLimits() {
-        return EntryLimit.byMember(rows().meta());
     }
 
     @Override

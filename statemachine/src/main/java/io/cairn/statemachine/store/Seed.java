@@ -1,6 +1,5 @@
 package io.cairn.statemachine.store;
 
-import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Member;
@@ -27,9 +26,7 @@ public final class Seed {
      * @param directory must not exist, but its parent must
      */
     public static void link(Path files, Path directory) throws IOException {
-        Path live = empty(directory);
-        Files.delete(live);
-        Generations.cloneDatabase(files, live);
+        Generations.copyFiles(files, empty(directory), true);
     }
 
     /**
@@ -40,12 +37,7 @@ public final class Seed {
      */
     public static Path copy(Path files, Path directory) throws IOException {
         Path live = empty(directory);
-        for (Path file : DurableFiles.list(files)) {
-            Path target = live.resolve(file.getFileName());
-            Files.copy(file, target);
-            DurableFiles.sync(target);
-        }
-        DurableFiles.sync(live);
+        Generations.copyFiles(files, live, false);
         return live;
     }
 

@@ -246,14 +246,14 @@ public final class Store implements ReplicatedState, AutoCloseable {
     /** Whether a client session was ever opened, by the newest published state. Costs one lookup. */
     public boolean hasSessions() {
         try (PinnedView view = pinned()) {
-            return view.hasSessions();
+            return Sessions.areUsed(view.rows().meta());
         }
     }
 
     /** The {@link EntryLimit} that each member has published, in bytes by member id. Costs one lookup. */
     public Map<Long, Long> entryLimits() {
         try (PinnedView view = pinned()) {
-            return view.entryLimits();
+            return EntryLimit.byMember(view.rows().meta());
         }
     }
 
@@ -302,14 +302,14 @@ public final class Store implements ReplicatedState, AutoCloseable {
      */
     @Override
     public boolean install(Path files) throws IOException {
-        Position offered = readPosition(files);
+        Position offered = Inspection.of(files).state().position();
         if (offered.index() <= metadata.position().index()) {
             LOG.info("not installing files at {}: the store is at {}", offered, metadata.position());
             return false;
         }
         Path next = generations.next();
         DurableFiles.delete(next);
-        Generations.cloneDatabase(files, next);
+        Generations.copyFiles(files, Files.createDirectory(next), true);
         CrashPoint.INSTALL_CLONED.reached();
         DurableFiles.sync(DurableFiles.parent(next));
         Database replacement = Database.open(next, options, false);
@@ -420,25 +420,8 @@ public final class Store implements ReplicatedState, AutoCloseable {
     /** Reclaims the space of deleted data by rewriting all files. May run concurrently with any other method. */
     public void defragment() {
         try (PinnedView view = pinned()) {
-            DatabaseRewrite.run(view.database());
+            view.database().compact();
         }
-    }
-
-    /**
-     * Reads the applied position from a database's files without modifying them.
-     *
-     * @throws IOException if they are not a database, unreadable, or locked
-     */
-    public static Position readPosition(Path files) throws IOException {
-        return readState(files).position();
-    }
-
-    /** As {@link #readPosition}, with the revisions. */
-    public static StoredState readState(Path files) throws IOException {
-        if (!Files.isDirectory(files)) {
-            throw new IOException(files + " is not a directory");
-        }
-        return ReadOnlyStore.state(files);
     }
 
     /** Flushes and closes the store; open views keep the database open. Apply thread. */

@@ -61,32 +61,28 @@ final class Writer implements AutoCloseable {
 
     private void addLatest(ColumnFamilyHandle latest, Overlay state) throws RocksDBException {
         for (Change change : state.newest()) {
-            if (change.isDelete()) {
-                batch.delete(latest, change.key().unsafeArray());
-            } else {
-                batch.put(latest, change.key().unsafeArray(), change.row());
-            }
+            set(latest, change.key(), change.isDelete() ? null : change.row());
         }
     }
 
     private void add(ColumnFamilyHandle meta, MetaOverlay rows) throws RocksDBException {
         for (Map.Entry<Bytes, Optional<byte[]>> row : rows.changes().entrySet()) {
-            if (row.getValue().isPresent()) {
-                batch.put(meta, row.getKey().unsafeArray(), row.getValue().get());
-            } else {
-                batch.delete(meta, row.getKey().unsafeArray());
-            }
+            set(meta, row.getKey(), row.getValue().orElse(null));
         }
     }
 
     private void add(ColumnFamilyHandle family, LeaseOverlay leases) throws RocksDBException {
         for (Map.Entry<Bytes, LeaseOverlay.Edit> row : leases.newest().entrySet()) {
-            byte[] value = row.getValue().value();
-            if (value == null) {
-                batch.delete(family, row.getKey().unsafeArray());
-            } else {
-                batch.put(family, row.getKey().unsafeArray(), value);
-            }
+            set(family, row.getKey(), row.getValue().value());
+        }
+    }
+
+    /** @param value null deletes the row */
+    private void set(ColumnFamilyHandle family, Bytes key, byte @Nullable [] value) throws RocksDBException {
+        if (value == null) {
+            batch.delete(family, key.unsafeArray());
+        } else {
+            batch.put(family, key.unsafeArray(), value);
         }
     }
 

@@ -155,10 +155,13 @@ class LifecycleTest {
             fixture.apply(put("k", "v"));
             fixture.store.writeCheckpoint(checkpoint);
             List<Path> before = DurableFiles.list(checkpoint);
-            assertEquals(fixture.store.position(), Store.readPosition(checkpoint));
+            assertEquals(
+                    fixture.store.position(), Inspection.of(checkpoint).state().position());
             assertEquals(before, DurableFiles.list(checkpoint));
         }
-        assertThrows(IOException.class, () -> Store.readPosition(directory.resolve("nothing")));
+        assertThrows(
+                IOException.class,
+                () -> Inspection.of(directory.resolve("nothing")).state().position());
     }
 
     @Test

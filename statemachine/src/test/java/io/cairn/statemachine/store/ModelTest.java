@@ -156,7 +156,7 @@ class ModelTest {
     private void replaceByCheckpoint(RandomCommands dice, int step, String where) throws Exception {
         Path checkpoint = directory.resolve("checkpoint-" + step);
         store.writeCheckpoint(checkpoint);
-        assertEquals(store.position(), Store.readPosition(checkpoint), where);
+        assertEquals(store.position(), Inspection.of(checkpoint).state().position(), where);
         for (int n = dice.random.nextInt(20); n > 0; n--) {
             applyBatch(dice, where);
         }

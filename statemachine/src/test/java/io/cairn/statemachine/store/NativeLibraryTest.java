@@ -30,7 +30,7 @@ class NativeLibraryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Database", "ReadOnlyStore"})
+    @ValueSource(strings = {"Database", "Inspection"})
     void shouldLeaveNothingBehindWhenTheProcessIsKilled(String firstUser) throws Exception {
         Path output = directory.resolve("output");
         Path temporary = Files.createDirectory(directory.resolve("temporary"));

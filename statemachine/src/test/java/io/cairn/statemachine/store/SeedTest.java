@@ -39,7 +39,7 @@ class SeedTest {
         Path store = store();
         StoredState state = Seed.initialize(store, BEGINNING);
         assertEquals(new StoredState(new Position(1, 2), 102, 102), state);
-        assertEquals(state, Store.readState(Inspection.live(store)));
+        assertEquals(state, Inspection.of(Inspection.live(store)).state());
     }
 
     @Test
@@ -61,7 +61,7 @@ class SeedTest {
     @Test
     void shouldReportAFailedWrite() throws Exception {
         Path live = Inspection.live(store());
-        StoredState before = Store.readState(live);
+        StoredState before = Inspection.of(live).state();
         Database database = Database.open(live, StoreOptions.DEFAULTS, false);
         try {
             for (int number = 1; number <= TABLES; number++) {
@@ -75,6 +75,6 @@ class SeedTest {
         } finally {
             database.release();
         }
-        assertEquals(before, Store.readState(live), "it was not written indeed");
+        assertEquals(before, Inspection.of(live).state(), "it was not written indeed");
     }
 }

@@ -95,7 +95,8 @@ public final class CertCommand extends CommandGroup {
             X509Certificate certificate =
                     Pem.certificates(Files.readAllBytes(file("ca.pem"))).get(0);
             String algorithm = certificate.getPublicKey().getAlgorithm();
-            return Authority.of(new Issued(certificate, Pem.privateKey(Files.readAllBytes(file("ca.key")), algorithm)));
+            return new Authority(
+                    new Issued(certificate, Pem.privateKey(Files.readAllBytes(file("ca.key")), algorithm)));
         }
 
         static void replace(Path file, String text, FileAttribute<?>... attributes) throws IOException {

@@ -6,15 +6,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One thread for the periodic checks of all peers in this JVM. Tasks run one at a time and must not block. Work that can wait for
  * a disk, a peer or a lock of Ratis needs a thread of its own. Thread-safe.
  */
 public final class SharedScheduler {
-    private static final Logger LOG = LoggerFactory.getLogger(SharedScheduler.class);
 
     /** The thread ends when it has had no tasks for this long, so that closed peers leave nothing in their host program. */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(1);
@@ -34,12 +31,12 @@ public final class SharedScheduler {
     /** Runs a task after each period until the result is cancelled. An exception is logged and does not end the schedule. */
     public static Future<?> every(Duration period, Runnable task) {
         return THREAD.scheduleWithFixedDelay(
-                () -> run(task), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+                () -> ThreadScheduler.run(task), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Runs a task once, for example to hand a result to a periodic task without a lock. */
     public static void execute(Runnable task) {
-        THREAD.execute(() -> run(task));
+        THREAD.execute(() -> ThreadScheduler.run(task));
     }
 
     /** A scheduler whose tasks run on the shared thread. Closing it drops only its own tasks, and interrupts none. */
@@ -73,7 +70,7 @@ public final class SharedScheduler {
 
         private void runUnlessClosed(Runnable task) {
             if (!closed) {
-                run(task);
+                ThreadScheduler.run(task);
             }
         }
 
@@ -81,14 +78,6 @@ public final class SharedScheduler {
         public void close() {
             closed = true;
             periodic.forEach(handle -> handle.cancel(false));
-        }
-    }
-
-    private static void run(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException e) {
-            LOG.warn("a scheduled task failed", e);
         }
     }
 }

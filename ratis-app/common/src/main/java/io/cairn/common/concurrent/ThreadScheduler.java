@@ -35,7 +35,8 @@ public final class ThreadScheduler implements Scheduler {
         return thread.scheduleWithFixedDelay(() -> run(task), period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private static void run(Runnable task) {
+    /** Logs an exception, which would otherwise end a schedule unnoticed. */
+    static void run(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {

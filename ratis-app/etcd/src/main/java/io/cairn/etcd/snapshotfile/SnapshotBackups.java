@@ -8,7 +8,7 @@ import io.cairn.statemachine.snapshot.Manifest;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.SnapshotStore;
 import io.cairn.statemachine.snapshot.SnapshotStore.Pin;
-import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.Inspection;
 import io.cairn.statemachine.store.StoredState;
 import io.cairn.statemachine.store.View;
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class SnapshotBackups implements BackupSource {
             Pin pin = pinNewest();
             StoredState state;
             try {
-                state = Store.readState(pin.snapshot().files());
+                state = Inspection.of(pin.snapshot().files()).state();
             } catch (IOException | RuntimeException e) {
                 pin.close();
                 return CompletableFuture.failedFuture(e);

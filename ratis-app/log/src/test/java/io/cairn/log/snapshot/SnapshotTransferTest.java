@@ -22,7 +22,7 @@ import io.cairn.statemachine.snapshot.Manifest.FileSum;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.statemachine.snapshot.SnapshotStore;
-import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.Inspection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -144,7 +144,8 @@ class SnapshotTransferTest {
     void shouldFetchVerifiedFilesThatTheStoreCanOpen() throws Exception {
         assertEquals(new Position(1, 4), fetch(3));
         assertEquals(new Position(1, 4), fetcher.fetched().lastIncluded());
-        assertEquals(4, Store.readPosition(fetcher.fetched().files()).index());
+        assertEquals(
+                4, Inspection.of(fetcher.fetched().files()).state().position().index());
         follower.fetched = fetcher.fetched();
         follower.applier().pause();
         follower.applier().reinitialize();

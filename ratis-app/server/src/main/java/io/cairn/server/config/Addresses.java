@@ -73,7 +73,7 @@ final class Addresses {
             if (equals < 1) {
                 throw given.invalid("'" + pair + "' is not NAME=URL");
             }
-            String name = Names.checked(given, pair.substring(0, equals).strip());
+            String name = given.peerName(pair.substring(0, equals).strip());
             HostPort endpoint = parsed(given, pair.substring(equals + 1).strip());
             if (all.containsValue(endpoint)) {
                 throw given.invalid(endpoint.url() + " appears twice");
@@ -101,7 +101,11 @@ final class Addresses {
         if (authority == null || !HostPort.HOST_PORT.matcher(authority).matches() || authority.matches(".*:0+")) {
             throw given.invalid("'" + url + "' lacks a host or a port; " + EXAMPLE);
         }
-        return endpoint(given, url, authority, secure);
+        try {
+            return HostPort.parse(authority, secure);
+        } catch (IllegalArgumentException e) {
+            throw given.invalid("'" + url + "': a port is 1 to 65535");
+        }
     }
 
     private static URI uri(SettingValue given, String url) throws ConfigException {
@@ -109,15 +113,6 @@ final class Addresses {
             return new URI(url);
         } catch (URISyntaxException e) {
             throw given.invalid("'" + url + "' is not a URL; " + EXAMPLE);
-        }
-    }
-
-    private static HostPort endpoint(SettingValue given, String url, String authority, boolean secure)
-            throws ConfigException {
-        try {
-            return HostPort.parse(authority, secure);
-        } catch (IllegalArgumentException e) {
-            throw given.invalid("'" + url + "': a port is 1 to 65535");
         }
     }
 }

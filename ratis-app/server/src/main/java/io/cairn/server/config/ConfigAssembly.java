@@ -39,7 +39,7 @@ final class ConfigAssembly {
         SettingValue advertised = given(Setting.INITIAL_ADVERTISE_PEER_URLS);
         SettingValue entries = given(Setting.SNAPSHOT_ENTRIES);
         return new LogOptions(
-                Names.checked(given(Setting.NAME), given(Setting.NAME).text()),
+                given(Setting.NAME).peerName(given(Setting.NAME).text()),
                 nonEmpty(Setting.DATA_DIR).path(),
                 new LogOptions.PeerAddress(
                         Addresses.one(given(Setting.LISTEN_PEER_URLS)),

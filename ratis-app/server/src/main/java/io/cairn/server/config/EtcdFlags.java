@@ -99,11 +99,11 @@ final class EtcdFlags {
     }
 
     /**
-     * Translates a flag that Cairn has under another name, warns about one that has no effect, and rejects one that
+     * Takes a flag that Cairn has, under this name or another, warns about one that has no effect, and rejects one that
      * must not be ignored.
      *
      * @param text the flag's value; empty or false is accepted silently
-     * @return false if etcd has no such flag
+     * @return false if the flag is unknown, or not allowed in a file
      */
     static boolean accept(String key, String text, String origin, Layers layers) throws ConfigException {
         String name = key.startsWith(EXPERIMENTAL) ? key.substring(EXPERIMENTAL.length()) : key;

@@ -6,248 +6,171 @@ import java.util.Optional;
 
 /**
  * One row per thing an operator can set. The flag, the environment variable, the key in the file, {@code --help} and
- * conf/peer.properties all come from this table.
+ * conf/peer.properties all come from this table. {@code DATA_DIR} is {@code --data-dir}, so renaming a constant
+ * renames its flag.
  *
  * <p>A default may refer to another setting as {@code ${flag}}, and to the data directory as {@code ${CAIRN_DATA}}.
  */
 enum Setting {
-    NAME("name", "NAME", "n1", "name of this peer; must be unique in the cluster"),
+    NAME("NAME", "n1", "name of this peer; must be unique in the cluster"),
     DATA_DIR(
-            "data-dir",
             "DIR",
             "${CAIRN_DATA}/${name}",
             "directory for the Raft log, store and snapshots; defaults to <name> under CAIRN_DATA, or data/<name>"),
-    LISTEN_CLIENT_URLS(
-            "listen-client-urls",
-            "URL,...",
-            "http://127.0.0.1:2379",
-            "URLs to listen on for client requests (etcd v3 API)"),
+    LISTEN_CLIENT_URLS("URL,...", "http://127.0.0.1:2379", "URLs to listen on for client requests (etcd v3 API)"),
     LISTEN_CLIENT_HTTP_URLS(
-            "listen-client-http-urls",
             "URL,...",
             "",
             "additional ports on the hosts of listen-client-urls; unlike in etcd, each client URL serves both gRPC and HTTP"),
     ADVERTISE_CLIENT_URLS(
-            "advertise-client-urls",
             "URL,...",
             "${listen-client-urls}",
             "client URLs to publish in the member list; defaults to listen-client-urls"),
-    LISTEN_PEER_URLS("listen-peer-urls", "URL", "http://127.0.0.1:2380", "URL to listen on for other peers"),
+    LISTEN_PEER_URLS("URL", "http://127.0.0.1:2380", "URL to listen on for other peers"),
     INITIAL_ADVERTISE_PEER_URLS(
-            "initial-advertise-peer-urls",
-            "URL",
-            "${listen-peer-urls}",
-            "URL that other peers use to reach this one; defaults to listen-peer-urls"),
+            "URL", "${listen-peer-urls}", "URL that other peers use to reach this one; defaults to listen-peer-urls"),
     INITIAL_CLUSTER(
-            "initial-cluster",
             "NAME=URL,...",
             "${name}=${initial-advertise-peer-urls}",
             "names and peer URLs of all initial members, including this one; defaults to this peer alone"),
-    INITIAL_CLUSTER_STATE(
-            "initial-cluster-state", "new|existing", "new", "whether to create a new cluster or join an existing one"),
+    INITIAL_CLUSTER_STATE("new|existing", "new", "whether to create a new cluster or join an existing one"),
     INITIAL_CLUSTER_TOKEN(
-            "initial-cluster-token",
             "TEXT",
             "cairn",
             "token that distinguishes clusters created with the same addresses; must be the same on every peer"),
     LISTEN_METRICS_URLS(
-            "listen-metrics-urls",
             "URL,...",
             "http://127.0.0.1:2381",
             "HTTP URLs for metrics, health checks and the status page; they serve no keys"),
-    ENABLE_GRPC_GATEWAY(
-            "enable-grpc-gateway", "true|false", "true", "serve the JSON API below /v3/ on the client URLs"),
+    ENABLE_GRPC_GATEWAY("true|false", "true", "serve the JSON API below /v3/ on the client URLs"),
     CORS(
-            "cors",
             "ORIGIN,...",
             "",
             "origins of other web pages that may call the client URLs, such as https://app.example; * allows any"),
     HOST_WHITELIST(
-            "host-whitelist",
             "HOST,...",
             "",
             "host names accepted in HTTP requests without TLS; * allows any; by default, web pages must use this peer's own"),
-    CERT_FILE("cert-file", "FILE", "", "certificate chain (PEM) for https:// client URLs"),
-    KEY_FILE("key-file", "FILE", "", "private key (PEM) for cert-file"),
+    CERT_FILE("FILE", "", "certificate chain (PEM) for https:// client URLs"),
+    KEY_FILE("FILE", "", "private key (PEM) for cert-file"),
     TRUSTED_CA_FILE(
-            "trusted-ca-file",
-            "FILE",
-            "",
-            "CA certificates (PEM) used to verify clients; if set, clients must present a certificate"),
+            "FILE", "", "CA certificates (PEM) used to verify clients; if set, clients must present a certificate"),
     CLIENT_CERT_AUTH(
-            "client-cert-auth",
             "true|false",
             "false",
             "require a client certificate, and use its common name as the user unless the client logs in"),
     CLIENT_CERT_ALLOWED_HOSTNAME(
-            "client-cert-allowed-hostname",
             "HOST,...",
             "",
             "accept only client certificates valid for one of these host names or IP addresses; empty allows any"),
     AUTO_TLS(
-            "auto-tls",
             "true|false",
             "false",
             "generate a certificate for https:// client URLs if cert-file is unset; its CA is <data-dir>/auto-tls/ca.pem"),
-    CLIENT_CRL_FILE("client-crl-file", "FILE", "", "revocation list (PEM or DER) for client certificates"),
-    TLS_MIN_VERSION("tls-min-version", "TLS1.2|TLS1.3", "TLS1.2", "minimum TLS version for clients and peers"),
-    TLS_MAX_VERSION("tls-max-version", "TLS1.2|TLS1.3", "TLS1.3", "maximum TLS version for clients and peers"),
+    CLIENT_CRL_FILE("FILE", "", "revocation list (PEM or DER) for client certificates"),
+    TLS_MIN_VERSION("TLS1.2|TLS1.3", "TLS1.2", "minimum TLS version for clients and peers"),
+    TLS_MAX_VERSION("TLS1.2|TLS1.3", "TLS1.3", "maximum TLS version for clients and peers"),
     CIPHER_SUITES(
-            "cipher-suites",
-            "NAME,...",
-            "",
-            "TLS 1.2 cipher suites for clients and peers, by IANA name; defaults to all secure suites"),
-    PEER_CERT_FILE("peer-cert-file", "FILE", "", "certificate chain (PEM) for https:// peer URLs"),
-    PEER_KEY_FILE("peer-key-file", "FILE", "", "private key (PEM) for peer-cert-file"),
-    PEER_TRUSTED_CA_FILE("peer-trusted-ca-file", "FILE", "", "CA certificates (PEM) used to verify other peers"),
+            "NAME,...", "", "TLS 1.2 cipher suites for clients and peers, by IANA name; defaults to all secure suites"),
+    PEER_CERT_FILE("FILE", "", "certificate chain (PEM) for https:// peer URLs"),
+    PEER_KEY_FILE("FILE", "", "private key (PEM) for peer-cert-file"),
+    PEER_TRUSTED_CA_FILE("FILE", "", "CA certificates (PEM) used to verify other peers"),
     PEER_CLIENT_CERT_AUTH(
-            "peer-client-cert-auth",
-            "true|false",
-            "false",
-            "require a certificate from other peers; implied by peer-trusted-ca-file"),
+            "true|false", "false", "require a certificate from other peers; implied by peer-trusted-ca-file"),
     PEER_CERT_ALLOWED_CN(
-            "peer-cert-allowed-cn",
             "NAME,...",
             "",
             "common names allowed in peer certificates; empty allows any, even client certificates from the same CA"),
     PEER_CERT_ALLOWED_HOSTNAME(
-            "peer-cert-allowed-hostname",
             "HOST,...",
             "",
             "accept only peer certificates valid for one of these host names or IP addresses; empty allows any"),
-    PEER_CRL_FILE("peer-crl-file", "FILE", "", "revocation list (PEM or DER) for peer certificates"),
-    LOG_MAX_BYTES("log-max-bytes", "SIZE", "128MiB", "hard limit on the size of the Raft log on disk; at least 64MiB"),
+    PEER_CRL_FILE("FILE", "", "revocation list (PEM or DER) for peer certificates"),
+    LOG_MAX_BYTES("SIZE", "128MiB", "hard limit on the size of the Raft log on disk; at least 64MiB"),
     SNAPSHOT_LOG_BYTES(
-            "snapshot-log-bytes",
-            "SIZE",
-            "32MiB",
-            "take a snapshot when the log has grown by this much; at most half of log-max-bytes"),
-    SNAPSHOT_ENTRIES("snapshot-entries", "COUNT", "100000", "take a snapshot after this many log entries"),
-    SNAPSHOT_AGE(
-            "snapshot-age", "DURATION", "30m", "take a snapshot when the last one is this old and data has changed"),
-    SNAPSHOT_KEEP("snapshot-keep", "COUNT", "2", "number of snapshots to keep, from 2 to 100"),
+            "SIZE", "32MiB", "take a snapshot when the log has grown by this much; at most half of log-max-bytes"),
+    SNAPSHOT_ENTRIES("COUNT", "100000", "take a snapshot after this many log entries"),
+    SNAPSHOT_AGE("DURATION", "30m", "take a snapshot when the last one is this old and data has changed"),
+    SNAPSHOT_KEEP("COUNT", "2", "number of snapshots to keep, from 2 to 100"),
     TRANSFER_MAX_RATE(
-            "transfer-max-rate",
             "SIZE",
             "0",
             "maximum total bytes per second for sending snapshots to other peers; at least 256KiB, or 0 for no limit"),
     MEMORY_LIMIT(
-            "memory-limit",
             "SIZE|auto",
             "auto",
             "memory for heap, buffers and caches together; at least 256MiB; auto is the cgroup's limit, or 1GiB without one"),
-    QUOTA_BACKEND_BYTES("quota-backend-bytes", "SIZE", "8GiB", "reject writes when the store is larger than this"),
-    DISK_WARN_BYTES(
-            "disk-warn-bytes", "SIZE", "2GiB", "warn when free disk space falls below this; 0 disables the warning"),
+    QUOTA_BACKEND_BYTES("SIZE", "8GiB", "reject writes when the store is larger than this"),
+    DISK_WARN_BYTES("SIZE", "2GiB", "warn when free disk space falls below this; 0 disables the warning"),
     DISK_PURGE_BYTES(
-            "disk-purge-bytes",
             "SIZE",
             "1GiB",
             "take snapshots and purge the log early when free disk space falls below this; 0 disables the check"),
     DISK_REFUSE_BYTES(
-            "disk-refuse-bytes",
             "SIZE",
             "512MiB",
             "give up leadership when free disk space falls below this, until it is 25% above; writes need a majority"
                     + " of peers with enough space; 0 disables the check"),
     DISK_RESERVE_BYTES(
-            "disk-reserve-bytes",
             "SIZE",
             "32MiB",
             "disk space to reserve for the Raft log, released when free space falls below both this and 16MiB; 0"
                     + " reserves none"),
     AUTO_COMPACTION_MODE(
-            "auto-compaction-mode",
             "periodic|revision",
             "periodic",
             "whether auto-compaction-retention is a duration (periodic) or a number of revisions (revision)"),
     AUTO_COMPACTION_RETENTION(
-            "auto-compaction-retention",
             "DURATION|COUNT",
             "1h",
             "how much history automatic compaction keeps; a plain number means hours, or revisions in revision mode;"
                     + " 0 keeps everything"),
     INITIAL_CORRUPT_CHECK(
-            "initial-corrupt-check",
             "true|false",
             "false",
             "compare data with the other members at startup, and stop if it differs and no majority confirms it"),
     CORRUPT_CHECK_TIME(
-            "corrupt-check-time",
             "DURATION",
             "0s",
             "how often the leader compares the members' data, raising the CORRUPT alarm if it differs; 0s disables the check"),
-    COMPACT_HASH_CHECK(
-            "compact-hash-check",
-            "true|false",
-            "false",
-            "have the leader also compare the members' data after each compaction"),
-    COMPACT_HASH_CHECK_TIME(
-            "compact-hash-check-time", "DURATION", "1m", "how often compact-hash-check polls for a new compaction"),
+    COMPACT_HASH_CHECK("true|false", "false", "have the leader also compare the members' data after each compaction"),
+    COMPACT_HASH_CHECK_TIME("DURATION", "1m", "how often compact-hash-check polls for a new compaction"),
     ELECTION_TIMEOUT(
-            "election-timeout",
             "DURATION",
             "1s",
             "time without a leader before starting an election, randomized up to twice this value; 200ms to 50s; a"
                     + " plain number means milliseconds"),
-    MAX_REQUEST_BYTES("max-request-bytes", "SIZE", "1536KiB", "maximum size of a write request; at most 10MiB"),
-    MAX_TXN_OPS("max-txn-ops", "COUNT", "128", "maximum number of operations in a transaction"),
+    MAX_REQUEST_BYTES("SIZE", "1536KiB", "maximum size of a write request; at most 10MiB"),
+    MAX_TXN_OPS("COUNT", "128", "maximum number of operations in a transaction"),
     MAX_CONCURRENT_STREAMS(
-            "max-concurrent-streams",
             "COUNT",
             "0",
             "maximum number of concurrent calls per connection; 0 for as many as the memory limit allows"),
     WATCH_PROGRESS_NOTIFY_INTERVAL(
-            "watch-progress-notify-interval",
-            "DURATION",
-            "10m",
-            "interval between progress notifications for idle watches that request them"),
+            "DURATION", "10m", "interval between progress notifications for idle watches that request them"),
     WARNING_UNARY_REQUEST_DURATION(
-            "warning-unary-request-duration",
             "DURATION",
             "300ms",
             "log requests that take longer than this, and what they waited for; at most one line per second"),
-    ENABLE_DISTRIBUTED_TRACING(
-            "enable-distributed-tracing", "true|false", "false", "send request traces to an OpenTelemetry collector"),
+    ENABLE_DISTRIBUTED_TRACING("true|false", "false", "send request traces to an OpenTelemetry collector"),
     DISTRIBUTED_TRACING_ADDRESS(
-            "distributed-tracing-address",
-            "HOST:PORT",
-            "localhost:4317",
-            "address of the trace collector (OTLP over gRPC, without TLS)"),
+            "HOST:PORT", "localhost:4317", "address of the trace collector (OTLP over gRPC, without TLS)"),
     DISTRIBUTED_TRACING_SERVICE_NAME(
-            "distributed-tracing-service-name",
-            "NAME",
-            "cairn",
-            "service.name reported in traces; use the same value on every peer"),
+            "NAME", "cairn", "service.name reported in traces; use the same value on every peer"),
     DISTRIBUTED_TRACING_INSTANCE_ID(
-            "distributed-tracing-instance-id",
-            "NAME",
-            "",
-            "service.instance.id reported in traces; defaults to the name of this peer"),
+            "NAME", "", "service.instance.id reported in traces; defaults to the name of this peer"),
     DISTRIBUTED_TRACING_SAMPLING_RATE(
-            "distributed-tracing-sampling-rate",
-            "COUNT",
-            "0",
-            "number of requests to trace per million, in addition to those already traced by the client"),
-    MAX_LEARNERS("max-learners", "COUNT", "1", "maximum number of learners; the leader's setting applies"),
+            "COUNT", "0", "number of requests to trace per million, in addition to those already traced by the client"),
+    MAX_LEARNERS("COUNT", "1", "maximum number of learners; the leader's setting applies"),
     AUTH_TOKEN(
-            "auth-token",
             "simple|jwt,...",
             "simple",
             "authentication token type: simple, or jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=5m"),
     AUTH_TOKEN_TTL(
-            "auth-token-ttl",
-            "SECONDS|DURATION",
-            "300",
-            "idle time after which a simple token expires; a plain number means seconds"),
-    BCRYPT_COST("bcrypt-cost", "COUNT", "10", "bcrypt cost of password hashes, 4 to 31; each step doubles the work"),
-    SUPERVISE(
-            "supervise",
-            "true|false",
-            "false",
-            "have start-peer.sh restart the peer after a fault, with a back-off of 1s to 30s"),
+            "SECONDS|DURATION", "300", "idle time after which a simple token expires; a plain number means seconds"),
+    BCRYPT_COST("COUNT", "10", "bcrypt cost of password hashes, 4 to 31; each step doubles the work"),
+    SUPERVISE("true|false", "false", "have start-peer.sh restart the peer after a fault, with a back-off of 1s to 30s"),
     CONFIG_FILE(
-            "config-file",
             "FILE",
             "",
             "file to read settings from: key=value lines (flag names without the leading --), or etcd's YAML");
@@ -259,8 +182,8 @@ enum Setting {
     private final String defaultText;
     private final String help;
 
-    Setting(String key, String placeholder, String defaultText, String help) {
-        this.key = key;
+    Setting(String placeholder, String defaultText, String help) {
+        this.key = name().toLowerCase(Locale.ROOT).replace('_', '-');
         this.placeholder = placeholder;
         this.defaultText = defaultText;
         this.help = help;
@@ -280,7 +203,7 @@ enum Setting {
     }
 
     String variable() {
-        return ENV_PREFIX + key.toUpperCase(Locale.ROOT).replace('-', '_');
+        return ENV_PREFIX + name();
     }
 
     String placeholder() {

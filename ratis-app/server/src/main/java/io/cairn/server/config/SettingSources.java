@@ -131,11 +131,7 @@ final class SettingSources {
     static void file(ConfigFile file, Layers into) throws ConfigException {
         for (Map.Entry<String, String> entry : file.texts().entrySet()) {
             String key = entry.getKey();
-            String origin = "from " + file.path();
-            Optional<Setting> setting = Setting.ofKey(key).filter(Setting::allowedInFile);
-            if (setting.isPresent()) {
-                into.put(setting.get(), entry.getValue(), origin);
-            } else if (!EtcdFlags.accept(key, entry.getValue(), origin, into)) {
+            if (!EtcdFlags.accept(key, entry.getValue(), "from " + file.path(), into)) {
                 throw unknown("key in " + file.path(), key, Setting::key, false);
             }
         }

@@ -4,11 +4,15 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A setting with its raw value and origin, which prefix every message about it. */
 record SettingValue(Setting setting, String text, String origin) {
     static final String DEFAULT = "default";
+
+    /** Allows the full length of a host name, since members are often named after their machines. */
+    private static final Pattern PEER_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,252}");
 
     /** Whether the setting was left unset. */
     boolean isDefault() {
@@ -51,6 +55,14 @@ record SettingValue(Setting setting, String text, String origin) {
             names.add(name.strip());
         }
         return names;
+    }
+
+    /** Validates a peer's name. It is used as a directory name and in NAME=URL lists, so separators are not allowed. */
+    String peerName(String name) throws ConfigException {
+        if (!PEER_NAME.matcher(name).matches()) {
+            throw invalid("'" + name + "' is not a name; use up to 253 letters, digits, '.', '_' and '-'");
+        }
+        return name;
     }
 
     /** Null when nothing was given. */

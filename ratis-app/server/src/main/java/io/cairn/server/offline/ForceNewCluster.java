@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Creates a new cluster from the most advanced surviving directory, or from the one the operator chose. */
-final class ForceNewCluster {
-    private final Survivors survivors;
-    private final Request request;
-    private final Report report;
+record ForceNewCluster(Survivors survivors, ForceNewCluster.Request request, Report report) {
 
     /**
      * @param directories the surviving data directories
@@ -23,12 +20,6 @@ final class ForceNewCluster {
         Request {
             directories = List.copyOf(directories);
         }
-    }
-
-    private ForceNewCluster(Survivors survivors, Request request, Report report) {
-        this.survivors = survivors;
-        this.request = request;
-        this.report = report;
     }
 
     static void run(Request request, Report report) throws IOException, OfflineException {

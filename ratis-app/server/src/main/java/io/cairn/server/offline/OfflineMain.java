@@ -1,5 +1,6 @@
 package io.cairn.server.offline;
 
+import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.etcd.snapshotfile.SnapshotReader.Options;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.DataDirectory;
@@ -7,6 +8,7 @@ import io.cairn.log.bootstrap.DirectoryReset;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +32,7 @@ public final class OfflineMain {
     private OfflineMain() {}
 
     public static void main(String[] args) {
-        ParentProcess.follow();
+        DaemonThreads.start("parent", OfflineMain::exitWithParent);
         try {
             run(args, new Report(System.out));
         } catch (OfflineException | IOException | FaultException | IllegalArgumentException | ArithmeticException e) {
@@ -41,6 +43,19 @@ public final class OfflineMain {
             System.exit(1);
         }
         System.out.flush();
+    }
+
+    /**
+     * The CLI keeps this process's standard input open for as long as it lives. If it gets SIGKILL, it cannot stop this
+     * process, which would go on writing unseen.
+     */
+    private static void exitWithParent() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            System.err.println("lost the parent process: " + e.getMessage());
+        }
+        System.exit(1);
     }
 
     static void run(String[] args, Report report) throws IOException, OfflineException {

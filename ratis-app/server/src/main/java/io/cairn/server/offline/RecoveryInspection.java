@@ -6,14 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Reports what the surviving directories hold, which is the most advanced, and what would be lost. */
-final class RecoveryInspection {
-    private final Survivors survivors;
-    private final Report report;
-
-    private RecoveryInspection(Survivors survivors, Report report) {
-        this.survivors = survivors;
-        this.report = report;
-    }
+record RecoveryInspection(Survivors survivors, Report report) {
 
     static void run(List<String> directories, Report report) throws IOException, OfflineException {
         try (Survivors survivors = Survivors.read(directories, report)) {

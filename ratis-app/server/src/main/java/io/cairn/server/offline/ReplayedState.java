@@ -20,14 +20,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** A directory's state with its whole log applied. Built from copies, leaving the old cluster's files untouched. */
-final class ReplayedState implements NewDataDirectories.Source {
-    private final Snapshot snapshot;
-    private final long revision;
-
-    private ReplayedState(Snapshot snapshot, long revision) {
-        this.snapshot = snapshot;
-        this.revision = revision;
-    }
+record ReplayedState(Snapshot snapshot) implements NewDataDirectories.Source {
 
     /**
      * Also applies entries not known to be committed: some may have been acknowledged, and no client was told that the
@@ -58,7 +51,7 @@ final class ReplayedState implements NewDataDirectories.Source {
         SnapshotInfo info = new SnapshotInfo(store.position(), store.revision(), System.currentTimeMillis(), cluster);
         Snapshot made =
                 SnapshotStore.open(scratch.resolve("checkpoints"), 1).create(info, store::writeCheckpoint, () -> false);
-        ReplayedState recovered = new ReplayedState(Objects.requireNonNull(made, "never aborted"), info.revision());
+        ReplayedState recovered = new ReplayedState(Objects.requireNonNull(made, "never aborted"));
         Inspection.verify(recovered.files());
         return recovered;
     }
@@ -90,7 +83,7 @@ final class ReplayedState implements NewDataDirectories.Source {
 
     /** The old cluster's revision after applying its whole log. */
     long revision() {
-        return revision;
+        return snapshot.manifest().info().revision();
     }
 
     @Override

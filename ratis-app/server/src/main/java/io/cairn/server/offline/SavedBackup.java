@@ -1,10 +1,10 @@
 package io.cairn.server.offline;
 
 import io.cairn.statemachine.backup.Backup;
-import io.cairn.statemachine.backup.BackupVerifier;
 import io.cairn.statemachine.snapshot.Manifest;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Verification;
+import io.cairn.statemachine.store.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,21 +32,23 @@ record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreIn
     @Override
     public void verifyCopy(Path copies, Path store) throws IOException {
         Verification.contents(copies, backup.manifest());
-        BackupVerifier.ofStore(backup, store);
+        backup.checkState(store);
     }
 
     /** Also marks the backup as verified, if it is writable. */
     @Override
     public void verify(Report report) throws IOException {
         backup.checkContents();
-        BackupVerifier verified = BackupVerifier.of(backup, scratch.newPath("copy"));
+        Path copy = scratch.newPath("copy");
+        Seed.link(backup.files(), copy);
+        backup.checkState(copy);
         long now = System.currentTimeMillis();
         if (Files.isWritable(backup.directory())) {
             backup.markVerified(now);
         }
         report.put("path", backup.directory());
-        report.put("revision", verified.revision());
-        report.put("hash", HexFormat.of().toHexDigits(verified.hash()));
+        report.put("revision", backup.state().revision());
+        report.put("hash", HexFormat.of().toHexDigits(backup.state().hash()));
         report.put("compared", true);
         report.put("files", backup.manifest().files().size());
         report.put("bytes", backup.manifest().bytes());

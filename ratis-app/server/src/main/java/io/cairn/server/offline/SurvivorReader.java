@@ -21,14 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a whole data directory and verifies its checksums. Read-only. */
 final class SurvivorReader {
     static final String LOG_GONE = "its log is missing: entries that it acknowledged but did not apply are lost";
-
-    private static final Set<String> IN_SNAPSHOT = Set.of(Manifest.NAME, Snapshot.FILES);
 
     private final SurvivingDirectory directory;
     private final Report report;
@@ -94,7 +91,7 @@ final class SurvivorReader {
         try {
             progress("the snapshot " + path.getFileName());
             Manifest manifest = Manifest.read(path.resolve(Manifest.NAME));
-            Verification.shape(path, manifest, IN_SNAPSHOT);
+            Verification.shape(path, manifest);
             Path files = path.resolve(Snapshot.FILES);
             Verification.contents(files, manifest);
             use(new Base(files, Inspection.of(files)));

@@ -76,13 +76,7 @@ final class Survivors implements AutoCloseable {
 
     /** The most advanced survivor; the first wins a tie. */
     Optional<Survivor> mostAdvanced() {
-        Survivor mostAdvanced = null;
-        for (Survivor one : all) {
-            if (one.isUsable() && (mostAdvanced == null || mostAdvanced.isBehind(one))) {
-                mostAdvanced = one;
-            }
-        }
-        return Optional.ofNullable(mostAdvanced);
+        return all.stream().filter(Survivor::isUsable).reduce((best, one) -> best.isBehind(one) ? one : best);
     }
 
     /** The survivor for the given directory. */

@@ -1,5 +1,6 @@
 package io.cairn.tls.endpoint;
 
+import io.cairn.common.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
@@ -7,7 +8,6 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts only certificates valid for one of these hosts. */
@@ -16,9 +16,6 @@ record AllowedHosts(Set<String> hosts) implements StricterTrust.Rule {
     private static final int DNS_NAME = 2;
 
     private static final int IP_ADDRESS = 7;
-
-    /** Only text of this shape is parsed as an address; anything else would cause a DNS lookup. */
-    private static final Pattern IP_LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
     @Override
     public void check(X509Certificate[] chain) throws CertificateException {
@@ -48,7 +45,7 @@ record AllowedHosts(Set<String> hosts) implements StricterTrust.Rule {
 
     private static boolean isForAddress(String address, String host) {
         try {
-            return IP_LITERAL.matcher(host).matches()
+            return HostPort.IP_LITERAL.matcher(host).matches()
                     && InetAddress.getByName(address).equals(InetAddress.getByName(host));
         } catch (UnknownHostException noAddress) {
             return false;

@@ -57,7 +57,8 @@ public final class AutoTls {
 
     private static boolean isUsable(TlsFiles files, List<String> hosts) {
         try {
-            TlsFiles pair = new TlsFiles(files.certificate(), files.key(), null, null, false, AllowedCertificates.ANY);
+            TlsFiles pair =
+                    new TlsFiles(files.certificate(), files.key(), null, null, false, AllowedCertificates.ANY, true);
             X509Certificate own = Credentials.of(TlsContents.of(pair), AllowedCertificates.ANY, null)
                     .chain()
                     .get(0);

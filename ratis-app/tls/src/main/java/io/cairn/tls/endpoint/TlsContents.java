@@ -1,11 +1,11 @@
 package io.cairn.tls.endpoint;
 
+import io.cairn.common.Bytes;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The files of one port, read at one moment. Compared byte for byte. */
@@ -46,10 +46,10 @@ record TlsContents(
     }
 
     /** One file. */
-    record Content(Path path, byte[] bytes) {
+    record Content(Path path, Bytes bytes) {
         static Content of(Path path) throws IOException {
             try {
-                return new Content(path, Files.readAllBytes(path));
+                return new Content(path, Bytes.unsafeWrap(Files.readAllBytes(path)));
             } catch (NoSuchFileException e) {
                 throw new IOException(path + ": no such file", e);
             } catch (AccessDeniedException e) {
@@ -65,20 +65,10 @@ record TlsContents(
 
         <T> T read(Reader<T> reader) throws IOException {
             try {
-                return reader.read(bytes);
+                return reader.read(bytes.toByteArray());
             } catch (IOException e) {
                 throw new IOException(path + ": " + e.getMessage(), e);
             }
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Content content && path.equals(content.path) && Arrays.equals(bytes, content.bytes);
-        }
-
-        @Override
-        public int hashCode() {
-            return Arrays.hashCode(bytes);
         }
 
         /** Without the bytes, which may be a key. */

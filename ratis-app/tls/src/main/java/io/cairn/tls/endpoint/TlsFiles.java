@@ -22,16 +22,6 @@ public record TlsFiles(
         boolean clientCertAuth,
         AllowedCertificates allowed,
         boolean automatic) {
-    /** For files supplied by the operator. */
-    public TlsFiles(
-            Path certificate,
-            Path key,
-            @Nullable Path authorities,
-            @Nullable Path revocations,
-            boolean clientCertAuth,
-            AllowedCertificates allowed) {
-        this(certificate, key, authorities, revocations, clientCertAuth, allowed, false);
-    }
 
     /** Whether the remote side must present a certificate. As in etcd, configuring a CA implies this. */
     public boolean requiresCertificate() {

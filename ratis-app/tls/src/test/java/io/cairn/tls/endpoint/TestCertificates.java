@@ -73,7 +73,8 @@ public final class TestCertificates {
                 null,
                 null,
                 false,
-                AllowedCertificates.ANY);
+                AllowedCertificates.ANY,
+                false);
     }
 
     public TlsFiles withClientCertificates(boolean clientCertAuth) {
@@ -83,7 +84,8 @@ public final class TestCertificates {
                 directory.resolve("ca.pem"),
                 null,
                 clientCertAuth,
-                AllowedCertificates.ANY);
+                AllowedCertificates.ANY,
+                false);
     }
 
     /** The same with an empty list of revoked certificates; see {@link #revoke}. */
@@ -96,7 +98,8 @@ public final class TestCertificates {
                 files.authorities(),
                 directory.resolve("crl.pem"),
                 false,
-                AllowedCertificates.ANY);
+                AllowedCertificates.ANY,
+                false);
     }
 
     /** Revokes exactly these certificates, replacing the previous list. */
