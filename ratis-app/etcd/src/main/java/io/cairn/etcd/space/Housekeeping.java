@@ -53,6 +53,8 @@ public final class Housekeeping implements AutoCloseable {
                         replica.raft()::leadsReady,
                         () -> store.tokenKey() != null,
                         proposals);
+        // A peer that is still joining applies compactions too.
+        garbage.start();
     }
 
     private long read(ToLongFunction<View> field) {
@@ -86,7 +88,6 @@ public final class Housekeeping implements AutoCloseable {
 
     /** Call once the peer has joined its cluster. */
     public void start() {
-        garbage.start();
         quota.start();
         if (autoCompactor != null) {
             autoCompactor.start();

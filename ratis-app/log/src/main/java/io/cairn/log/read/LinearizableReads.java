@@ -143,6 +143,11 @@ public final class LinearizableReads implements Reads, AutoCloseable {
     private void run(List<WaitingRead> reads) {
         ReadRound round = new ReadRound(reads, clock.nanoTime());
         inProgress.add(round);
+        if (closed) {
+            // The close may have come while these reads were neither queued nor in progress.
+            stop();
+            return;
+        }
         long requested = freshness.now();
         readIndex.fromLeader().whenComplete((index, failure) -> {
             rounds.finished();

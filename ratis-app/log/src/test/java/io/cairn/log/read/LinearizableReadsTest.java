@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.Reads.TooStaleException;
 import io.cairn.log.UnavailableException;
@@ -22,6 +23,7 @@ import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,13 +58,17 @@ class LinearizableReadsTest {
         applied = new AppliedEntries(directory);
         applied.configuration(List.of(new Participant(1, "1", true), new Participant(2, "2", true)));
         log.leader = 2;
-        reads = new LinearizableReads(
+        reads = reads(time);
+    }
+
+    private LinearizableReads reads(Clock clock) {
+        return new LinearizableReads(
                 applied.store(),
                 applied.progress().appliedIndex(),
                 new ReadIndex(1, log, applied.progress(), transport.calls()),
                 () -> cutOff,
                 new SlowRequests(Duration.ZERO, time, explained::add),
-                time,
+                clock,
                 time.newScheduler());
     }
 
@@ -231,6 +238,21 @@ class LinearizableReadsTest {
         assertEquals(UnavailableException.Reason.STOPPED, failure(waiting));
         assertEquals(UnavailableException.Reason.STOPPED, failure(asked));
         assertEquals(UnavailableException.Reason.STOPPED, failure(reads.linearizable()));
+    }
+
+    @Test
+    void shouldFailAReadThatIsBetweenQueueAndRoundWhenItStops() throws Exception {
+        AtomicReference<Runnable> atNextReading = new AtomicReference<>(() -> {});
+        Clock clock = (Clock) Proxy.newProxyInstance(
+                Clock.class.getClassLoader(), new Class<?>[] {Clock.class}, (proxy, method, arguments) -> {
+                    atNextReading.getAndSet(() -> {}).run();
+                    return method.invoke(time, arguments);
+                });
+        reads = reads(clock);
+        // A read takes the time when it is queued, and its round after it has emptied the queue.
+        atNextReading.set(() -> atNextReading.set(reads::close));
+
+        assertTrue(reads.linearizable().isCompletedExceptionally());
     }
 
     private String staleness(CompletableFuture<?> view) {
