@@ -24,6 +24,7 @@
     <module>common</module>
     <module>api</module>
     <module>tls</module>
+    <module>protocol</module>
     <module>log</module>
     <module>etcd</module>
     <module>server</module>

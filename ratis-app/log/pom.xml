@@ -37,8 +37,8 @@
       <artifactId>ratis-server</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-protocol</artifactId>
     </dependency>
     <!-- Fewer system calls per request than NIO. -->
     <dependency>
@@ -117,20 +117,6 @@
                 </bannedDependencies>
               </rules>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>generate</goal>
-            </goals>
           </execution>
         </executions>
       </plugin>

@@ -23,6 +23,5 @@ if command -v shellcheck >/dev/null; then
 fi
 
 # A build beside this one may download the same files. Without resuming, each download has its own temporary file.
-# test-compile, without compiling tests: Maven resolves the test jars of other modules only from that phase on.
-mvn -B -q -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint -Dmaven.test.skip test-compile spotless:check
+mvn -B -q -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint compile spotless:check
 say "passed: the static checks"

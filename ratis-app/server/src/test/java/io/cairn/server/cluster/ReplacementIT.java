@@ -9,6 +9,7 @@ import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.admin.Role;
 import io.cairn.api.admin.Standing;
 import io.cairn.api.etcd.Member;
+import io.cairn.api.etcd.MoveLeaderRequest;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -71,6 +72,14 @@ class ReplacementIT {
                 return false;
             }
         });
+    }
+
+    private static void moveLeadership(Cluster cluster, PeerProcess to) {
+        MoveLeaderRequest request =
+                MoveLeaderRequest.newBuilder().setTargetID(to.status().getId()).build();
+        Await.response(
+                "the leader moves",
+                () -> cluster.awaitLeader().client().maintenance().moveLeader(request));
     }
 
     private static Set<Long> silent(PeerProcess leader) {
@@ -147,6 +156,8 @@ class ReplacementIT {
         }
         writers.assertNoneFailed();
         writers.assertExactlyOnce(leader.client(), before);
+        // Only a leader tells it of its removal, and it knows only the founders.
+        moveLeadership(cluster, leader);
         dead.start();
         assertEquals(EXIT_REMOVED, dead.exitCode(Await.LONG), "exit code of the one replaced");
         assertTrue(dead.errors().contains("was removed from its cluster"), dead.errors());
