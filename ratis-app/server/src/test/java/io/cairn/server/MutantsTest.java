@@ -33,8 +33,8 @@ class MutantsTest {
 
     /** Loads its own copy of every class that may share a package with a mutated class. */
     private static final class Broken extends ClassLoader {
-        private static final List<String> OWN =
-                List.of("io.cairn.server.", "io.cairn.statemachine.", "org.apache.ratis.");
+        private static final List<String> OWN = List.of(
+                "io.cairn.server.", "io.cairn.etcd.", "io.cairn.log.", "io.cairn.statemachine.", "org.apache.ratis.");
 
         private final Map<String, byte[]> rewritten;
 

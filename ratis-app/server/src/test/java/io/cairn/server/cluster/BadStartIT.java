@@ -180,7 +180,7 @@ class BadStartIT {
         Files.write(damaged, changed);
         try {
             assertRefused("the log is damaged where it may have been acknowledged");
-            assertTrue(peer.errors().contains("cairn member replace " + peer.name()), peer::errors);
+            assertTrue(peer.errors().contains("cairn member reset " + peer.data()), peer::errors);
         } finally {
             // The other tests share these peers.
             Files.write(damaged, intact);
