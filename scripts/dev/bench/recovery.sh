@@ -136,7 +136,7 @@ snapshots_under_load() {
   while ((${#took[@]} == 0)) || kill -0 "$load_pid" 2>/dev/null; do
     report=$(cairn --endpoints="127.0.0.1:$(client_port "$leader")" snapshot create --timeout=600s -w json)
     took+=("$(field took_micros <<<"$report")")
-    held+=("$(field apply_held_up_micros <<<"$report")")
+    held+=("$(field max_apply_delay_micros <<<"$report")")
   done
   end_load "puts with one snapshot after the other on the leader"
   say "cairn: snapshots took, us: ${took[*]}"

@@ -24,7 +24,7 @@ const put = (key, value) => call("kv/put", { key: base64(key), value: base64(val
 
 async function seesTheCluster(page) {
   await says(page, "#verdict", /^n[123] leads$/);
-  await says(page, "#outlook", "3 of 3 peers answer. Writes go on if any one peer fails.");
+  await says(page, "#outlook", "3 of 3 peers respond. Writes go on if any one peer fails.");
   await says(page, "#writes", /^[\d,]+$/);
   assert.equal(await page.locator("#findings li").count(), 0, await page.locator("#findings").innerText());
   assert.equal(await page.locator("#peers tr").count(), 3);
@@ -58,7 +58,7 @@ async function showsWhatNeedsAttention(chrome) {
   });
   await says(page, "#findings", "Writes are refused for lack of space (alarm NOSPACE)");
   await says(page, "#findings", /n1 has [\d.]+ .B left on its disk \(level: low\)/);
-  await says(page, "#findings", "n1 has a certificate that ends in 2 d, for its client port");
+  await says(page, "#findings", "n1 has a certificate that expires in 2 d, for its client port");
   await says(page, "#transfers", "n3 to n2: 37 MB of 100 MB, 7.0 MB/s, 9 s left");
   assert.equal(await page.locator("#transfers li").count(), 1, "both ends tell of the same transfer");
   assert.deepEqual(page.complaints, []);
@@ -177,20 +177,20 @@ try {
   await says(page, "#verdict", `${leader} leads`);
   kill(leader);
   await says(page, "#verdict", new RegExp(`^(${next}|${last}) leads$`));
-  await says(page, "#outlook", "2 of 3 peers answer. Writes stop when one more peer fails.");
-  await says(page, "#findings", `${leader} does not answer`);
+  await says(page, "#outlook", "2 of 3 peers respond. Writes stop when one more peer fails.");
+  await says(page, "#findings", `${leader} does not respond`);
 
   step("a page that is opened without a leader reports that");
   kill(next);
-  await says(page, "#verdict", "Nobody leads: nothing can be written");
+  await says(page, "#verdict", "No leader: writes are unavailable");
   const late = await open(chrome, address(last));
-  await says(late, "#outlook", "1 of 3 peers answers. A majority, 2 of 3, must reach each other.");
+  await says(late, "#outlook", "1 of 3 peers responds. A majority, 2 of 3, must reach each other.");
   assert.deepEqual(late.complaints, []);
   assert.deepEqual(page.complaints, []);
 
   step("the last peer is killed, and the page reports the lost connection");
   kill(last);
-  await says(late, "#verdict", "This peer does not answer");
+  await says(late, "#verdict", "This peer does not respond");
 } finally {
   await chrome.close();
 }

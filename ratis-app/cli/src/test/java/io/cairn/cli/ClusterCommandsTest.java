@@ -174,7 +174,7 @@ class ClusterCommandsTest {
         JsonObject first =
                 JsonParser.parseString(run.out()).getAsJsonArray().get(0).getAsJsonObject();
         assertEquals(40, first.get("index").getAsLong());
-        assertEquals(30, first.get("apply_held_up_micros").getAsLong());
+        assertEquals(30, first.get("max_apply_delay_micros").getAsLong());
         assertEquals(
                 "[{\"up_to_micros\":100,\"count\":7},{\"count\":1}]",
                 first.getAsJsonArray("apply_gaps").toString());
@@ -241,7 +241,7 @@ class ClusterCommandsTest {
                 .getAsJsonObject();
         assertTrue(plan.get("allowed").getAsBoolean());
         assertEquals(
-                "{\"voters\":[3,2],\"answering\":[3,2],\"tolerated_failures\":0}",
+                "{\"voters\":[3,2],\"responding\":[3,2],\"tolerated_failures\":0}",
                 plan.get("during").toString());
     }
 

@@ -238,7 +238,7 @@ final class FakeCairn implements AutoCloseable {
                     CreateSnapshotResponse.newBuilder()
                             .setSnapshot(SNAPSHOT)
                             .setTookMicros(12_500)
-                            .setApplyHeldUpMicros(30)
+                            .setMaxApplyDelayMicros(30)
                             .addApplyGaps(
                                     GapCount.newBuilder().setUpToMicros(100).setCount(7))
                             .addApplyGaps(GapCount.newBuilder().setCount(1))

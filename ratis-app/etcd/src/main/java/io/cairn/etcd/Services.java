@@ -52,7 +52,7 @@ import io.cairn.log.WriteTrace;
 import io.cairn.log.metrics.ComputedCounter;
 import io.cairn.log.metrics.SlowRequests;
 import io.cairn.log.peer.PeerNetwork;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.util.List;
@@ -185,7 +185,7 @@ final class Services {
 
     private record Observer(KvCounts counts, @Nullable Traces traces) implements ReplicatedLog.Listener {
         @Override
-        public void applied(long index, List<Applied> batches) {
+        public void applied(long index, List<BatchResult> batches) {
             batches.forEach(counts::add);
         }
 

@@ -1,6 +1,6 @@
 package io.cairn.log;
 
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.Store;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -24,7 +24,7 @@ public interface ReplicatedLog extends Proposals, Reads {
     /** This peer's role and progress, and its connections to the others. */
     Replica replica();
 
-    /** The state machine. Only the log writes to it. */
+    /** The state machine. Only the log applies commands to it. */
     Store store();
 
     /** Call before the log starts, or the listener misses entries. */
@@ -37,7 +37,7 @@ public interface ReplicatedLog extends Proposals, Reads {
          *
          * @param batches the results of the entry's batches, whichever peer proposed them
          */
-        void applied(long index, List<Applied> batches);
+        void applied(long index, List<BatchResult> batches);
 
         /** The leader, the term or the membership changed. Any thread. */
         default void leadershipChanged() {}

@@ -15,18 +15,18 @@ public record DedupTable(Map<Long, DedupEntry> rows) {
     }
 
     /** Returns why the batch must be skipped, or null to execute it. */
-    public Applied.@Nullable SkipReason skipReason(Batch batch) {
+    public BatchResult.@Nullable SkipReason skipReason(Batch batch) {
         DedupEntry row = row(batch.origin());
         if (row == null) {
-            return Applied.SkipReason.UNKNOWN_ORIGIN;
+            return BatchResult.SkipReason.UNKNOWN_ORIGIN;
         }
         if (batch.incarnation() != row.incarnation()) {
-            return batch.incarnation() < row.incarnation() ? Applied.SkipReason.OLD_INCARNATION : null;
+            return batch.incarnation() < row.incarnation() ? BatchResult.SkipReason.OLD_INCARNATION : null;
         }
         if (batch.nonce() != row.nonce()) {
-            return Applied.SkipReason.CLONED;
+            return BatchResult.SkipReason.CLONED;
         }
-        return batch.sequence() <= row.sequence() ? Applied.SkipReason.DUPLICATE : null;
+        return batch.sequence() <= row.sequence() ? BatchResult.SkipReason.DUPLICATE : null;
     }
 
     public DedupTable with(DedupEntry row) {

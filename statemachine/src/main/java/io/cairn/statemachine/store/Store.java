@@ -112,7 +112,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
     }
 
     /** Applies an entry with a single batch. */
-    public Applied apply(Position position, Batch batch) {
+    public BatchResult apply(Position position, Batch batch) {
         return apply(position, List.of(batch)).get(0);
     }
 
@@ -123,22 +123,22 @@ public final class Store implements ReplicatedState, AutoCloseable {
      * @return the result of each batch, in order
      */
     @Override
-    public List<Applied> apply(Position position, List<Batch> batches) {
+    public List<BatchResult> apply(Position position, List<Batch> batches) {
         if (covers(position)) {
-            return Collections.nCopies(batches.size(), new Applied.Skipped(Applied.SkipReason.COVERED));
+            return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }
         Overlay overlay =
                 new Overlay(new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision()));
         EntryLimit limit = EntryLimit.of(overlay.meta(), metadata.membership().configuration(), entryBytesMax);
         Execution execution = new Execution(overlay, metadata.membership(), access, position, limit, application);
         DedupTable origins = metadata.origins();
-        List<Applied> applied = new ArrayList<>(batches.size());
+        List<BatchResult> applied = new ArrayList<>(batches.size());
         for (Batch batch : batches) {
-            Applied.SkipReason rejected = origins.skipReason(batch);
+            BatchResult.SkipReason rejected = origins.skipReason(batch);
             if (rejected != null) {
-                applied.add(new Applied.Skipped(rejected));
+                applied.add(new BatchResult.Skipped(rejected));
             } else {
-                applied.add(new Applied.Executed(execution.execute(batch)));
+                applied.add(new BatchResult.Executed(execution.execute(batch)));
                 origins = origins.with(
                         new DedupEntry(batch.origin(), batch.incarnation(), batch.nonce(), batch.sequence()));
             }

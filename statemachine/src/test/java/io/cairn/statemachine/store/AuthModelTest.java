@@ -52,7 +52,7 @@ class AuthModelTest {
             Batch sent = fixture.batch(commands.toArray(AuthCommand[]::new));
             Batch received = BatchCodec.decode(BatchCodec.encode(sent));
             assertEquals(sent, received, where);
-            List<Outcome> outcomes = ((Applied.Executed) fixture.store.apply(fixture.next(), received)).outcomes();
+            List<Outcome> outcomes = ((BatchResult.Executed) fixture.store.apply(fixture.next(), received)).outcomes();
             for (int i = 0; i < commands.size(); i++) {
                 boolean accepted = accept(commands.get(i));
                 assertEquals(accepted, outcomes.get(i) instanceof Outcome.AuthChanged, where + commands.get(i));

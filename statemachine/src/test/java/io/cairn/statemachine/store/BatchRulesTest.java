@@ -43,13 +43,13 @@ class BatchRulesTest {
         fixture.close();
     }
 
-    private Applied apply(long origin, long incarnation, long nonce, long sequence) {
+    private BatchResult apply(long origin, long incarnation, long nonce, long sequence) {
         Batch batch = new Batch(origin, incarnation, nonce, sequence, List.of(put("k", "v")));
         return fixture.store.apply(fixture.next(), batch);
     }
 
-    private static Applied skipped(Applied.SkipReason why) {
-        return new Applied.Skipped(why);
+    private static BatchResult skipped(BatchResult.SkipReason why) {
+        return new BatchResult.Skipped(why);
     }
 
     /** Two copies of a batch may end up in one entry, and one batch must see what the one before it wrote. */
@@ -58,25 +58,25 @@ class BatchRulesTest {
         Batch first = new Batch(ORIGIN, 2, NONCE, 1, List.of(put("k", "1")));
         Batch second = new Batch(ORIGIN, 2, NONCE, 2, List.of(put("k", "2")));
         Batch stranger = new Batch(99, 1, 1, 1, List.of(put("k", "never")));
-        List<Applied> applied = fixture.store.apply(fixture.next(), List.of(first, first, stranger, second));
-        assertInstanceOf(Applied.Executed.class, applied.get(0));
-        assertEquals(skipped(Applied.SkipReason.DUPLICATE), applied.get(1));
-        assertEquals(skipped(Applied.SkipReason.UNKNOWN_ORIGIN), applied.get(2));
-        Applied.Executed last = assertInstanceOf(Applied.Executed.class, applied.get(3));
+        List<BatchResult> applied = fixture.store.apply(fixture.next(), List.of(first, first, stranger, second));
+        assertInstanceOf(BatchResult.Executed.class, applied.get(0));
+        assertEquals(skipped(BatchResult.SkipReason.DUPLICATE), applied.get(1));
+        assertEquals(skipped(BatchResult.SkipReason.UNKNOWN_ORIGIN), applied.get(2));
+        BatchResult.Executed last = assertInstanceOf(BatchResult.Executed.class, applied.get(3));
         assertEquals(3, last.outcomes().get(0).revision(), "one revision for each put that counted");
-        assertEquals(skipped(Applied.SkipReason.DUPLICATE), apply(ORIGIN, 2, NONCE, 2));
+        assertEquals(skipped(BatchResult.SkipReason.DUPLICATE), apply(ORIGIN, 2, NONCE, 2));
     }
 
     @Test
     void shouldExecuteEachBatchOnce() {
-        assertEquals(skipped(Applied.SkipReason.UNKNOWN_ORIGIN), apply(99, 1, 1, 1));
-        assertInstanceOf(Applied.Executed.class, apply(ORIGIN, 2, NONCE, 1));
-        assertEquals(skipped(Applied.SkipReason.DUPLICATE), apply(ORIGIN, 2, NONCE, 1));
-        assertEquals(skipped(Applied.SkipReason.OLD_INCARNATION), apply(ORIGIN, 1, NONCE, 7));
-        assertEquals(skipped(Applied.SkipReason.CLONED), apply(ORIGIN, 2, NONCE + 1, 2));
-        assertInstanceOf(Applied.Executed.class, apply(ORIGIN, 2, NONCE, 5));
-        assertEquals(skipped(Applied.SkipReason.DUPLICATE), apply(ORIGIN, 2, NONCE, 4));
-        assertInstanceOf(Applied.Executed.class, apply(ORIGIN, 3, NONCE + 1, 1));
+        assertEquals(skipped(BatchResult.SkipReason.UNKNOWN_ORIGIN), apply(99, 1, 1, 1));
+        assertInstanceOf(BatchResult.Executed.class, apply(ORIGIN, 2, NONCE, 1));
+        assertEquals(skipped(BatchResult.SkipReason.DUPLICATE), apply(ORIGIN, 2, NONCE, 1));
+        assertEquals(skipped(BatchResult.SkipReason.OLD_INCARNATION), apply(ORIGIN, 1, NONCE, 7));
+        assertEquals(skipped(BatchResult.SkipReason.CLONED), apply(ORIGIN, 2, NONCE + 1, 2));
+        assertInstanceOf(BatchResult.Executed.class, apply(ORIGIN, 2, NONCE, 5));
+        assertEquals(skipped(BatchResult.SkipReason.DUPLICATE), apply(ORIGIN, 2, NONCE, 4));
+        assertInstanceOf(BatchResult.Executed.class, apply(ORIGIN, 3, NONCE + 1, 1));
         assertEquals(new DedupEntry(ORIGIN, 3, NONCE + 1, 1), fixture.store.dedupEntry(ORIGIN));
         assertEquals(4, fixture.all().get(0).modRevision(), "three puts");
         assertEquals(new Position(1, fixture.index), fixture.store.position(), "skipped ones count as applied");
@@ -87,7 +87,8 @@ class BatchRulesTest {
         Position position = fixture.next();
         fixture.store.apply(position, fixture.batch(put("k", "1")));
         long hash = fixture.hash(0);
-        assertEquals(skipped(Applied.SkipReason.COVERED), fixture.store.apply(position, fixture.batch(put("k", "2"))));
+        assertEquals(
+                skipped(BatchResult.SkipReason.COVERED), fixture.store.apply(position, fixture.batch(put("k", "2"))));
         fixture.store.applyConfiguration(position, Fixture.configuration(5));
         assertNull(fixture.store.dedupEntry(5));
         fixture.close();
@@ -129,24 +130,24 @@ class BatchRulesTest {
         assertEquals(List.of(5L, 6L, ORIGIN), members().stream().map(Member::id).toList());
         assertEquals(List.of("http://host5:2380"), members().get(0).peerUrls());
         assertEquals(new DedupEntry(6, 0, 0, 0), fixture.store.dedupEntry(6));
-        assertInstanceOf(Applied.Executed.class, apply(6, 1, 1, 1));
+        assertInstanceOf(BatchResult.Executed.class, apply(6, 1, 1, 1));
 
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(ORIGIN, 5));
         assertNull(fixture.store.dedupEntry(6));
-        assertEquals(skipped(Applied.SkipReason.UNKNOWN_ORIGIN), apply(6, 1, 1, 2));
+        assertEquals(skipped(BatchResult.SkipReason.UNKNOWN_ORIGIN), apply(6, 1, 1, 2));
         assertEquals(member(ORIGIN, "n1", true), members().get(1), "published rows stay");
     }
 
     @Test
     void shouldKeepRowsOfDepartingMembersDuringAJointConfiguration() {
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(ORIGIN, 5));
-        assertInstanceOf(Applied.Executed.class, apply(5, 1, 1, 1));
+        assertInstanceOf(BatchResult.Executed.class, apply(5, 1, 1, 1));
         fixture.store.applyConfiguration(
                 fixture.next(), new Configuration(Fixture.participants(ORIGIN), Fixture.participants(ORIGIN, 6)));
         assertEquals(List.of(6L, ORIGIN), members().stream().map(Member::id).toList());
-        assertEquals(skipped(Applied.SkipReason.DUPLICATE), apply(5, 1, 1, 1));
+        assertEquals(skipped(BatchResult.SkipReason.DUPLICATE), apply(5, 1, 1, 1));
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(ORIGIN));
-        assertEquals(skipped(Applied.SkipReason.UNKNOWN_ORIGIN), apply(5, 1, 1, 1));
+        assertEquals(skipped(BatchResult.SkipReason.UNKNOWN_ORIGIN), apply(5, 1, 1, 1));
     }
 
     @Test

@@ -68,7 +68,7 @@ final class Fixture implements AutoCloseable {
 
     /** Applies one entry with these commands. */
     List<Outcome> apply(Command... commands) {
-        return ((Applied.Executed) store.apply(next(), batch(commands))).outcomes();
+        return ((BatchResult.Executed) store.apply(next(), batch(commands))).outcomes();
     }
 
     Outcome applyOne(Command command) {

@@ -164,13 +164,14 @@ class LeaseTest {
         fixture.apply(new LeaseGrant(1, 60), leased("a", 1));
         assertEquals(Reason.OLD_TERM, refused(fixture.applyOne(new LeaseExpire(1, 2, 0))));
         Position later = new Position(2, fixture.next().index());
-        Applied applied = fixture.store.apply(later, fixture.batch(new LeaseExpire(1, 2, 1)));
+        BatchResult applied = fixture.store.apply(later, fixture.batch(new LeaseExpire(1, 2, 1)));
         assertEquals(
-                Reason.OLD_TERM, refused(((Applied.Executed) applied).outcomes().get(0)));
+                Reason.OLD_TERM,
+                refused(((BatchResult.Executed) applied).outcomes().get(0)));
         assertEquals(1, fixture.all().size());
         later = new Position(2, fixture.next().index());
         applied = fixture.store.apply(later, fixture.batch(new LeaseExpire(1, 2, 2)));
-        assertEquals(List.of(new Outcome.Revoked(3, 1)), ((Applied.Executed) applied).outcomes());
+        assertEquals(List.of(new Outcome.Revoked(3, 1)), ((BatchResult.Executed) applied).outcomes());
         assertEquals(List.of(), fixture.all());
     }
 

@@ -69,13 +69,13 @@ class ModelTest {
         log.add(entry);
         List<Outcome> expected =
                 commands.stream().map(c -> model.execute(c, position)).toList();
-        Applied applied = store.apply(entry.position(), BatchCodec.decode(entry.batch()));
-        assertEquals(new Applied.Executed(expected), applied, () -> where + ": " + commands);
+        BatchResult applied = store.apply(entry.position(), BatchCodec.decode(entry.batch()));
+        assertEquals(new BatchResult.Executed(expected), applied, () -> where + ": " + commands);
         if (dice.oneIn(5)) {
             Entry copy = log.get(dice.random.nextInt(log.size()));
             Position next = new Position(1, entry.position().index() + 1);
             assertEquals(
-                    new Applied.Skipped(Applied.SkipReason.DUPLICATE),
+                    new BatchResult.Skipped(BatchResult.SkipReason.DUPLICATE),
                     store.apply(next, BatchCodec.decode(copy.batch())),
                     where);
         }

@@ -41,7 +41,7 @@ public final class SnapshotCommand extends CommandGroup {
         private Duration timeout = Duration.ofSeconds(60);
 
         private final Table table = new Table(
-                "name", "index", "term", "revision", "size", "took", "apply held up", "log before", "log after");
+                "name", "index", "term", "revision", "size", "took", "max apply delay", "log before", "log after");
         private final List<Json> list = new ArrayList<>();
         private final List<String> gapLines = new ArrayList<>();
 
@@ -95,7 +95,7 @@ public final class SnapshotCommand extends CommandGroup {
             gapLines.add(peer.label() + ": gaps between applies: " + gaps(taken.applyGaps()));
             list.add(json(peer, snapshot)
                     .put("took_micros", TimeUnit.MICROSECONDS.convert(taken.took()))
-                    .put("apply_held_up_micros", TimeUnit.MICROSECONDS.convert(taken.maxApplyDelay()))
+                    .put("max_apply_delay_micros", TimeUnit.MICROSECONDS.convert(taken.maxApplyDelay()))
                     .put(
                             "apply_gaps",
                             taken.applyGaps().stream()

@@ -181,7 +181,7 @@ final class MembershipPlanner {
             for (int i = 0; i < steps.size(); i++) {
                 console.line("  " + (i + 1) + ". " + steps.get(i));
             }
-            Table table = new Table("stage", "voters", "answering", "tolerated failures");
+            Table table = new Table("stage", "voters", "responding", "tolerated failures");
             row(table, "before", List.of(before));
             row(table, "during", during);
             row(table, "after", List.of(after));
@@ -210,7 +210,7 @@ final class MembershipPlanner {
         private static Json stage(List<Quorum> quorums) {
             return new Json()
                     .put("voters", quorums.stream().map(Quorum::voters).toList())
-                    .put("answering", quorums.stream().map(Quorum::responding).toList())
+                    .put("responding", quorums.stream().map(Quorum::responding).toList())
                     .put("tolerated_failures", tolerates(quorums));
         }
 

@@ -68,7 +68,7 @@ public final class Snapshots {
             return new SnapshotTaken(
                     Snapshot.of(wire.getSnapshot()),
                     Duration.of(wire.getTookMicros(), ChronoUnit.MICROS),
-                    Duration.of(wire.getApplyHeldUpMicros(), ChronoUnit.MICROS),
+                    Duration.of(wire.getMaxApplyDelayMicros(), ChronoUnit.MICROS),
                     wire.getApplyGapsList().stream().map(GapCount::of).toList(),
                     LogExtent.of(wire.getLogBefore()),
                     LogExtent.of(wire.getLogAfter()));

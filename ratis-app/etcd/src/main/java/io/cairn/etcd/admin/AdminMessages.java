@@ -51,7 +51,7 @@ public final class AdminMessages {
         return CreateSnapshotResponse.newBuilder()
                 .setSnapshot(snapshot(created.snapshot()))
                 .setTookMicros(created.tookMicros())
-                .setApplyHeldUpMicros(created.gaps().longestMicros())
+                .setMaxApplyDelayMicros(created.gaps().longestMicros())
                 .addAllApplyGaps(gaps(created.gaps()))
                 .setLogBefore(extent(created.before()))
                 .setLogAfter(extent(created.after()))

@@ -2,7 +2,7 @@ package io.cairn.etcd.lease;
 
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,12 +38,12 @@ final class LeaseChanges {
         return count.get() >= LeaseLimits.CHANGES_MAX;
     }
 
-    void applied(long index, List<Applied> applied) {
+    void applied(long index, List<BatchResult> applied) {
         if (!collecting || isFull()) {
             return;
         }
-        for (Applied batch : applied) {
-            if (batch instanceof Applied.Executed executed) {
+        for (BatchResult batch : applied) {
+            if (batch instanceof BatchResult.Executed executed) {
                 executed.outcomes().forEach(outcome -> add(index, outcome));
             }
         }

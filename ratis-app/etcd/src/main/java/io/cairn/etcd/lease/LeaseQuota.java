@@ -6,7 +6,7 @@ import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.View;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,11 +53,11 @@ final class LeaseQuota implements Proposals {
     }
 
     /** Call on the apply thread, once the entry is published. After a gap, such as an installed snapshot, scans all leases. */
-    void applied(long index, List<Applied> applied) {
+    void applied(long index, List<BatchResult> applied) {
         if (index == counted + 1) {
             long change = 0;
-            for (Applied batch : applied) {
-                change += batch instanceof Applied.Executed executed ? change(executed.outcomes()) : 0;
+            for (BatchResult batch : applied) {
+                change += batch instanceof BatchResult.Executed executed ? change(executed.outcomes()) : 0;
             }
             leases.addAndGet(change);
             counted = index;

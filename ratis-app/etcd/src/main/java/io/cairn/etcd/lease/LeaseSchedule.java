@@ -3,7 +3,7 @@ package io.cairn.etcd.lease;
 import io.cairn.etcd.lease.LeaseChanges.LeaseChange;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Lease;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.View;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +53,7 @@ final class LeaseSchedule {
     }
 
     /** An entry was applied. Apply thread only. */
-    void applied(long index, List<Applied> applied) {
+    void applied(long index, List<BatchResult> applied) {
         if (changes.isFull()) {
             // The lessor thread is starved, so drain the queue here.
             synchronized (this) {

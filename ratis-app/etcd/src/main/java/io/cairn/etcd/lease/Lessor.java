@@ -11,7 +11,7 @@ import io.cairn.log.raft.LogState;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.command.Command.LeaseExpire;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.View;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,7 +115,7 @@ final class Lessor implements AutoCloseable {
     }
 
     /** Call on the apply thread, once the entry is published. */
-    void applied(long index, List<Applied> applied) {
+    void applied(long index, List<BatchResult> applied) {
         schedule.applied(index, applied);
     }
 

@@ -11,7 +11,7 @@ import io.cairn.log.ReplicatedLog;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.raft.LogState;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import java.time.Duration;
 import java.util.List;
 
@@ -64,7 +64,7 @@ public final class PeerLeases implements ReplicatedLog.Listener, AutoCloseable {
     }
 
     @Override
-    public void applied(long index, List<Applied> batches) {
+    public void applied(long index, List<BatchResult> batches) {
         lessor.applied(index, batches);
         quota.applied(index, batches);
     }

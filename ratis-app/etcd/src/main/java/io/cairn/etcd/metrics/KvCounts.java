@@ -3,7 +3,7 @@ package io.cairn.etcd.metrics;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 
 /** etcd's counters of the client operations executed on this peer's store, wherever they originated. */
 public final class KvCounts {
@@ -24,8 +24,8 @@ public final class KvCounts {
     }
 
     /** Counts the outcomes of a batch that was applied here. Apply thread only. */
-    public void add(Applied applied) {
-        if (applied instanceof Applied.Executed executed) {
+    public void add(BatchResult applied) {
+        if (applied instanceof BatchResult.Executed executed) {
             executed.outcomes().forEach(this::add);
         }
     }

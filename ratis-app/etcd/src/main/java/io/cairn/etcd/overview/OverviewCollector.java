@@ -147,7 +147,7 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         return cause instanceof PeerRefusalException
                 ? "is reachable, but reports no status: it is starting, busy, or older than this peer"
-                : "does not answer";
+                : "does not respond";
     }
 
     private static String json(ClusterOverview.Builder cluster) {

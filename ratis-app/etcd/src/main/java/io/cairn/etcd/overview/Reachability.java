@@ -61,7 +61,7 @@ public record Reachability(PeerNetwork network, String advertisedUrl)
     private static String reason(Participant member, Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         return cause instanceof PeerRefusalException refusal && refusal.reason() == Refusal.Reason.WRONG_TARGET
-                ? "another member or another cluster answers there"
+                ? "another member or another cluster responds there"
                 : NETTY_DETAIL
                         .matcher(String.valueOf(cause.getMessage()).replace(member.address() + ": ", ""))
                         .replaceAll("");

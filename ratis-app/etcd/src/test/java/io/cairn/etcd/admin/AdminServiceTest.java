@@ -160,7 +160,7 @@ class AdminServiceTest {
                         .build(),
                 response.getSnapshot());
         assertEquals(1234, response.getTookMicros());
-        assertEquals(2_000_012, response.getApplyHeldUpMicros());
+        assertEquals(2_000_012, response.getMaxApplyDelayMicros());
         assertEquals(12, response.getApplyGapsCount());
         assertEquals(GapCount.newBuilder().setUpToMicros(250).setCount(2).build(), response.getApplyGaps(1));
         assertEquals(GapCount.newBuilder().setCount(1).build(), response.getApplyGaps(11), "beyond all bounds");

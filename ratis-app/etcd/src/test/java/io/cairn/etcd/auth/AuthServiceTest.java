@@ -42,7 +42,7 @@ import io.cairn.statemachine.command.AuthCommand.AddUser;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import java.io.IOException;
@@ -287,7 +287,7 @@ class AuthServiceTest {
 
     private CompletableFuture<Outcome> apply(Command command) {
         Batch batch = new Batch(FakePeer.MEMBER, 1, 7, index, List.of(command));
-        Applied.Executed applied = (Applied.Executed) store.apply(new Position(1, ++index), batch);
+        BatchResult.Executed applied = (BatchResult.Executed) store.apply(new Position(1, ++index), batch);
         return CompletableFuture.completedFuture(applied.outcomes().get(0));
     }
 }

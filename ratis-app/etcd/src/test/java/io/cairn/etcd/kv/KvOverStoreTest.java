@@ -26,7 +26,7 @@ import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import java.io.IOException;
@@ -169,8 +169,8 @@ class KvOverStoreTest {
     private synchronized CompletableFuture<Outcome> apply(Command command) {
         index++;
         Batch batch = new Batch(FakePeer.MEMBER, 1, 1, index, List.of(command));
-        Applied applied = store.apply(new Position(1, index), batch);
-        List<Outcome> outcomes = ((Applied.Executed) applied).outcomes();
+        BatchResult applied = store.apply(new Position(1, index), batch);
+        List<Outcome> outcomes = ((BatchResult.Executed) applied).outcomes();
         return CompletableFuture.completedFuture(outcomes.get(0));
     }
 

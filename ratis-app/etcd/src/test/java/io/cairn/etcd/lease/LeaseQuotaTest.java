@@ -7,7 +7,7 @@ import io.cairn.etcd.watch.LiveStore;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,7 +65,7 @@ class LeaseQuotaTest {
     }
 
     private void apply(Command... commands) {
-        Applied executed = new Applied.Executed(live.apply(commands));
+        BatchResult executed = new BatchResult.Executed(live.apply(commands));
         quota.applied(live.store.position().index(), List.of(executed));
     }
 

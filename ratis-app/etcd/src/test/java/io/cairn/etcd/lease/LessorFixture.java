@@ -15,7 +15,7 @@ import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.LeaseExpire;
 import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
@@ -109,9 +109,9 @@ final class LessorFixture implements AutoCloseable {
 
     List<Outcome> apply(Command... commands) {
         Position position = new Position(log.term, ++index);
-        List<Applied> applied = store.apply(position, List.of(new Batch(1, 1, 1, ++sequence, List.of(commands))));
+        List<BatchResult> applied = store.apply(position, List.of(new Batch(1, 1, 1, ++sequence, List.of(commands))));
         lessor.applied(index, applied);
-        return ((Applied.Executed) applied.get(0)).outcomes();
+        return ((BatchResult.Executed) applied.get(0)).outcomes();
     }
 
     void grant(long id, long seconds) {

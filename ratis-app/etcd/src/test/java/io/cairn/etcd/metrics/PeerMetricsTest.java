@@ -13,7 +13,7 @@ import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -106,7 +106,7 @@ class PeerMetricsTest {
         KvCounts counts = new KvCounts(registry);
         Outcome put = new Outcome.Put(2, null);
         Outcome range = new Outcome.Range(2, List.of(), false, 0);
-        counts.add(new Applied.Executed(List.of(put)));
+        counts.add(new BatchResult.Executed(List.of(put)));
         counts.add(new Outcome.Txn(2, true, List.of(put, range, new Outcome.Txn(2, false, List.of(range)))));
         counts.add(new Outcome.Deleted(2, 0, List.of()));
         counts.add(new Outcome.Rejected(2, Outcome.Reason.COMPACTED));

@@ -99,7 +99,7 @@ class OverviewCollectorTest {
                                 .setId(3)
                                 .setName("n3")
                                 .setVoter(true)
-                                .setSilence("does not answer")
+                                .setSilence("does not respond")
                                 .build(),
                         MemberOverview.newBuilder()
                                 .setId(4)

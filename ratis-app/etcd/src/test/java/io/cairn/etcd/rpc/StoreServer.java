@@ -12,7 +12,7 @@ import io.cairn.statemachine.command.Command.LeaseGrant;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
@@ -45,8 +45,8 @@ public final class StoreServer implements AutoCloseable {
     synchronized Outcome apply(Command command) {
         index++;
         Batch batch = new Batch(FakePeer.MEMBER, 1, 1, index, List.of(command));
-        Applied applied = store.apply(new Position(1, index), batch);
-        return ((Applied.Executed) applied).outcomes().get(0);
+        BatchResult applied = store.apply(new Position(1, index), batch);
+        return ((BatchResult.Executed) applied).outcomes().get(0);
     }
 
     public void grant(long... ids) {

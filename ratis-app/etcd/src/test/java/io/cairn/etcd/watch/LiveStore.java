@@ -12,7 +12,7 @@ import io.cairn.statemachine.command.Operation.DeleteRange;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import io.cairn.statemachine.store.View;
@@ -36,7 +36,7 @@ public final class LiveStore implements AutoCloseable {
     public synchronized List<Outcome> apply(List<Command> commands) {
         index = store.position().index();
         Batch batch = new Batch(FakePeer.MEMBER, 1, 1, sequenceNow() + 1, commands);
-        return ((Applied.Executed) store.apply(new Position(1, ++index), batch)).outcomes();
+        return ((BatchResult.Executed) store.apply(new Position(1, ++index), batch)).outcomes();
     }
 
     private long sequenceNow() {

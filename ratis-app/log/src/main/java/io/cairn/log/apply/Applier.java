@@ -9,7 +9,7 @@ import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.DedupEntry;
 import io.cairn.statemachine.store.ReplicatedState;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies committed entries to the store and notifies waiters. The store's only writer. */
+/** Applies committed entries to the store and notifies waiters. Nothing else applies entries. */
 public final class Applier implements LogConsumer {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
@@ -75,14 +75,14 @@ public final class Applier implements LogConsumer {
     }
 
     @Override
-    public void batches(Position position, List<Batch> batches, int bytes) {
+    public void apply(Position position, List<Batch> batches, int bytes) {
         if (paused) {
             return;
         }
         expectNext(position);
         CrashPoint.ENTRY_DELIVERED.reached();
         meter.begins();
-        List<Applied> applied = store.apply(position, batches);
+        List<BatchResult> applied = store.apply(position, batches);
         progress.deliver(position, true);
         CrashPoint.ENTRY_PUBLISHED.reached();
         listeners.entries().applied(position.index(), applied);
@@ -98,7 +98,7 @@ public final class Applier implements LogConsumer {
     }
 
     /** Notifies the proposer of its batches. */
-    private void notifyProposer(List<Batch> batches, List<Applied> applied) {
+    private void notifyProposer(List<Batch> batches, List<BatchResult> applied) {
         for (int i = 0; i < batches.size(); i++) {
             Batch batch = batches.get(i);
             if (batch.origin() == identity.id()) {
@@ -227,7 +227,7 @@ public final class Applier implements LogConsumer {
     /** Apply callbacks for the proposer. They run on the apply thread and must be quick. */
     public interface OwnBatches {
         /** One of this peer's own batches was delivered. */
-        void applied(Batch batch, Applied applied);
+        void applied(Batch batch, BatchResult applied);
 
         /** An entry of this term was applied: copies appended in lower terms and not seen by now are lost. */
         void reachedTerm(long term);

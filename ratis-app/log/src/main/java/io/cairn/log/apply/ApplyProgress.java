@@ -17,8 +17,8 @@ public final class ApplyProgress {
     private volatile long termBefore;
 
     private volatile Position lastIncluded;
-    private volatile Position reportable;
-    private volatile Position reported;
+    private volatile Position purgeLimit;
+    private volatile Position reportedPurgeLimit;
     private volatile long lastChange;
 
     /** @param from the position to replay from: that of the snapshot last reported to the log */
@@ -27,8 +27,8 @@ public final class ApplyProgress {
         this.meter = meter;
         this.delivered = from;
         this.lastIncluded = from;
-        this.reportable = from;
-        this.reported = from;
+        this.purgeLimit = from;
+        this.reportedPurgeLimit = from;
         this.lastChange = store.position().index();
         publish();
     }
@@ -61,8 +61,8 @@ public final class ApplyProgress {
 
     /** Raises the purge limit to a finished snapshot's position for the log's next query. Thread-safe. */
     public synchronized void allowPurge(Position lastIncluded) {
-        if (lastIncluded.index() > reportable.index()) {
-            reportable = lastIncluded;
+        if (lastIncluded.index() > purgeLimit.index()) {
+            purgeLimit = lastIncluded;
         }
     }
 
@@ -76,13 +76,13 @@ public final class ApplyProgress {
 
     /** The purge limit last reported to the log; never decreases. */
     public Position reported() {
-        return reported;
+        return reportedPurgeLimit;
     }
 
     /** Hands the purge limit to the log. */
     public synchronized Position report() {
-        reported = reportable;
-        return reported;
+        reportedPurgeLimit = purgeLimit;
+        return reportedPurgeLimit;
     }
 
     /** Starts from a snapshot instead of the empty store. Call before the log exists. */
@@ -95,8 +95,8 @@ public final class ApplyProgress {
     synchronized void installed(Position snapshot) {
         delivered = snapshot;
         lastIncluded = snapshot;
-        reportable = snapshot;
-        reported = snapshot;
+        purgeLimit = snapshot;
+        reportedPurgeLimit = snapshot;
         lastChange = store.position().index();
     }
 

@@ -21,7 +21,7 @@ public final class LogMetrics implements ApplyTimes {
         this.registry = registry;
         leaderChanges = registry.counter("etcd_server_leader_changes_seen_total");
         storeCommits = registry.register("etcd_disk_backend_commit_duration_seconds", BucketTimer.forDisk());
-        snapshotStalls = registry.register("cairn_snapshot_apply_held_up_seconds", BucketTimer.forGaps());
+        snapshotStalls = registry.register("cairn_snapshot_max_apply_delay_seconds", BucketTimer.forGaps());
         gapsInSnapshots = registry.register(MetricName.of(GAPS, "snapshot", "true"), BucketTimer.forGaps());
         otherGaps = registry.register(MetricName.of(GAPS, "snapshot", "false"), BucketTimer.forGaps());
     }
@@ -32,8 +32,8 @@ public final class LogMetrics implements ApplyTimes {
     }
 
     /** Records the longest gap between two applies while a snapshot was taken. */
-    public void snapshotTaken(long heldUpMicros) {
-        snapshotStalls.update(heldUpMicros, TimeUnit.MICROSECONDS);
+    public void snapshotTaken(long maxDelayMicros) {
+        snapshotStalls.update(maxDelayMicros, TimeUnit.MICROSECONDS);
     }
 
     @Override

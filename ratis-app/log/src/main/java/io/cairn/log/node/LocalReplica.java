@@ -124,7 +124,7 @@ record LocalReplica(Core core, Storage storage, ReadIndex readIndex, Lag lag, Su
             return "knows no leader";
         }
         if (hasNoSpace()) {
-            return "has a full disk, and takes no more entries until there is room";
+            return "has a full disk and rejects entries until space is freed";
         }
         if (raft().leads() && !raft().leadsReady()) {
             return "has just been elected";

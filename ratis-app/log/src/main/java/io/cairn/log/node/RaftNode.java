@@ -42,6 +42,7 @@ import io.cairn.log.propose.Proposer;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.ratis.RatisServer;
 import io.cairn.log.ratis.metrics.RatisRegistries;
+import io.cairn.log.ratis.repair.RatisInternals;
 import io.cairn.log.read.LinearizableReads;
 import io.cairn.log.read.QuorumProbe;
 import io.cairn.log.read.ReadIndex;
@@ -90,7 +91,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private final Proposer proposer;
     private final ReadIndex readIndex;
     private final LinearizableReads reads;
-    private final Listeners listeners;
+    private final LogListeners listeners;
     private final Applier applier;
     private final RatisServer ratis;
     private final MemberCalls members;
@@ -100,6 +101,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     /** Loads the data directory, and repairs it from other peers if it has to. Opens no port. Blocks. */
     public static RaftNode open(LogOptions options, Host host) throws IOException, StartRefusedException {
+        RatisInternals.resolve();
         CloseStack resources = new CloseStack();
         try {
             return new RaftNode(Core.open(options, host, resources), host, resources);
@@ -119,7 +121,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         SlowRequests slow = new SlowRequests(core.options().slowRequest(), core.clock());
         Lag lag = new Lag(
                 core.log()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff, core.clock());
-        listeners = new Listeners(core.log(), core.metrics(), proposerLoop);
+        listeners = new LogListeners(core.log(), core.metrics(), proposerLoop);
         proposer = resources.push(proposer(lag, slow));
         readIndex = new ReadIndex(core.id(), core.log(), core.progress(), core.calls());
         reads = resources.push(reads(slow));

@@ -16,7 +16,7 @@ import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.DedupEntry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -176,18 +176,18 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     }
 
     @Override
-    public void applied(Batch batch, Applied applied) {
+    public void applied(Batch batch, BatchResult applied) {
         InFlight current = inFlight;
         if (current == null
                 || !identity.made(batch)
                 || batch.sequence() != current.batch().sequence()) {
             return;
         }
-        if (applied instanceof Applied.Executed executed) {
+        if (applied instanceof BatchResult.Executed executed) {
             linger.responded(queue.size(), clock.nanoTime());
             current.executed(executed.outcomes());
             explain(current);
-        } else if (applied instanceof Applied.Skipped skipped) {
+        } else if (applied instanceof BatchResult.Skipped skipped) {
             skipped(current, skipped.reason());
         }
         loop.wake();
@@ -204,7 +204,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
                         + " to commit and apply; copies sent: " + done.copies());
     }
 
-    private static void skipped(InFlight current, Applied.SkipReason reason) {
+    private static void skipped(InFlight current, BatchResult.SkipReason reason) {
         switch (reason) {
             // A duplicate of an executed batch, or a batch already covered by a snapshot.
             case DUPLICATE, COVERED -> {

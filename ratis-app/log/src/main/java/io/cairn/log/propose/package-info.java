@@ -1,12 +1,13 @@
 /**
- * The write path into the log. A write passes these checks in order, cheapest and most certain first:
+ * The write path into the log. A write passes these checks in order, cheapest and most certain first. The first five are
+ * in the module {@code cairn-etcd}:
  *
  * <ol>
- *   <li>{@code etcd/Guard}: the message is not too large.
- *   <li>{@code etcd/RoleInterceptor}: this peer is serving clients and is not a learner.
- *   <li>{@code etcd/Authorization}: the caller may call the method.
- *   <li>{@code etcd/KvValidation} and similar classes: the request is valid.
- *   <li>{@code space/Quota}: the store and the disks have space for it.
+ *   <li>{@code RequestLimiter}: the message is not too large.
+ *   <li>{@code RoleInterceptor}: this peer is serving clients and is not a learner.
+ *   <li>{@code Authorization}: the caller may call the method.
+ *   <li>{@code KvValidation} and similar classes: the request is valid.
+ *   <li>{@code Quota}: the store and the disks have space for it.
  *   <li>{@link io.cairn.log.propose.Proposer}: the command fits into an entry,
  *       {@link io.cairn.log.propose.Proposer.Admission} accepts it (the log has space, this peer is not far behind),
  *       and the queue is not full. A full queue rejects the client with the longest backlog.

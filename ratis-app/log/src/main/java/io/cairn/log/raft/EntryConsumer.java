@@ -12,7 +12,7 @@ public interface EntryConsumer {
      *
      * @param bytes encoded size of the entry
      */
-    void batches(Position position, List<Batch> batches, int bytes);
+    void apply(Position position, List<Batch> batches, int bytes);
 
     void configuration(Position position, Configuration configuration);
 

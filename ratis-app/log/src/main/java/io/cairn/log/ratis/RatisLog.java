@@ -10,7 +10,7 @@ import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.rpc.RaftRpc;
 import io.cairn.log.ratis.storage.ConfigurationDurability;
 import io.cairn.log.ratis.storage.LogFiles;
-import io.cairn.log.ratis.storage.PurgedLog;
+import io.cairn.log.ratis.storage.PurgeableLog;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.command.Batch;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * This peer's replica of the Raft log. It is empty and knows no leader until a {@link RatisServer} has opened it.
  * Thread-safe; methods do not block unless documented.
  */
-public final class RatisLog implements MemberChanges, EntryLog, PurgedLog {
+public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
     /** Ratis' entry size limit, minus headroom for its framing. */
     public static final int ENTRY_BYTES_MAX = LogFiles.ENTRY_BYTES_MAX - (1 << 20);
 

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns Ratis' callbacks into calls of a {@link LogConsumer}; holds no state of its own. */
+/** Turns Ratis' callbacks into calls of a {@link LogConsumer} and of the repairs. */
 final class RatisStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
     private static final CompletableFuture<Void> FLUSHED = CompletableFuture.completedFuture(null);
@@ -117,6 +117,7 @@ final class RatisStateMachine extends BaseStateMachine {
         return reported.index() == 0 ? null : new LastIncluded(RaftIds.termIndex(reported));
     }
 
+    /** Takes none: Cairn has done that already. Ratis purges the log up to the index that this returns. */
     @Override
     public long takeSnapshot() {
         return consumer.report().index() - 1;
@@ -154,7 +155,7 @@ final class RatisStateMachine extends BaseStateMachine {
             List<Batch> batches = transaction.getStateMachineContext() instanceof Proposal proposal
                     ? proposal.batches()
                     : EntryCodec.decode(data.asReadOnlyByteBuffer());
-            consumer.batches(RaftIds.position(entry.getTerm(), entry.getIndex()), batches, data.size());
+            consumer.apply(RaftIds.position(entry.getTerm(), entry.getIndex()), batches, data.size());
             return DONE;
         } catch (Throwable unexpected) {
             throw fatal("apply of entry " + entry.getIndex(), unexpected);
@@ -246,12 +247,11 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean all) {
-        consumer.failed(
-                "the log: its division was shut down", new IOException(all ? "server closed" : "election failed"));
+        consumer.failed("the Raft server was shut down", new IOException(all ? "server closed" : "election failed"));
     }
 
     @Override
     public void close() {
-        consumer.failed("the log: its division closed", new IOException("division closed"));
+        consumer.failed("the Raft server closed", new IOException("division closed"));
     }
 }

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 
 /** This peer's state machine, how far the log is applied to it, and its snapshots on disk. */
 public record LocalState(Store store, ApplyProgress progress, SnapshotStore snapshots, LongSupplier clusterId) {
-    SnapshotSchedule.Applied applied() {
-        return new SnapshotSchedule.Applied(
+    SnapshotSchedule.ApplyPoint applied() {
+        return new SnapshotSchedule.ApplyPoint(
                 progress.lastIncluded(), progress.meter().bytes());
     }
 }

@@ -3,7 +3,7 @@ package io.cairn.log.snapshot;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
-import io.cairn.log.ratis.storage.PurgedLog;
+import io.cairn.log.ratis.storage.PurgeableLog;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves requests for a snapshot outside the schedule, and reports on the snapshots and the log. */
-record SnapshotAdmin(LocalState state, PurgedLog log, SnapshotSchedule schedule, Snapshotter snapshotter, Clock clock)
+record SnapshotAdmin(
+        LocalState state, PurgeableLog log, SnapshotSchedule schedule, Snapshotter snapshotter, Clock clock)
         implements SnapshotControl {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotAdmin.class);
 

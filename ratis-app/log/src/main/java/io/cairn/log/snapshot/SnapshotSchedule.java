@@ -33,7 +33,7 @@ public final class SnapshotSchedule {
      * @param lastIncluded the last entry that a snapshot started now would include
      * @param bytes the size of all batches applied since the process started
      */
-    public record Applied(Position lastIncluded, long bytes) {
+    public record ApplyPoint(Position lastIncluded, long bytes) {
         long index() {
             return lastIncluded.index();
         }
@@ -55,10 +55,10 @@ public final class SnapshotSchedule {
     private final WriteThrottle throttle = new WriteThrottle();
 
     /** The snapshots that the log has not been purged to yet, newest first. */
-    private final Deque<Applied> unpurged = new ArrayDeque<>();
+    private final Deque<ApplyPoint> unpurged = new ArrayDeque<>();
 
     private volatile long logBytes;
-    private Applied last;
+    private ApplyPoint last;
     private long lastNanos;
     private long indexAtLastPoll;
     private long idlePolls;
@@ -69,12 +69,12 @@ public final class SnapshotSchedule {
         this.turns = turns;
         this.holds = holds;
         this.clock = clock;
-        this.last = new Applied(start, 0);
+        this.last = new ApplyPoint(start, 0);
         this.lastNanos = clock.nanoTime();
     }
 
     /** Whether this poll can be left out. Measuring the log is most of what an idle peer would do. */
-    public boolean skipsPoll(Applied applied) {
+    public boolean skipsPoll(ApplyPoint applied) {
         idlePolls = applied.index() == indexAtLastPoll && policy.canWait(logBytes) ? idlePolls + 1 : 0;
         indexAtLastPoll = applied.index();
         return idlePolls > IDLE_SLOWDOWN && idlePolls % IDLE_SLOWDOWN != 0;
@@ -87,7 +87,7 @@ public final class SnapshotSchedule {
     }
 
     /** Whether the policy calls for a snapshot and it is this peer's turn, or the log is too full to wait. */
-    public boolean isDue(Applied applied) {
+    public boolean isDue(ApplyPoint applied) {
         if (policy.isUrgent(logBytes) && isBehind(applied)) {
             // A new snapshot frees nothing while a hold pins the log at or before the last one.
             return purgeLimit() > last.index();
@@ -98,12 +98,12 @@ public final class SnapshotSchedule {
     }
 
     /** Whether anything was applied since the last snapshot. */
-    public boolean isBehind(Applied applied) {
+    public boolean isBehind(ApplyPoint applied) {
         return applied.index() > last.index();
     }
 
     /** Records a durable snapshot, with what was applied when it began. */
-    public void taken(Applied snapshot) {
+    public void taken(ApplyPoint snapshot) {
         last = snapshot;
         lastNanos = clock.nanoTime();
         unpurged.addFirst(snapshot);
@@ -116,7 +116,7 @@ public final class SnapshotSchedule {
     }
 
     /** Records a snapshot that was installed from another peer. The install has purged the log already. */
-    public void adopted(Applied snapshot) {
+    public void adopted(ApplyPoint snapshot) {
         last = snapshot;
     }
 
@@ -124,7 +124,7 @@ public final class SnapshotSchedule {
      * The snapshot to purge the log to, or null. While space allows this is an older one, so that a follower that was
      * briefly down can catch up from the log.
      */
-    public @Nullable Position purgeTarget(Applied applied) {
+    public @Nullable Position purgeTarget(ApplyPoint applied) {
         return newestPurgeable(snapshot -> policy.isUrgent(logBytes)
                 || applied.bytes() - snapshot.bytes() >= policy.retainBytes()
                 || applied.index() - snapshot.index() >= policy.retainEntries());
@@ -135,9 +135,9 @@ public final class SnapshotSchedule {
         return newestPurgeable(snapshot -> true);
     }
 
-    private @Nullable Position newestPurgeable(Predicate<Applied> eligible) {
+    private @Nullable Position newestPurgeable(Predicate<ApplyPoint> eligible) {
         long limit = purgeLimit();
-        for (Applied snapshot : unpurged) {
+        for (ApplyPoint snapshot : unpurged) {
             if (snapshot.index() <= limit && eligible.test(snapshot)) {
                 return snapshot.lastIncluded();
             }

@@ -5,8 +5,8 @@ import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.ApplyGaps;
 import io.cairn.log.FailStop;
 import io.cairn.log.UnavailableException;
-import io.cairn.log.ratis.storage.PurgedLog;
-import io.cairn.log.snapshot.SnapshotSchedule.Applied;
+import io.cairn.log.ratis.storage.PurgeableLog;
+import io.cairn.log.snapshot.SnapshotSchedule.ApplyPoint;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
@@ -46,7 +46,7 @@ final class Snapshotter implements SnapshotService.Listener {
     record Taken(Snapshot snapshot, long tookMicros, ApplyGaps gaps) {}
 
     private final LocalState state;
-    private final PurgedLog log;
+    private final PurgeableLog log;
     private final SnapshotSchedule schedule;
     private final LongConsumer longestGapMicros;
     private final FailStop failStop;
@@ -64,7 +64,7 @@ final class Snapshotter implements SnapshotService.Listener {
      */
     Snapshotter(
             LocalState state,
-            PurgedLog log,
+            PurgeableLog log,
             SnapshotSchedule schedule,
             LongConsumer longestGapMicros,
             FailStop failStop,
@@ -125,7 +125,7 @@ final class Snapshotter implements SnapshotService.Listener {
     @Nullable
     Taken take() throws IOException {
         int abandonedBefore = abandoned.get();
-        Applied applied = state.applied();
+        ApplyPoint applied = state.applied();
         long start = clock.nanoTime();
         Snapshot snapshot = null;
         ApplyGaps gaps;
@@ -213,7 +213,8 @@ final class Snapshotter implements SnapshotService.Listener {
         return run("could not keep the installed snapshot", () -> {
             Snapshot adopted = state.snapshots().adopt(directory);
             CrashPoint.INSTALL_ADOPTED.reached();
-            schedule.adopted(new Applied(adopted.lastIncluded(), state.applied().bytes()));
+            schedule.adopted(
+                    new ApplyPoint(adopted.lastIncluded(), state.applied().bytes()));
             state.snapshots().retire();
         });
     }

@@ -12,7 +12,7 @@ import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Operation.Put;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.DedupEntry;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
@@ -64,7 +64,7 @@ public final class AppliedEntries implements OwnBatches, Installs, ReplicatedLog
     }
 
     @Override
-    public void applied(long index, List<Applied> batches) {
+    public void applied(long index, List<BatchResult> batches) {
         told.add("leases " + index);
     }
 
@@ -100,7 +100,7 @@ public final class AppliedEntries implements OwnBatches, Installs, ReplicatedLog
 
     public void put(String key) {
         List<Command> commands = List.of(Put.of(Bytes.utf8(key), Bytes.utf8("v")));
-        applier.batches(next(), List.of(new Batch(2, 1, 1, ++sequence, commands)), BATCH_BYTES);
+        applier.apply(next(), List.of(new Batch(2, 1, 1, ++sequence, commands)), BATCH_BYTES);
     }
 
     public void advance() {
@@ -108,7 +108,7 @@ public final class AppliedEntries implements OwnBatches, Installs, ReplicatedLog
     }
 
     @Override
-    public void applied(Batch batch, Applied applied) {
+    public void applied(Batch batch, BatchResult applied) {
         told.add("own " + batch.sequence() + " " + applied.getClass().getSimpleName());
     }
 

@@ -22,7 +22,7 @@ import io.cairn.statemachine.command.ClusterCommand.AddMember;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.PublishMember;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +58,7 @@ class JoinServiceTest {
         entries = new AppliedEntries(directory);
         entries.configuration(List.of(N1, N2, N3));
         List<PublishMember> names = List.of(named(1, "n1"), named(2, "n2"), named(3, "n3"));
-        entries.applier().batches(entries.next(), List.of(new Batch(2, 1, 1, 1, List.copyOf(names))), 1);
+        entries.applier().apply(entries.next(), List.of(new Batch(2, 1, 1, 1, List.copyOf(names))), 1);
         log.ready = true;
         log.leader = 1;
         log.configuration = new Configuration(List.of(N1, N2, N3), List.of());
@@ -69,7 +69,7 @@ class JoinServiceTest {
     private CompletableFuture<Outcome> apply(Command command, Requester requester) {
         assertTrue(requester.isCluster(), "must not wait behind clients");
         Batch batch = new Batch(2, 1, 1, ++sequence, List.of(command));
-        Applied.Executed applied = (Applied.Executed) entries.store().apply(entries.next(), batch);
+        BatchResult.Executed applied = (BatchResult.Executed) entries.store().apply(entries.next(), batch);
         return CompletableFuture.completedFuture(applied.outcomes().get(0));
     }
 

@@ -26,7 +26,7 @@ import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.PublishMember;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -112,7 +112,7 @@ class LeaderMembersTest {
             return CompletableFuture.failedFuture(new UnavailableException(fails));
         }
         Batch batch = new Batch(1, 1, 1, ++sequence, List.of(command));
-        Applied.Executed applied = (Applied.Executed) entries.store().apply(entries.next(), batch);
+        BatchResult.Executed applied = (BatchResult.Executed) entries.store().apply(entries.next(), batch);
         return CompletableFuture.completedFuture(applied.outcomes().get(0));
     }
 

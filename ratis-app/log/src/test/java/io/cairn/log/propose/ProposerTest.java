@@ -24,8 +24,8 @@ import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
-import io.cairn.statemachine.store.Applied.SkipReason;
+import io.cairn.statemachine.store.BatchResult;
+import io.cairn.statemachine.store.BatchResult.SkipReason;
 import io.cairn.statemachine.store.DedupEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,8 +96,8 @@ class ProposerTest {
         return BatchCodec.decode(call.request().getPropose().getBatch().toByteArray());
     }
 
-    private static Applied executed(int revision) {
-        return new Applied.Executed(List.of(new Outcome.Put(revision, null)));
+    private static BatchResult executed(int revision) {
+        return new BatchResult.Executed(List.of(new Outcome.Put(revision, null)));
     }
 
     private static UnavailableException.Reason failure(CompletableFuture<?> outcome) {
@@ -165,7 +165,7 @@ class ProposerTest {
         time.advance(ROUND_TRIP);
         // The proposer has only this one wake-up, which ends the batch and must also serve the group commit.
         int before = Collections.frequency(log.asked, "pump");
-        proposer.applied(nine.batch(), new Applied.Executed(Collections.nCopies(9, new Outcome.Put(3, null))));
+        proposer.applied(nine.batch(), new BatchResult.Executed(Collections.nCopies(9, new Outcome.Put(3, null))));
         time.advance(Duration.ZERO);
         assertTrue(Collections.frequency(log.asked, "pump") > before);
     }
@@ -197,7 +197,7 @@ class ProposerTest {
         time.advance(ROUND_TRIP);
         assertEquals(9, nine.batch().commands().size());
         put("tenth");
-        proposer.applied(nine.batch(), new Applied.Executed(Collections.nCopies(9, new Outcome.Put(3, null))));
+        proposer.applied(nine.batch(), new BatchResult.Executed(Collections.nCopies(9, new Outcome.Put(3, null))));
     }
 
     @Test
@@ -333,7 +333,7 @@ class ProposerTest {
         lead(5, SELF);
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
-        proposer.applied(appended().batch(), new Applied.Skipped(why));
+        proposer.applied(appended().batch(), new BatchResult.Skipped(why));
         assertEquals(reason, failure(outcome));
         put("b");
         assertEquals(2, appended().batch().sequence(), "the next one goes on");
@@ -346,7 +346,7 @@ class ProposerTest {
         CompletableFuture<Outcome> outcome = put("a");
         Batch batch = appended().batch();
         proposer.applied(batch, executed(2));
-        proposer.applied(batch, new Applied.Skipped(SkipReason.DUPLICATE));
+        proposer.applied(batch, new BatchResult.Skipped(SkipReason.DUPLICATE));
         assertEquals(new Outcome.Put(2, null), outcome.get(60, TimeUnit.SECONDS));
     }
 

@@ -59,7 +59,7 @@ public class Delivered implements LogConsumer {
     }
 
     @Override
-    public void batches(Position position, List<Batch> entry, int bytes) {
+    public void apply(Position position, List<Batch> entry, int bytes) {
         last = position;
         batches.addAll(entry);
     }

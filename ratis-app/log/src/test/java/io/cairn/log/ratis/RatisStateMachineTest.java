@@ -65,8 +65,7 @@ class RatisStateMachineTest {
         machine.notifyServerShutdown(RoleInfoProto.getDefaultInstance(), false);
         machine.close();
         assertEquals(
-                List.of("the log: its division was shut down", "the log: its division closed"),
-                List.copyOf(delivered.failures));
+                List.of("the Raft server was shut down", "the Raft server closed"), List.copyOf(delivered.failures));
     }
 
     /** Ratis would go on with the next entry after some of what is thrown here. */

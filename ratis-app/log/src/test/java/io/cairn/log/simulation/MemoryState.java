@@ -9,7 +9,7 @@ import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.DedupEntry;
 import io.cairn.statemachine.store.DedupTable;
 import io.cairn.statemachine.store.ReplicatedState;
@@ -57,26 +57,26 @@ final class MemoryState implements ReplicatedState {
     }
 
     @Override
-    public List<Applied> apply(Position position, List<Batch> batches) {
+    public List<BatchResult> apply(Position position, List<Batch> batches) {
         if (covers(position)) {
-            return Collections.nCopies(batches.size(), new Applied.Skipped(Applied.SkipReason.COVERED));
+            return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }
-        List<Applied> results = new ArrayList<>();
+        List<BatchResult> results = new ArrayList<>();
         for (Batch batch : batches) {
             results.add(apply(position, batch));
         }
         return results;
     }
 
-    private Applied apply(Position position, Batch batch) {
+    private BatchResult apply(Position position, Batch batch) {
         long revision = contents.revision();
-        Applied.SkipReason skip = contents.dedup().skipReason(batch);
+        BatchResult.SkipReason skip = contents.dedup().skipReason(batch);
         if (skip != null) {
             peer.record(
                     Event.REPEATED_BATCH_SKIPPED,
                     () -> "batch " + batch.sequence() + " of p" + batch.origin() + " at " + position + ": " + skip);
             contents = new Contents(position, revision, contents.dedup());
-            return new Applied.Skipped(skip);
+            return new BatchResult.Skipped(skip);
         }
         List<Outcome> outcomes = new ArrayList<>();
         for (Command command : batch.commands()) {
@@ -85,7 +85,7 @@ final class MemoryState implements ReplicatedState {
         }
         DedupEntry row = new DedupEntry(batch.origin(), batch.incarnation(), batch.nonce(), batch.sequence());
         contents = new Contents(position, revision, contents.dedup().with(row));
-        return new Applied.Executed(outcomes);
+        return new BatchResult.Executed(outcomes);
     }
 
     @Override

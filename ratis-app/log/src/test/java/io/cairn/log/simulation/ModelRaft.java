@@ -318,7 +318,7 @@ final class ModelRaft implements LogState, EntryLog {
             peer.applier.advance(Checker.position(entry));
         } else {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
-            peer.applier.batches(Checker.position(entry), EntryCodec.decode(data.asReadOnlyByteBuffer()), data.size());
+            peer.applier.apply(Checker.position(entry), EntryCodec.decode(data.asReadOnlyByteBuffer()), data.size());
         }
         if (leading != null) {
             leading.applied(entry.getIndex());

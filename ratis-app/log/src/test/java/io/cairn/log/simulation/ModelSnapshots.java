@@ -80,14 +80,14 @@ final class ModelSnapshots {
         peer.thread.schedule(SnapshotSchedule.POLL_INTERVAL, this::poll);
     }
 
-    private SnapshotSchedule.Applied applied() {
-        return new SnapshotSchedule.Applied(
+    private SnapshotSchedule.ApplyPoint applied() {
+        return new SnapshotSchedule.ApplyPoint(
                 peer.progress.lastIncluded(), peer.progress.meter().bytes());
     }
 
     private void poll() {
         checkBound();
-        SnapshotSchedule.Applied applied = applied();
+        SnapshotSchedule.ApplyPoint applied = applied();
         if (!wanted && schedule.skipsPoll(applied)) {
             start();
             return;
@@ -116,7 +116,7 @@ final class ModelSnapshots {
                 () -> "the log of p" + peer.id + " stays over its limit, with " + entries + " applied entries");
     }
 
-    private void finish(SnapshotSchedule.Applied begun, boolean publish) {
+    private void finish(SnapshotSchedule.ApplyPoint begun, boolean publish) {
         if (publish) {
             peer.record(Event.SNAPSHOT, () -> begun.lastIncluded().toString());
             keep(new Disk.Snapshot(begun.lastIncluded(), peer.state.contents()));
@@ -177,7 +177,7 @@ final class ModelSnapshots {
     }
 
     void installEnds() {
-        schedule.adopted(new SnapshotSchedule.Applied(
+        schedule.adopted(new SnapshotSchedule.ApplyPoint(
                 disk.incoming.lastIncluded(), applied().bytes()));
     }
 

@@ -24,7 +24,7 @@ import io.cairn.log.read.ReadIndex;
 import io.cairn.log.read.ReadIndexService;
 import io.cairn.log.snapshot.SnapshotSchedule;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +118,7 @@ final class SimulatedPeer {
     private static ReplicatedLog.Listener waking(StepLoop proposer) {
         return new ReplicatedLog.Listener() {
             @Override
-            public void applied(long index, List<Applied> batches) {}
+            public void applied(long index, List<BatchResult> batches) {}
 
             @Override
             public void leadershipChanged() {

@@ -5,7 +5,7 @@ import io.cairn.log.apply.ApplyProgress;
 import io.cairn.log.ratis.RatisLog;
 import io.cairn.log.ratis.storage.LogFiles;
 import io.cairn.log.ratis.storage.LogFiles.Segment;
-import io.cairn.log.ratis.storage.PurgedLog;
+import io.cairn.log.ratis.storage.PurgeableLog;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Mimics Ratis' segment names, sizes and purge rule: whole closed segments up to the reported position. */
-final class LogOnDisk implements PurgedLog {
+final class LogOnDisk implements PurgeableLog {
     private static final long CLUSTER = 9;
 
     private final Path directory;

@@ -3,7 +3,7 @@ package io.cairn.log.snapshot;
 import io.cairn.log.SnapshotControl.LogExtent;
 import io.cairn.log.ratis.RatisLog;
 import io.cairn.log.ratis.storage.LogFiles;
-import io.cairn.log.ratis.storage.PurgedLog;
+import io.cairn.log.ratis.storage.PurgeableLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /** An empty log for cluster 9 that is never purged. */
-record NoLog(Path directory) implements PurgedLog {
+record NoLog(Path directory) implements PurgeableLog {
     static NoLog in(Path directory) throws IOException {
         Files.createDirectories(directory.resolve(new UUID(9, ~9).toString()).resolve("current"));
         return new NoLog(directory);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.ratis.RatisLog;
-import io.cairn.log.snapshot.SnapshotSchedule.Applied;
+import io.cairn.log.snapshot.SnapshotSchedule.ApplyPoint;
 import io.cairn.statemachine.Position;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,7 @@ class RetentionTest {
             new SimulatedTime());
 
     private void taken(Position lastIncluded, long appliedBytes) {
-        schedule.taken(new Applied(lastIncluded, appliedBytes));
+        schedule.taken(new ApplyPoint(lastIncluded, appliedBytes));
     }
 
     private void measure(long logBytes, long heldFrom) {
@@ -40,7 +40,7 @@ class RetentionTest {
 
     private Position target(long appliedIndex, long appliedBytes, long logBytes, long heldFrom) {
         measure(logBytes, heldFrom);
-        return schedule.purgeTarget(new Applied(at(appliedIndex), appliedBytes));
+        return schedule.purgeTarget(new ApplyPoint(at(appliedIndex), appliedBytes));
     }
 
     private Position forcedTarget(long logBytes, long heldFrom) {

@@ -55,7 +55,7 @@ class SnapshotterTest {
     private SnapshotAdmin admin;
     private Runnable duringSnapshot = () -> {};
     private List<LogHolds.Hold> holds = List.of();
-    private final List<Long> heldUp = new ArrayList<>();
+    private final List<Long> maxDelays = new ArrayList<>();
     private final AlwaysMine turns = new AlwaysMine();
 
     @BeforeEach
@@ -78,7 +78,13 @@ class SnapshotterTest {
         schedule = new SnapshotSchedule(policy, entries.progress().lastIncluded(), turns, () -> holds, time);
         LocalState state = new LocalState(entries.store(), entries.progress(), snapshots, this::clusterId);
         snapshotter = new Snapshotter(
-                state, log, schedule, heldUp::add, (what, cause) -> stops.add(what), time, new InlineScheduler(time));
+                state,
+                log,
+                schedule,
+                maxDelays::add,
+                (what, cause) -> stops.add(what),
+                time,
+                new InlineScheduler(time));
         admin = new SnapshotAdmin(state, log, schedule, snapshotter, time);
         snapshotter.start();
     }
@@ -239,7 +245,7 @@ class SnapshotterTest {
         turns.mine = true;
         assertNewestAfterAWhile(entries.last());
         assertAfterAWhile("the turn is released", () -> turns.over.get() == 1);
-        assertAfterAWhile("the apply gap is reported once", () -> heldUp.size() == 1);
+        assertAfterAWhile("the apply gap is reported once", () -> maxDelays.size() == 1);
     }
 
     /** Otherwise writers fill the other half while the snapshot waits, and are rejected. */

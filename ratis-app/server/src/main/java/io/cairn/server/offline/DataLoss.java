@@ -21,7 +21,7 @@ final class DataLoss {
             return "nothing that was acknowledged: the lost voters are not a majority";
         }
         return "what a majority among " + String.join(", ", lost) + " acknowledged and no directory here has received"
-                + " yet, if there is any: nothing on these disks can tell";
+                + " yet, if there is any: these disks do not record it";
     }
 
     /** The loss due to choosing a directory other than the most advanced. */
@@ -59,7 +59,7 @@ final class DataLoss {
         }
 
         @Override
-        public void batches(Position position, List<Batch> batches, int bytes) {
+        public void apply(Position position, List<Batch> batches, int bytes) {
             at(position);
             if (position.index() > after) {
                 batches.forEach(batch -> commands += batch.commands().size());

@@ -62,7 +62,7 @@ record ReplayedState(Snapshot snapshot) implements NewDataDirectories.Source {
         }
 
         @Override
-        public void batches(Position position, List<Batch> batches, int bytes) {
+        public void apply(Position position, List<Batch> batches, int bytes) {
             if (counts(position)) {
                 store.apply(position, batches);
             }

@@ -137,7 +137,7 @@ final class SurvivorReader {
         private @Nullable Configuration found;
 
         @Override
-        public void batches(Position position, List<Batch> batches, int bytes) {}
+        public void apply(Position position, List<Batch> batches, int bytes) {}
 
         @Override
         public void configuration(Position position, Configuration configuration) {

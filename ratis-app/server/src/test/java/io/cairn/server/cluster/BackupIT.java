@@ -158,7 +158,7 @@ class BackupIT {
     private void assertCannotJoin(Cluster cluster, Path restored) throws Exception {
         PeerProcess old = cluster.peer(3);
         old.start();
-        Await.until("it logs why it cannot join", () -> old.logged().contains("another cluster answers there"));
+        Await.until("it logs why it cannot join", () -> old.logged().contains("another cluster responds there"));
         assertFalse(old.status().getReady(), "an old member joined the new cluster");
         cluster.peer(1).client().put("while-the-old-one-runs", "x");
         old.kill();

@@ -110,7 +110,7 @@ class RecoverTest {
         String report = inspect(sample.make("n1", 5, 9, 1));
         assertEquals("3", value(report, "summary\t", "voters"));
         assertEquals("false", value(report, "summary\t", "majority"));
-        assertTrue(value(report, "summary\t", "lost").contains("nothing on these disks can tell"), report);
+        assertTrue(value(report, "summary\t", "lost").contains("these disks do not record it"), report);
         assertTrue(report.contains("missing.0") && report.contains("missing.1"), report);
     }
 

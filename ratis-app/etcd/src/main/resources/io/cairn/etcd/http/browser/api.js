@@ -1,7 +1,7 @@
 // The peer's JSON API below /v3/, for keys and users. Keys and values are bytes there, in base64.
 
 /** Reads fail on their own after some seconds when there is no leader. */
-const ANSWER_WITHIN_MS = 15000;
+const REQUEST_TIMEOUT_MS = 15000;
 
 /** In memory only: whoever closes or reloads the page is logged out. */
 let token = "";
@@ -16,10 +16,10 @@ export class Refused extends Error {
 /** Throws Refused when the peer says no, and other errors when it says nothing. */
 export async function call(path, request) {
   const headers = { "Content-Type": "application/json", ...(token && { Authorization: token }) };
-  const answer = await fetch(`v3/${path}`, { method: "POST", headers, body: JSON.stringify(request), signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
-  const text = await answer.text();
-  if (!answer.ok) {
-    throw new Refused(answer.status, messageOf(text));
+  const response = await fetch(`v3/${path}`, { method: "POST", headers, body: JSON.stringify(request), signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+  const text = await response.text();
+  if (!response.ok) {
+    throw new Refused(response.status, messageOf(text));
   }
   return JSON.parse(text);
 }

@@ -7,7 +7,7 @@ import { Trend } from "./trends.js";
 const ASK_EVERY_MS = 1000;
 
 /** The peer waits one second for the others, and answers within three in any case. */
-const ANSWER_WITHIN_MS = 5000;
+const REQUEST_TIMEOUT_MS = 5000;
 
 const trends = [new Trend("writes"), new Trend("reads")];
 let looking = false;
@@ -27,11 +27,11 @@ export function look(begin) {
 
 async function ask() {
   try {
-    const answer = await fetch("cluster", { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
-    if (!answer.ok) {
-      throw new Error(await answer.text());
+    const response = await fetch("cluster", { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+    if (!response.ok) {
+      throw new Error(await response.text());
     }
-    show(await answer.json());
+    show(await response.json());
     heard = Date.now();
     byId("cluster-view").classList.remove("stale");
   } catch {
@@ -46,9 +46,9 @@ async function ask() {
 
 function showSilence() {
   byId("cluster-view").classList.add("stale");
-  say(byId("verdict"), "This peer does not answer");
+  say(byId("verdict"), "This peer does not respond");
   const seen = heard ? `What you see below is ${span(Date.now() - heard)} old. ` : "";
-  say(byId("outlook"), `${seen}This page asks again every second; the page of another peer may tell more.`);
+  say(byId("outlook"), `${seen}This page retries every second; another peer's page may show more.`);
 }
 
 function show(cluster) {

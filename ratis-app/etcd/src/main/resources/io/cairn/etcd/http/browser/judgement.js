@@ -16,7 +16,7 @@ export const nameOf = (member) => member.name || BigInt(member.id).toString(16);
 
 const statusOf = (member) => member.overview?.status;
 
-/** The peer that leads, if it answered; a deposed one may not know it yet, and has a lower term. */
+/** The peer that leads, if it responded; a deposed one may not know it yet, and has a lower term. */
 export function leaderOf(members) {
   const leading = members.filter((member) => statusOf(member)?.role === "LEADER");
   return leading.sort((a, b) => statusOf(b).term - statusOf(a).term)[0];
@@ -31,19 +31,19 @@ function leaderId(members) {
 /** In one sentence each: who leads, and what to expect. */
 export function verdict(members) {
   const voters = members.filter((member) => member.voter).length;
-  const answering = members.filter(statusOf).length;
-  const answers = `${answering} of ${plural(members.length, "peer")} ${answering === 1 ? "answers" : "answer"}`;
+  const responding = members.filter(statusOf).length;
+  const summary = `${responding} of ${plural(members.length, "peer")} ${responding === 1 ? "responds" : "respond"}`;
   const id = leaderId(members);
   if (id === "0") {
     const majority = Math.floor(voters / 2) + 1;
-    return ["Nobody leads: nothing can be written", `${answers}. ${voters === 0 ? "The cluster has not formed yet." : `A majority, ${majority} of ${voters}, must reach each other.`}`];
+    return ["No leader: writes are unavailable", `${summary}. ${voters === 0 ? "The cluster has not formed yet." : `A majority, ${majority} of ${voters}, must reach each other.`}`];
   }
   const leader = leaderOf(members);
   if (!leader || leader.id !== id) {
     const named = members.find((member) => member.id === id);
-    return [`${named ? nameOf(named) : "Somebody"} leads, but does not answer this peer`, `${answers}.`];
+    return [`The leader${named ? ` ${nameOf(named)}` : ""} is unreachable from this peer`, `${summary}.`];
   }
-  return [`${nameOf(leader)} leads`, `${answers}. ${outlook(statusOf(leader).tolerated_failures, voters)}`];
+  return [`${nameOf(leader)} leads`, `${summary}. ${outlook(statusOf(leader).tolerated_failures, voters)}`];
 }
 
 function outlook(tolerated, voters) {
@@ -77,7 +77,7 @@ export function findings(cluster) {
   const led = leaderId(members) !== "0";
   const found = members.flatMap((member) => (member.overview ? findingsOf(member.overview, led) : [member.silence]).map((text) => `${nameOf(member)} ${text}`));
   const alarms = cluster.alarms.map((alarm) =>
-    alarm === "CORRUPT" ? "The peers do not hold the same data (alarm CORRUPT): cairn hash tells who differs" : `Writes are refused for lack of space (alarm ${alarm}): cairn doctor tells what to do`,
+    alarm === "CORRUPT" ? "The peers do not hold the same data (alarm CORRUPT): cairn hash shows which differ" : `Writes are refused for lack of space (alarm ${alarm}): see cairn doctor`,
   );
   const versions = new Set(members.map(statusOf).filter(Boolean).map((status) => status.cairn_version));
   return [...alarms, ...found, ...(versions.size > 1 ? [`Not all peers run the same version: ${[...versions].join(", ")}`] : [])];
@@ -103,7 +103,7 @@ function findingsOf(overview, led) {
     found.push(`has ${bytes(overview.db_in_use_bytes)} of data, its quota is ${bytes(overview.db_max_bytes)}`);
   }
   for (const [port, left] of Object.entries(days).filter(([, left]) => left < CERTIFICATE_DAYS)) {
-    found.push(left < 0 ? `has a certificate that has ended, for its ${port} port` : `has a certificate that ends in ${span(left * 86400e3)}, for its ${port} port`);
+    found.push(left < 0 ? `has a certificate that has expired, for its ${port} port` : `has a certificate that expires in ${span(left * 86400e3)}, for its ${port} port`);
   }
   return found;
 }

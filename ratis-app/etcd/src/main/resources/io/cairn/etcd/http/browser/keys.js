@@ -45,13 +45,13 @@ async function tried(action) {
 
 function reason(failure) {
   if (!(failure instanceof Refused)) {
-    return "This peer does not answer.";
+    return "This peer does not respond.";
   }
   if (failure.status === 404) {
     return "This port does not serve keys. The client port does, unless its JSON API is turned off: open this page there.";
   }
   if (failure.message.startsWith("CommonName of client")) {
-    return "Your certificate names a user, which does not count here. Come with one that names nobody, and log in.";
+    return "Your certificate names a user, which does not count here. Use a certificate without a common name, and log in.";
   }
   return failure.message.includes("permission denied") ? "You may not read all of these keys. Name a prefix that you may read." : `The peer says: ${failure.message}`;
 }

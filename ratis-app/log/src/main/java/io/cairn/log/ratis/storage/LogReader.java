@@ -114,7 +114,7 @@ final class LogReader {
         if (entry.hasStateMachineLogEntry()) {
             var data = entry.getStateMachineLogEntry().getLogData();
             try {
-                consumer.batches(position, EntryCodec.decode(data.asReadOnlyByteBuffer()), data.size());
+                consumer.apply(position, EntryCodec.decode(data.asReadOnlyByteBuffer()), data.size());
             } catch (MalformedBatchException e) {
                 throw new FaultException("entry " + position + " of the log: " + e.getMessage(), e);
             }

@@ -62,7 +62,7 @@ class LogReaderTest {
         private final List<String> entries = new ArrayList<>();
 
         @Override
-        public void batches(Position position, List<Batch> batches, int bytes) {
+        public void apply(Position position, List<Batch> batches, int bytes) {
             entries.add(position + " batch " + batches.get(0).sequence());
         }
 

@@ -4,12 +4,12 @@ import io.cairn.statemachine.command.Outcome;
 import java.util.List;
 
 /** The result of applying one batch. */
-public sealed interface Applied {
+public sealed interface BatchResult {
     /** Executed now; one outcome per command, in order. */
-    record Executed(List<Outcome> outcomes) implements Applied {}
+    record Executed(List<Outcome> outcomes) implements BatchResult {}
 
     /** This copy of the batch was ignored and changed nothing. */
-    record Skipped(SkipReason reason) implements Applied {}
+    record Skipped(SkipReason reason) implements BatchResult {}
 
     /** Why a batch was skipped. */
     enum SkipReason {

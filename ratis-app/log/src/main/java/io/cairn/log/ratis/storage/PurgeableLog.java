@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** The log's disk usage and purging. Thread-safe. */
-public interface PurgedLog {
+public interface PurgeableLog {
     /** Last index in this peer's log. */
     long lastIndex();
 

@@ -5,7 +5,7 @@ import io.cairn.log.ReplicatedLog;
 import io.cairn.log.WriteTrace;
 import io.cairn.log.metrics.LogMetrics;
 import io.cairn.log.raft.LogState;
-import io.cairn.statemachine.store.Applied;
+import io.cairn.statemachine.store.BatchResult;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,14 +13,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the log's events to all registered listeners. Thread-safe. */
-final class Listeners implements ReplicatedLog.Listener {
+final class LogListeners implements ReplicatedLog.Listener {
     private final List<ReplicatedLog.Listener> all = new CopyOnWriteArrayList<>();
     private final LogState log;
     private final LogMetrics metrics;
     private final StepLoop proposer;
     private final AtomicLong lastLeader = new AtomicLong();
 
-    Listeners(LogState log, LogMetrics metrics, StepLoop proposer) {
+    LogListeners(LogState log, LogMetrics metrics, StepLoop proposer) {
         this.log = log;
         this.metrics = metrics;
         this.proposer = proposer;
@@ -31,7 +31,7 @@ final class Listeners implements ReplicatedLog.Listener {
     }
 
     @Override
-    public void applied(long index, List<Applied> batches) {
+    public void applied(long index, List<BatchResult> batches) {
         all.forEach(listener -> listener.applied(index, batches));
     }
 
