@@ -8,6 +8,7 @@ import io.cairn.log.raft.LogConsumer;
 import io.cairn.log.ratis.convert.RaftGroups;
 import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.ApplySignal;
+import io.cairn.log.ratis.repair.CacheEviction;
 import io.cairn.log.ratis.repair.CandidateOrder;
 import io.cairn.log.ratis.repair.DeadLeader;
 import io.cairn.log.ratis.repair.ElectionTimer;
@@ -220,6 +221,10 @@ public final class RatisServer implements AutoCloseable {
     @Override
     public void close() throws IOException {
         timers.close();
+        Division division = log.division();
+        if (division != null) {
+            CacheEviction.stop(division);
+        }
         try {
             server.close();
         } finally {

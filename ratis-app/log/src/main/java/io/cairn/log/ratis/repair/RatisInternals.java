@@ -14,6 +14,7 @@ import java.util.Properties;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class RatisInternals {
     static final String VERSION = "3.3.0";
 
     private static final String IMPL = "org.apache.ratis.server.impl.";
+    private static final String SEGMENTED_LOG = "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog";
 
     /** One class each of ratis-server, ratis-server-api and ratis-common; a program's build may mix their versions. */
     private static final List<String> ONE_CLASS_PER_JAR =
@@ -41,6 +43,7 @@ public final class RatisInternals {
     private final Method getState;
     private final Method getStateMachineUpdater;
     private final Field awaitForSignal;
+    private final Field cacheEviction;
 
     RatisInternals(ClassLoader loader) throws StartRefusedException {
         try {
@@ -50,11 +53,12 @@ public final class RatisInternals {
             changeToCandidate = method(loader, "RaftServerImpl", "changeToCandidate", boolean.class);
             getRole = method(loader, "RaftServerImpl", "getRole");
             getFollowerState = method(loader, "RoleInfo", "getFollowerState");
-            lastRpcTime = field(loader, "FollowerState", "lastRpcTime");
+            lastRpcTime = field(loader, IMPL + "FollowerState", "lastRpcTime");
             catchUp = method(loader, "FollowerInfoImpl", "catchUp");
             getState = method(loader, "RaftServerImpl", "getState");
             getStateMachineUpdater = method(loader, "ServerState", "getStateMachineUpdater");
-            awaitForSignal = field(loader, "StateMachineUpdater", "awaitForSignal");
+            awaitForSignal = field(loader, IMPL + "StateMachineUpdater", "awaitForSignal");
+            cacheEviction = field(loader, SEGMENTED_LOG, "cacheEviction");
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
             throw new StartRefusedException(
                     "Cairn needs an unmodified Apache Ratis " + VERSION + " on the class path: " + e, e);
@@ -108,7 +112,7 @@ public final class RatisInternals {
     }
 
     private static Field field(ClassLoader loader, String owner, String name) throws ReflectiveOperationException {
-        Field field = loader.loadClass(IMPL + owner).getDeclaredField(name);
+        Field field = loader.loadClass(owner).getDeclaredField(name);
         field.setAccessible(true);
         return field;
     }
@@ -143,6 +147,15 @@ public final class RatisInternals {
      */
     void setApplySignal(Division division, AwaitForSignal signal) throws IllegalAccessException {
         awaitForSignal.set(call(getStateMachineUpdater, call(getState, division)), signal);
+    }
+
+    /** The thread that evicts segments from the log's cache. */
+    AwaitToRun cacheEviction(Division division) {
+        try {
+            return (AwaitToRun) cacheEviction.get(division.getRaftLog());
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static Object call(Method method, Object target, Object... arguments) {
