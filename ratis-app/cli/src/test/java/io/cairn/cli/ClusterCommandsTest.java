@@ -231,10 +231,10 @@ class ClusterCommandsTest {
                 remove n3
                   1. one joint-consensus step from 3 voters to 2
                   2. the peer of n3 exits with code 4 as soon as it learns of its removal
-                STAGE   VOTERS   ANSWERING  TOLERATED FAILURES
-                before  3        3          1
-                during  3 and 2  3 and 2    0
-                after   2        2          0
+                STAGE   VOTERS   RESPONDING  TOLERATED FAILURES
+                before  3        3           1
+                during  3 and 2  3 and 2     0
+                after   2        2           0
                 """, run.out());
         JsonObject plan = JsonParser.parseString(
                         at(0, "member", "remove", "f3", "--plan", "-w", "json").out())
