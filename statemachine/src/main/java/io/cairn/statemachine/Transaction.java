@@ -1,32 +1,45 @@
 package io.cairn.statemachine;
 
 import io.cairn.common.Bytes;
-import java.util.function.BiPredicate;
-import org.jspecify.annotations.Nullable;
+import java.time.Instant;
 
 /**
- * A {@link StateMachine} command's access to the store. Its changes become visible atomically, as one revision. Valid
- * only on the thread that runs the command, and only until the command returns. A command that exceeds the size limit
- * of a log entry is rejected as a whole, even if it catches the exception.
+ * What a {@link StateMachine} can read and change in one command. All changes take effect together, or none does.
+ *
+ * <p>Its keys are the machine's own: no client can read or write them, and they have no history. A command that changes
+ * more than a log entry may hold in memory is rejected as a whole, even if it catches the exception. Until the cluster
+ * is at {@link ClusterVersion} 2, time, logs and timers throw a {@link Rejection}.
  */
-public interface Transaction {
-    /** Returns the key's value, or null if the key does not exist. */
-    @Nullable
-    Bytes get(Bytes key);
+public interface Transaction extends MutableKeys {
+    /** The keys of the key-value store, which clients read, write and watch. A put detaches its key from any lease. */
+    MutableKeys shared();
 
     /**
-     * Writes a key and detaches it from any lease.
+     * Appends a record to a log that clients can read and follow.
      *
-     * @throws IllegalArgumentException the key is empty
+     * @return the record's position
+     * @throws IllegalArgumentException if the name is not valid; see {@link LogInfo#checkName}
      */
-    void put(Bytes key, Bytes value);
+    long append(String log, Bytes record);
 
-    /** Deletes a key, if it is there. */
-    void delete(Bytes key);
+    /** The time of the command's log entry, in whole milliseconds. The same on every peer; never decreases. */
+    Instant time();
+
+    /** The authenticated user who submitted the command. Empty without one, for an embedding program, and for timers. */
+    String user();
 
     /**
-     * Visits keys and values in ascending order until the visitor returns false. The visitor may modify keys; the scan
-     * still returns them as they were when it began.
+     * The {@link StateMachine#version} that is active in the cluster. New code must behave as the old code did until
+     * this has been raised.
      */
-    void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor);
+    int version();
+
+    /**
+     * Has {@link StateMachine#onTimer} called once, with the first later log entry whose time is not before {@code at}.
+     * Replaces a timer with the same id. Timers are replicated, and are late while the cluster is down or has an alarm.
+     */
+    void schedule(Bytes id, Instant at);
+
+    /** Removes a timer if it exists. */
+    void cancel(Bytes id);
 }

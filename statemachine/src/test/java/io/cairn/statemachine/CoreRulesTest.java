@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** Forbids code that could make peers compute different states, or that couples the core to the serving layer. */
@@ -40,10 +41,11 @@ class CoreRulesTest {
     void shouldHaveNoClock() {
         noClasses().should().callMethod(System.class, "currentTimeMillis").check(CORE);
         noClasses().should().callMethod(System.class, "nanoTime").check(CORE);
+        noClasses().should().callMethod(Instant.class, "now").check(CORE);
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("java\\.time\\.(Clock|Instant|LocalDateTime|ZonedDateTime)")
+                .haveNameMatching("java\\.time\\.(Clock|InstantSource|LocalDateTime|ZonedDateTime)")
                 .check(CORE);
     }
 

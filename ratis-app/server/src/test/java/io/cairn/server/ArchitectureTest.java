@@ -115,8 +115,7 @@ class ArchitectureTest {
                         "com.google.protobuf..",
                         "io.cairn.log..",
                         "io.cairn.api..",
-                        "java.net..",
-                        "java.time..")
+                        "java.net..")
                 .because("what is replicated must compute alike on every peer")
                 .check(all);
     }

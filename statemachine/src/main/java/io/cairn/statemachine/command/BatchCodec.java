@@ -29,7 +29,11 @@ import java.util.List;
  *          | 14 member:fixed64 bytes:varint
  *          | 50 nonce:fixed64 | 51 slot:varint nonce:fixed64 sequence:varint operation      (no range)
  *          | 20..28, 40, 41: see AuthCodec | 30..35: see ClusterCodec
+ *          | 60 upgrade | 61 | 62..65 as operations           (since cluster version 2)
  * operation= 1 put | 2 deleteRange | 3 range | 4 txn
+ *          | 62 log expected:varint records | 63 log before:varint | 64 log retention | 65 body
+ * upgrade  = cluster:varint machine:varint name?              (no name after machine version 0)
+ * retention= records:varint bytes:varint ageMillis:varint
  * put      = flags:byte key value lease:varint           flags: 1 prevKv, 2 ignoreValue, 4 ignoreLease
  * delete   = flags:byte keys                             flags: 1 prevKv
  * range    = flags:byte keys limit revision order:byte target:byte minMod maxMod minCreate maxCreate
@@ -109,6 +113,9 @@ public final class BatchCodec {
         if (command instanceof SessionWrite sessionWrite) {
             return COMMAND_OVERHEAD + encodedSize(sessionWrite.write());
         }
+        if (command instanceof Command.Upgrade upgrade && upgrade.machine() != null) {
+            return COMMAND_OVERHEAD + sizeOf(List.of(upgrade.machine().name()));
+        }
         if (command instanceof AuthCommand auth) {
             return AuthCodec.size(auth);
         }
@@ -127,6 +134,14 @@ public final class BatchCodec {
         }
         if (operation instanceof Range range) {
             return COMMAND_OVERHEAD + range.range().start().length() + endLength(range.range());
+        }
+        if (operation instanceof Operation.LogWrite write) {
+            long records =
+                    write instanceof Operation.Append append ? append.records().size() : 0;
+            return COMMAND_OVERHEAD + sizeOf(List.of(write.log())) + records;
+        }
+        if (operation instanceof Operation.Submit submit) {
+            return COMMAND_OVERHEAD + submit.body().length();
         }
         Txn txn = (Txn) operation;
         long size = COMMAND_OVERHEAD;

@@ -2,8 +2,11 @@ package io.cairn.statemachine.command;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Principal;
+import io.cairn.statemachine.Retention;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.BatchCodec.UnknownCommandException;
 import io.cairn.statemachine.command.Command.ApplicationCommand;
 import io.cairn.statemachine.command.Command.Compact;
@@ -84,6 +87,10 @@ final class BatchDecoder {
             case Tag.PUBLISH_ENTRY_LIMIT -> new PublishEntryLimit(in.readFixed64(), in.readVarint());
             case Tag.OPEN_SESSION -> new OpenSession(in.readFixed64());
             case Tag.SESSION_WRITE -> sessionWrite();
+            case Tag.APPEND, Tag.TRIM, Tag.RETAIN -> logWrite(tag);
+            case Tag.SUBMIT -> new Operation.Submit(in.readBytes());
+            case Tag.TICK -> new Command.Tick();
+            case Tag.UPGRADE -> upgrade();
             default -> other(tag);
         };
     }
@@ -115,8 +122,30 @@ final class BatchDecoder {
             case Tag.DELETE_RANGE -> deleteRange();
             case Tag.RANGE -> range();
             case Tag.TXN -> txn(depth + 1);
+            case Tag.APPEND, Tag.TRIM, Tag.RETAIN -> logWrite(tag);
+            case Tag.SUBMIT -> new Operation.Submit(in.readBytes());
             default -> throw new UnknownCommandException("operation with unknown tag " + tag);
         };
+    }
+
+    private Command upgrade() throws UnknownCommandException {
+        long version = in.readVarint();
+        if (version > ClusterVersion.LATEST) {
+            throw new UnknownCommandException(
+                    "upgrade to cluster version " + version + "; this build knows " + ClusterVersion.LATEST);
+        }
+        return new Command.Upgrade((int) version, Versions.Machine.read(in));
+    }
+
+    private Operation.LogWrite logWrite(int tag) {
+        String log = in.readText();
+        if (tag == Tag.RETAIN) {
+            return new Operation.Retain(log, Retention.read(in));
+        }
+        long position = in.readVarint();
+        return tag == Tag.TRIM
+                ? new Operation.Trim(log, position)
+                : new Operation.Append(log, Records.unpack(in.readBytes()), position);
     }
 
     private Put put() throws UnknownCommandException {

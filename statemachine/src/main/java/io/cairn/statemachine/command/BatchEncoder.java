@@ -2,6 +2,7 @@ package io.cairn.statemachine.command;
 
 import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.Command.ApplicationCommand;
 import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Command.LeaseExpire;
@@ -80,6 +81,11 @@ final class BatchEncoder {
             out.writeFixed64(sessionWrite.id().nonce())
                     .writeVarint(sessionWrite.id().sequence());
             command(sessionWrite.write());
+        } else if (command instanceof Command.Upgrade upgrade) {
+            out.writeByte(Tag.UPGRADE).writeVarint(upgrade.clusterVersion());
+            Versions.Machine.write(out, upgrade.machine());
+        } else if (command instanceof Command.Tick) {
+            out.writeByte(Tag.TICK);
         } else if (command instanceof AuthCommand auth) {
             AuthCodec.write(out, auth);
         } else {
@@ -97,6 +103,15 @@ final class BatchEncoder {
             range(range);
         } else if (operation instanceof Txn txn) {
             txn(txn);
+        } else if (operation instanceof Operation.Append append) {
+            out.writeByte(Tag.APPEND).writeText(append.log()).writeVarint(append.expected());
+            out.writeBytes(append.records().packed());
+        } else if (operation instanceof Operation.Trim trim) {
+            out.writeByte(Tag.TRIM).writeText(trim.log()).writeVarint(trim.before());
+        } else if (operation instanceof Operation.Retain retain) {
+            retain.retention().write(out.writeByte(Tag.RETAIN).writeText(retain.log()));
+        } else if (operation instanceof Operation.Submit submit) {
+            out.writeByte(Tag.SUBMIT).writeBytes(submit.body());
         }
     }
 

@@ -1,17 +1,24 @@
 package io.cairn.statemachine.command;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Principal;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.Operation.DeleteRange;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Operation.Txn;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A change requested by a client or a peer. It carries every input that could otherwise differ between peers. */
 public sealed interface Command
         permits Put,
                 DeleteRange,
                 Txn,
+                Operation.LogWrite,
+                Operation.Submit,
+                Command.Tick,
+                Command.Upgrade,
                 Command.Compact,
                 Command.PublishMember,
                 Command.PublishEntryLimit,
@@ -76,13 +83,31 @@ public sealed interface Command
     }
 
     /**
-     * A command for the embedding application's {@link io.cairn.statemachine.StateMachine}.
+     * The embedding program's command for its {@link io.cairn.statemachine.StateMachine}. Unlike an {@link Operation.Submit}, it
+     * needs no permission, so it must never be made from a client's request.
      *
-     * @param mayPut false if it was submitted while the store had no space: it is rejected if it puts a key
+     * @param mayPut false if it was submitted while the store had no space: it is rejected if it adds data
      */
     record ApplicationCommand(Bytes body, boolean mayPut) implements Command {
         public ApplicationCommand(Bytes body) {
             this(body, true);
+        }
+    }
+
+    /** Does nothing. Its entry carries the time, so that timers fire and records expire while no client writes. */
+    record Tick() implements Command {}
+
+    /**
+     * Raises the active versions; see {@link Versions#raisedTo}. Every member must support them.
+     *
+     * @param machine null to leave it as it is. The command that ends cluster version 1 must name a machine exactly if
+     *     one may have written keys by then
+     */
+    record Upgrade(int clusterVersion, Versions.@Nullable Machine machine) implements Command {
+        public Upgrade {
+            if (clusterVersion <= ClusterVersion.INITIAL) {
+                throw new IllegalArgumentException("cannot upgrade to cluster version " + clusterVersion);
+            }
         }
     }
 
@@ -99,7 +124,7 @@ public sealed interface Command
      */
     record OpenSession(long nonce) implements Command {}
 
-    /** A put, delete or transaction that is applied once, however many peers propose it. */
+    /** An operation that is applied once, however many peers propose it. */
     record SessionWrite(RequestId id, Command write) implements Command {
         public SessionWrite {
             if (!(write instanceof Operation)) {

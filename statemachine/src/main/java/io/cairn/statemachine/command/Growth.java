@@ -17,7 +17,10 @@ public final class Growth {
 
     private Growth() {}
 
-    /** Bytes; 0 for what never needs space. A transaction counts as the larger of its branches. */
+    /**
+     * Bytes; 0 for what never needs space, and for an {@link Operation.Submit}, whose growth shows only when it is
+     * applied. A transaction counts as the larger of its branches.
+     */
     public static long of(Command command) {
         if (command instanceof Put put) {
             return PER_PUT + put.key().length() + put.value().length();
@@ -27,6 +30,9 @@ public final class Growth {
         }
         if (command instanceof SessionWrite sessionWrite) {
             return of(sessionWrite.write());
+        }
+        if (command instanceof Operation.Append append) {
+            return PER_PUT + append.records().size();
         }
         if (command instanceof LeaseGrant) {
             return PER_LEASE;

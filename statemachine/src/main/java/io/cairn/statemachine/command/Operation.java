@@ -3,12 +3,20 @@ package io.cairn.statemachine.command;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
+import io.cairn.statemachine.LogInfo;
+import io.cairn.statemachine.Retention;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** An operation in a transaction branch. */
 public sealed interface Operation {
+    /** Whether this operation, or one in any of its branches at any depth, matches. */
+    default boolean contains(Predicate<Operation> matches) {
+        return matches.test(this);
+    }
+
     /**
      * Reads a range at one revision, by the rules of etcd's Range.
      *
@@ -97,6 +105,58 @@ public sealed interface Operation {
             success = List.copyOf(success);
             failure = List.copyOf(failure);
         }
+
+        @Override
+        public boolean contains(Predicate<Operation> matches) {
+            return matches.test(this) || contains(success, matches) || contains(failure, matches);
+        }
+
+        private static boolean contains(List<Operation> branch, Predicate<Operation> matches) {
+            for (Operation operation : branch) {
+                if (operation.contains(matches)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /** Changes a log. Logs are not keys: they have no history, and leave the revision as it is. */
+    sealed interface LogWrite extends Command, Operation {
+        /** See {@link LogInfo#checkName}. Needs the permission to write the key of the same name. */
+        String log();
+    }
+
+    /**
+     * Appends records at consecutive positions.
+     *
+     * @param expected the position that the first record must get, or the whole command ends as
+     *     {@link Outcome.WrongPosition}; 0 for any
+     */
+    record Append(String log, Records records, long expected) implements LogWrite {
+        public Append {
+            LogInfo.checkName(log);
+        }
+    }
+
+    /** Removes the records before a position. Beyond the log's next position, it is an {@link Outcome.WrongPosition}. */
+    record Trim(String log, long before) implements LogWrite {
+        public Trim {
+            LogInfo.checkName(log);
+        }
+    }
+
+    /** Replaces a log's retention, which takes effect at once. */
+    record Retain(String log, Retention retention) implements LogWrite {
+        public Retain {
+            LogInfo.checkName(log);
+        }
+    }
+
+    /** A client's command for the {@link io.cairn.statemachine.StateMachine}. If that throws, the whole command fails. */
+    record Submit(Bytes body) implements Command, Operation {
+        /** Commands need the permission to write this key, and queries the permission to read it. */
+        public static final Bytes PERMISSION_KEY = Bytes.utf8("cairn:machine");
     }
 
     /**

@@ -4,6 +4,7 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
+import io.cairn.statemachine.LogInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +30,23 @@ public sealed interface Outcome {
 
     record Compacted(long revision) implements Outcome {}
 
+    /** @param first position of the first appended record */
+    record Appended(long revision, long first) implements Outcome {}
+
+    /** @param log after a trim or a change of its retention */
+    record Trimmed(long revision, LogInfo log) implements Outcome {}
+
+    /**
+     * An append or a trim did not match the end of its log. The command changed nothing.
+     *
+     * @param next the position that the log's next record would have got
+     */
+    record WrongPosition(long revision, String log, long next) implements Outcome {}
+
     /** The result from the application's state machine. */
     record ApplicationResult(long revision, Bytes result) implements Outcome {}
 
-    /** The application's state machine threw. The command changed nothing. */
+    /** The state machine threw a {@link io.cairn.statemachine.Rejection} or something else. The command changed nothing. */
     record Failed(long revision, Throwable cause) implements Outcome {}
 
     record SessionOpened(long revision, long slot) implements Outcome {}
@@ -111,6 +125,8 @@ public sealed interface Outcome {
         TOO_LARGE,
         /** Other commands in the same entry left too little of the budget for changes and responses. */
         ENTRY_FULL,
+        /** A client submitted a command, and the cluster has no active state machine. */
+        NO_STATE_MACHINE,
         /** A bug that every peer hits identically. The command was rolled back; later commands still run. */
         INTERNAL
     }

@@ -22,6 +22,14 @@ final class Tag {
     static final int OPEN_SESSION = 50;
     static final int SESSION_WRITE = 51;
 
+    // Since cluster version 2.
+    static final int UPGRADE = 60;
+    static final int TICK = 61;
+    static final int APPEND = 62;
+    static final int TRIM = 63;
+    static final int RETAIN = 64;
+    static final int SUBMIT = 65;
+
     static final int ADD_MEMBER = 30;
     static final int CLAIM_MEMBER = 31;
     static final int REMOVE_MEMBER = 32;

@@ -14,7 +14,6 @@ import io.cairn.statemachine.command.Command.UserCommand;
 import io.cairn.statemachine.command.Outcome.Reason;
 import io.cairn.statemachine.command.RequiredPermission;
 import io.cairn.statemachine.store.State.LeaseTable;
-import io.cairn.statemachine.store.State.MetaState;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ final class Access {
         this.tokenKey = tokenKey;
     }
 
-    static Access of(MetaState state) {
+    static Access of(RowTable state) {
         return new Access(new AuthTable(state).tokenKey());
     }
 
@@ -56,8 +55,8 @@ final class Access {
     }
 
     /**
-     * Whether the command comes from a peer or the embedding application. Membership changes come from operators, but
-     * are authorized before the leader starts them.
+     * Whether the command comes from a peer or the embedding application. Membership changes and upgrades come from
+     * operators, but are authorized before they are proposed.
      */
     private static boolean isInternal(Command command) {
         if (command instanceof SetAlarm set) {
@@ -65,6 +64,8 @@ final class Access {
         }
         return command instanceof LeaseExpire
                 || command instanceof ApplicationCommand
+                || command instanceof Command.Tick
+                || command instanceof Command.Upgrade
                 || command instanceof PublishMember
                 || command instanceof PublishEntryLimit
                 || command instanceof ClusterCommand

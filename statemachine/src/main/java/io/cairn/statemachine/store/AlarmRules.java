@@ -7,11 +7,9 @@ import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Command.LeaseExpire;
 import io.cairn.statemachine.command.Command.LeaseRevoke;
 import io.cairn.statemachine.command.Growth;
-import io.cairn.statemachine.command.Operation.DeleteRange;
+import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome.Reason;
-import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which commands an alarm blocks. As in etcd, both branches of a transaction are considered. */
@@ -28,19 +26,23 @@ final class AlarmRules {
         return membership.alarmed(Alarm.Type.NOSPACE) && Growth.of(command) > 0 ? Reason.NO_SPACE : null;
     }
 
+    /** A timer that found no space would be lost, so timers wait for the alarm to clear. */
+    static boolean allowsTimers(Membership membership) {
+        return membership.alarms().isEmpty();
+    }
+
+    /** Whether old records are trimmed. That frees space. */
+    static boolean allowsExpiry(Membership membership) {
+        return !membership.alarmed(Alarm.Type.CORRUPT);
+    }
+
     private static boolean changesKeys(Command command) {
         return Growth.of(command) > 0
                 || command instanceof ApplicationCommand
-                || command instanceof DeleteRange
                 || command instanceof Compact
                 || command instanceof LeaseRevoke
                 || command instanceof LeaseExpire
-                || command instanceof Txn txn && deletes(txn);
-    }
-
-    private static boolean deletes(Txn txn) {
-        return Stream.of(txn.success(), txn.failure())
-                .flatMap(List::stream)
-                .anyMatch(o -> o instanceof DeleteRange || o instanceof Txn inner && deletes(inner));
+                || command instanceof Operation operation
+                        && operation.contains(inner -> !(inner instanceof Operation.Range || inner instanceof Txn));
     }
 }

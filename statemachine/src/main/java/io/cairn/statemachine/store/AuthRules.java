@@ -28,11 +28,11 @@ final class AuthRules {
     /** Heap copies of a changed row: as read, decoded, being encoded, and retained. */
     private static final long ROW_COPIES = 4;
 
-    private final MetaOverlay state;
+    private final TableOverlay state;
     private final AuthTable table;
     private final LongConsumer budget;
 
-    private AuthRules(MetaOverlay state, LongConsumer budget) {
+    private AuthRules(TableOverlay state, LongConsumer budget) {
         this.state = state;
         this.table = new AuthTable(state);
         this.budget = budget;
@@ -42,7 +42,7 @@ final class AuthRules {
      * @param revision the store's revision, which these commands do not change
      * @param budget charged with the heap bytes that the command is about to use; may throw
      */
-    static Outcome run(MetaOverlay state, AuthCommand command, long revision, LongConsumer budget) {
+    static Outcome run(TableOverlay state, AuthCommand command, long revision, LongConsumer budget) {
         Reason rejected = new AuthRules(state, budget).run(command);
         return rejected == null ? new Outcome.AuthChanged(revision) : new Outcome.Rejected(revision, rejected);
     }

@@ -6,7 +6,6 @@ import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.TokenKey;
-import io.cairn.statemachine.store.State.MetaState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * auth.user. + name  see {@link UserRow}
  * </pre>
  */
-record AuthTable(MetaState state) implements AuthView {
+record AuthTable(RowTable state) implements AuthView {
     private static final Bytes REVISION = Bytes.utf8("auth.revision");
     private static final Bytes TOKEN_KEY = Bytes.utf8("auth.tokens");
     private static final String ROLE = "auth.role.";
@@ -108,7 +107,7 @@ record AuthTable(MetaState state) implements AuthView {
     }
 
     /** A null key turns authentication off. */
-    static void writeTokenKey(MetaOverlay to, @Nullable TokenKey key) {
+    static void writeTokenKey(TableOverlay to, @Nullable TokenKey key) {
         if (key == null) {
             to.delete(TOKEN_KEY);
         } else {
@@ -116,7 +115,7 @@ record AuthTable(MetaState state) implements AuthView {
         }
     }
 
-    static void writeRevision(MetaOverlay to, long revision) {
+    static void writeRevision(TableOverlay to, long revision) {
         to.put(REVISION, new ByteWriter().writeVarint(revision).toArray());
     }
 

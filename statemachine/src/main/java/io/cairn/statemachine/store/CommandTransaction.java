@@ -1,171 +1,144 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.FaultException;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
-import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.LogInfo;
+import io.cairn.statemachine.MutableKeys;
+import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.Transaction;
-import io.cairn.statemachine.command.Outcome;
-import java.util.Objects;
+import io.cairn.statemachine.Versions;
+import java.time.Instant;
 import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
-/**
- * Runs one application command, and buffers its changes until it returns, so that each key appears once in its revision.
- * The store's own failures are remembered, since the application may catch or wrap them.
- */
+/** The store as one command or timer of the state machine sees it. */
 final class CommandTransaction implements Transaction {
-    private static final Logger LOG = LoggerFactory.getLogger(CommandTransaction.class);
-
-    /** Heap copies of a value: the original, the row buffered here, and the entry's row. */
+    /** Heap copies of a shared value: the original, the row buffered here, and the entry's row. */
     private static final long VALUE_COPIES = 3;
 
-    /** Causes can form a cycle. */
-    private static final int CAUSES_MAX = 32;
+    /** A thousand due timers are listed at a time, which must take little heap. */
+    private static final int TIMER_ID_BYTES_MAX = 1024;
 
-    private final Overlay state;
-    private final Overlay changes;
-    private final LongConsumer budget;
-    private final boolean rejectionIsFinal;
-    private @Nullable RejectionException rejection;
-    private @Nullable FaultException fault;
-    private volatile boolean ended;
+    private static final Instant NEVER = Instant.ofEpochMilli(Timers.NEVER);
 
     /**
-     * @param state the entry's overlay
-     * @param budget charged with the heap bytes that a change is about to use; may throw a {@link RejectionException}
-     * @param rejectionIsFinal false for entries of earlier builds, in which a command could catch a rejection and succeed
-     */
-    CommandTransaction(Overlay state, LongConsumer budget, boolean rejectionIsFinal) {
-        this.state = state;
-        this.changes = new Overlay(state);
-        this.budget = budget;
-        this.rejectionIsFinal = rejectionIsFinal;
-    }
-
-    /**
-     * Calls the application, without committing.
+     * What the commands of an entry have in common.
      *
-     * @return {@link Outcome.ApplicationResult} or {@link Outcome.Failed}
-     * @throws FaultException if the store or the JVM failed, which other peers may not see
+     * @param budget charged with the heap bytes that a change is about to use; may throw a {@link RejectionException}
      */
-    Outcome run(StateMachine application, Bytes command) {
-        Outcome outcome;
-        try {
-            Bytes result = Objects.requireNonNull(application.apply(command, this), "apply returned null");
-            outcome = new Outcome.ApplicationResult(state.revision(), result);
-        } catch (Throwable thrown) {
-            outcome = failed(thrown);
-        } finally {
-            ended = true;
-        }
-        if (fault != null) {
-            throw fault;
-        }
-        if (rejection != null && (rejectionIsFinal || outcome instanceof Outcome.Failed)) {
-            throw rejection;
-        }
-        return outcome;
-    }
+    record Context(Overlay state, Logs logs, Timers timers, long nowMillis, LongConsumer budget) {}
 
-    private Outcome failed(Throwable thrown) {
-        Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-                .limit(CAUSES_MAX)
-                .filter(VirtualMachineError.class::isInstance)
-                .findFirst()
-                .ifPresent(error -> {
-                    throw new FaultException("the JVM could not run the state machine: " + error, thrown);
-                });
-        // The submitter gets the cause. An exception is how commands are rejected, but an error is a defect.
-        LOG.atLevel(thrown instanceof Error ? Level.ERROR : Level.DEBUG)
-                .setCause(thrown)
-                .log("the state machine threw; the command changes nothing");
-        return new Outcome.Failed(state.revision(), thrown);
-    }
+    private final Context entry;
+    private final Versions versions;
+    private final String user;
+    private final MachineCall call;
+    private final Shared shared;
+    private final MutableKeys keys;
 
-    /** Wraps everything that the application makes the store do, but none of the application's own code. */
-    private <T extends @Nullable Object> T access(Supplier<T> step) {
-        if (ended) {
-            throw new IllegalStateException("the command of this transaction has returned");
-        }
-        try {
-            return step.get();
-        } catch (RejectionException rejected) {
-            rejection = rejected;
-            throw rejected;
-        } catch (FaultException failure) {
-            fault = failure;
-            throw failure;
-        }
-    }
-
-    private void charge(long bytes) {
-        access(() -> {
-            budget.accept(bytes);
-            return null;
-        });
+    CommandTransaction(Context entry, Versions versions, String user, MachineCall call) {
+        this.entry = entry;
+        this.versions = versions;
+        this.user = user;
+        this.call = call;
+        this.shared = new Shared(new Overlay(entry.state()));
+        this.keys =
+                versions.machineKeysAreShared() ? shared : new Own(entry.state().application());
     }
 
     @Override
     public @Nullable Bytes get(Bytes key) {
-        KeyValue kv = find(key);
-        return kv == null ? null : kv.value();
-    }
-
-    private @Nullable KeyValue find(Bytes key) {
-        return access(() -> changes.get(key, changes.revision()));
-    }
-
-    @Override
-    public void put(Bytes key, Bytes value) {
-        if (key.isEmpty()) {
-            throw new IllegalArgumentException("a key must not be empty");
-        }
-        charge(2 * Execution.changeOf(key) + VALUE_COPIES * value.length());
-        changes.put(key, value, 0, find(key));
-    }
-
-    @Override
-    public void delete(Bytes key) {
-        KeyValue kv = find(key);
-        if (kv != null) {
-            charge(2 * Execution.changeOf(key));
-            changes.delete(key, kv.lease());
-        }
+        return keys.get(key);
     }
 
     @Override
     public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-        try (State.Cursor cursor = access(() -> changes.cursor(range, changes.revision()))) {
-            while (access(cursor::next)) {
-                KeyValue kv = access(cursor::keyValue);
-                if (!visitor.test(kv.key(), kv.value())) {
-                    return;
-                }
-            }
+        keys.scan(range, visitor);
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        keys.put(key, value);
+    }
+
+    @Override
+    public void delete(Bytes key) {
+        keys.delete(key);
+    }
+
+    @Override
+    public MutableKeys shared() {
+        return shared;
+    }
+
+    @Override
+    public long append(String log, Bytes record) {
+        requireUpgrade();
+        LogInfo.checkName(log);
+        return call.get(() -> entry.logs().append(log, record));
+    }
+
+    @Override
+    public Instant time() {
+        requireUpgrade();
+        return Instant.ofEpochMilli(entry.nowMillis());
+    }
+
+    @Override
+    public String user() {
+        return user;
+    }
+
+    @Override
+    public int version() {
+        return versions.machineVersion();
+    }
+
+    @Override
+    public void schedule(Bytes id, Instant at) {
+        if (id.length() > TIMER_ID_BYTES_MAX) {
+            throw new IllegalArgumentException("the id of a timer must have at most " + TIMER_ID_BYTES_MAX + " bytes");
+        }
+        long dueMillis = dueMillis(at);
+        call.execute(() -> entry.timers().schedule(id, dueMillis));
+    }
+
+    /** Rounds up, so that no timer is early. */
+    private long dueMillis(Instant at) {
+        if (!at.isAfter(time())) {
+            return entry.nowMillis();
+        }
+        return at.isBefore(NEVER) ? at.minusNanos(1).toEpochMilli() + 1 : Timers.NEVER;
+    }
+
+    @Override
+    public void cancel(Bytes id) {
+        requireUpgrade();
+        call.execute(() -> entry.timers().cancel(id));
+    }
+
+    private void requireUpgrade() {
+        if (versions.cluster() < ClusterVersion.LOGS) {
+            throw new Rejection("time, logs and timers need cluster version 2; run 'cairn upgrade finalize'");
         }
     }
 
-    /** Whether committing would put a key. */
-    boolean puts() {
-        for (Overlay.Change change : changes.newest()) {
+    /** Whether the command needs space. One that only replaces or deletes the machine's own data does not. */
+    boolean grows() {
+        for (Overlay.Change change : shared.changes.newest()) {
             if (!change.isDelete()) {
                 return true;
             }
         }
-        return false;
+        return entry.state().application().growth() > 0;
     }
 
-    /** Makes the changes part of the entry. */
+    /** Makes the changes of shared keys part of the entry. */
     void commit() {
-        for (Overlay.Change change : changes.newest()) {
+        Overlay state = entry.state();
+        for (Overlay.Change change : shared.changes.newest()) {
             KeyValue before = state.get(change.key(), state.revision());
             KeyValue after = change.kv();
             if (after != null) {
@@ -173,6 +146,87 @@ final class CommandTransaction implements Transaction {
             } else if (before != null) {
                 state.delete(change.key(), before.lease());
             }
+        }
+    }
+
+    private static void checkKey(Bytes key) {
+        if (key.isEmpty()) {
+            throw new IllegalArgumentException("a key must not be empty");
+        }
+    }
+
+    private void charge(long bytes) {
+        call.execute(() -> entry.budget().accept(bytes));
+    }
+
+    /** Writes straight to the entry's overlay, which undoes a failed command. */
+    private final class Own implements MutableKeys {
+        private final TableOverlay table;
+
+        Own(TableOverlay table) {
+            this.table = table;
+        }
+
+        @Override
+        public @Nullable Bytes get(Bytes key) {
+            return call.get(() -> new OwnKeyReader(table).get(key));
+        }
+
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            call.scan(new OwnKeyReader(table), range, visitor);
+        }
+
+        @Override
+        public void put(Bytes key, Bytes value) {
+            checkKey(key);
+            charge(Execution.changeOf(key) + value.length());
+            table.put(ApplicationRows.MACHINE_KEY.key(key), value.unsafeArray());
+        }
+
+        @Override
+        public void delete(Bytes key) {
+            charge(Execution.changeOf(key));
+            table.delete(ApplicationRows.MACHINE_KEY.key(key));
+        }
+    }
+
+    /** Buffers changes until the command returns, so that it changes each key once. */
+    private final class Shared implements MutableKeys {
+        private final Overlay changes;
+
+        Shared(Overlay changes) {
+            this.changes = changes;
+        }
+
+        @Override
+        public @Nullable Bytes get(Bytes key) {
+            return call.get(() -> new SharedKeyReader(changes).get(key));
+        }
+
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            call.scan(new SharedKeyReader(changes), range, visitor);
+        }
+
+        @Override
+        public void put(Bytes key, Bytes value) {
+            checkKey(key);
+            charge(2 * Execution.changeOf(key) + VALUE_COPIES * value.length());
+            changes.put(key, value, 0, find(key));
+        }
+
+        @Override
+        public void delete(Bytes key) {
+            KeyValue kv = find(key);
+            if (kv != null) {
+                charge(2 * Execution.changeOf(key));
+                changes.delete(key, kv.lease());
+            }
+        }
+
+        private @Nullable KeyValue find(Bytes key) {
+            return call.get(() -> changes.get(key, changes.revision()));
         }
     }
 }

@@ -5,7 +5,6 @@ import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.command.Command.PublishEntryLimit;
-import io.cairn.statemachine.store.State.MetaState;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -35,7 +34,7 @@ public record EntryLimit(long bytes, boolean published) {
     private static final Bytes ROW = Bytes.utf8("entry.limits");
 
     /** @param unpublishedBytes see {@link #UNPUBLISHED_BYTES} */
-    static EntryLimit of(MetaState state, Configuration members, long unpublishedBytes) {
+    static EntryLimit of(RowTable state, Configuration members, long unpublishedBytes) {
         Map<Long, Long> limits = byMember(state);
         if (limits.isEmpty()) {
             return new EntryLimit(unpublishedBytes, false);
@@ -47,7 +46,7 @@ public record EntryLimit(long bytes, boolean published) {
         return new EntryLimit(smallest, true);
     }
 
-    static Map<Long, Long> byMember(MetaState state) {
+    static Map<Long, Long> byMember(RowTable state) {
         byte[] row = state.row(ROW);
         return row == null ? Map.of() : MetaRows.parse(row, EntryLimit::decode);
     }
@@ -61,7 +60,7 @@ public record EntryLimit(long bytes, boolean published) {
     }
 
     /** Also forgets the limits of former members. */
-    static void publish(MetaOverlay state, Configuration members, PublishEntryLimit command) {
+    static void publish(TableOverlay state, Configuration members, PublishEntryLimit command) {
         Map<Long, Long> limits = new TreeMap<>(byMember(state));
         limits.keySet().removeIf(member -> !members.includes(member));
         limits.put(command.member(), command.bytes());

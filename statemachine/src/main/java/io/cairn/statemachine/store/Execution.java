@@ -1,11 +1,14 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.AuthCommand;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.ClusterCommand;
@@ -30,6 +33,9 @@ import io.cairn.statemachine.command.Outcome.Reason;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,35 +56,52 @@ final class Execution {
     /** Overhead of a {@link KeyValue}, excluding key and value. */
     private static final long KEY_VALUE_BYTES = 128;
 
+    /** The rest wait for the next entry, so that a backlog does not hold up the clients' commands. */
+    private static final int TIMERS_PER_ENTRY_MAX = 1000;
+
     private final Overlay state;
     private final Position position;
-    private final EntryLimit limit;
-    private final @Nullable StateMachine application;
+    private final long nowMillis;
+    private final EntryBudget budget;
+    private final Logs logs;
+    private final Timers timers;
+    private final MachineRunner machine;
     private Membership membership;
+    private Versions versions;
     private Access access;
-    /** Heap charged by all commands so far. */
-    private long bytes;
-    /** Heap charged before the current command. */
-    private long bytesBefore;
+
+    /** The start of the current command. */
+    private Overlay.Savepoint savepoint;
+    /** Who sent the current command; empty if unauthenticated. */
+    private String user = "";
 
     /**
+     * @param entry the metadata before the entry, with the entry's position and time
      * @param access reflects the users and roles before the entry
-     * @param position of the entry
      * @param application runs application commands; null if there is none
      */
-    Execution(
-            Overlay state,
-            Membership membership,
-            Access access,
-            Position position,
-            EntryLimit limit,
-            @Nullable StateMachine application) {
+    Execution(Overlay state, StoreMetadata entry, Access access, EntryLimit limit, @Nullable StateMachine application) {
         this.state = state;
-        this.position = position;
-        this.limit = limit;
-        this.application = application;
-        this.membership = membership;
+        this.position = entry.position();
+        this.nowMillis = entry.timeMillis();
+        this.membership = entry.membership();
+        this.versions = entry.versions();
         this.access = access;
+        this.savepoint = state.begin();
+        this.budget = new EntryBudget(limit);
+        this.logs = new Logs(state, nowMillis, budget::take);
+        this.timers = new Timers(state.application(), ApplicationRows.MACHINE_TIMER, budget::take);
+        this.machine = new MachineRunner(
+                application, new CommandTransaction.Context(state, logs, timers, nowMillis, budget::take), budget);
+    }
+
+    Versions versions() {
+        return versions;
+    }
+
+    /** The logs that the entry may have appended to. */
+    Set<String> appended() {
+        return logs.appended();
     }
 
     Membership membership() {
@@ -98,53 +121,90 @@ final class Execution {
         return outcomes;
     }
 
+    /** Runs what is due at the entry's time. Call before its batches. */
+    void fireTimers() {
+        if (versions.cluster() < ClusterVersion.LOGS) {
+            return;
+        }
+        if (AlarmRules.allowsExpiry(membership)) {
+            fire(logs.expiries(), logs::expire);
+        }
+        if (AlarmRules.allowsTimers(membership)) {
+            fire(timers, id -> machine.fire(versions, id));
+        }
+    }
+
+    private void fire(Timers queue, Consumer<Bytes> action) {
+        for (Timers.Timer timer : queue.due(nowMillis, TIMERS_PER_ENTRY_MAX)) {
+            // Half of the budget is left to the clients.
+            if (budget.used() > budget.limit().bytes() / 2 || !fire(queue, timer, action)) {
+                break;
+            }
+        }
+        queue.advance(nowMillis);
+    }
+
+    /** Returns false if the entry has no space for the timer, which then stays due. */
+    private boolean fire(Timers queue, Timers.Timer timer, Consumer<Bytes> action) {
+        if (!queue.take(timer)) {
+            return true;
+        }
+        Outcome outcome = atomically(timer, () -> {
+            action.accept(timer.id());
+            return new Outcome.Published(state.revision());
+        });
+        if (outcome instanceof Outcome.Rejected rejected && rejected.reason() == Reason.ENTRY_FULL) {
+            queue.restore(timer);
+            return false;
+        }
+        if (!(outcome instanceof Outcome.Published)) {
+            LOG.warn("the timer {} failed, changed nothing and will not run again: {}", timer.id(), outcome);
+        }
+        return true;
+    }
+
     private Outcome execute(Command command) {
-        Overlay.Savepoint savepoint = state.begin();
-        bytesBefore = bytes;
+        user = command instanceof UserCommand userCommand ? userCommand.by().user() : "";
+        return atomically(command, () -> runOnce(authorize(command)));
+    }
+
+    /** @param subject named in the log if the step has a bug */
+    private Outcome atomically(Object subject, Supplier<Outcome> step) {
+        savepoint = state.begin();
+        budget.begin();
         try {
-            return runAs(
-                    command instanceof UserCommand userCommand
-                            ? userCommand.by().user()
-                            : "",
-                    authorize(command));
+            return orAborted(step);
         } catch (RejectionException rejection) {
-            undoTo(savepoint);
+            undo();
             return new Outcome.Rejected(state.revision(), rejection.reason());
         } catch (FaultException fault) {
             throw fault;
         } catch (RuntimeException e) {
             LOG.error(
                     "a {} failed, as it does on every peer; it was rolled back",
-                    command.getClass().getSimpleName(),
+                    subject.getClass().getSimpleName(),
                     e);
-            undoTo(savepoint);
+            undo();
             return new Outcome.Rejected(state.revision(), Reason.INTERNAL);
         }
     }
 
-    private void undoTo(Overlay.Savepoint savepoint) {
+    private Outcome orAborted(Supplier<Outcome> step) {
+        try {
+            return step.get();
+        } catch (AbortException aborted) {
+            undo();
+            return aborted.outcome(state.revision());
+        }
+    }
+
+    private void undo() {
         state.undoTo(savepoint);
-        bytes = bytesBefore;
-    }
-
-    /** Charges the heap budget. Call before retaining memory until the end of the entry. */
-    private void take(long more) {
-        if (bytes + more > limit.bytes()) {
-            throw new RejectionException(
-                    bytes + more - bytesBefore > limit.bytes() ? Reason.TOO_LARGE : Reason.ENTRY_FULL);
-        }
-        bytes += more;
-    }
-
-    /** Charges what earlier builds did not; see {@link EntryLimit#published}. */
-    private void takeIfPublished(long more) {
-        if (limit.published()) {
-            take(more);
-        }
+        budget.undo();
     }
 
     private void take(KeyValue kv) {
-        take(KEY_VALUE_BYTES + kv.key().length() + kv.value().length());
+        budget.take(KEY_VALUE_BYTES + kv.key().length() + kv.value().length());
     }
 
     static long changeOf(Bytes key) {
@@ -161,12 +221,12 @@ final class Execution {
     }
 
     /** Checks sessions before alarms, so a logged retry gets the original outcome even if space has since run out. */
-    private Outcome runAs(String user, Command command) {
-        if (command instanceof SessionWrite sessionWrite) {
-            return new Sessions(state, this::take).write(sessionWrite.id(), user, () -> run(sessionWrite.write()));
+    private Outcome runOnce(Command command) {
+        if (command instanceof SessionWrite once) {
+            return new Sessions(state, budget::take).write(once.id(), user, () -> orAborted(() -> run(once.write())));
         }
         if (command instanceof OpenSession open) {
-            return new Sessions(state, this::take).open(open, user);
+            return new Sessions(state, budget::take).open(open, user);
         }
         return run(command);
     }
@@ -176,14 +236,8 @@ final class Execution {
         if (alarm != null) {
             throw new RejectionException(alarm);
         }
-        if (command instanceof Put put) {
-            return put(put);
-        }
-        if (command instanceof Txn txn) {
-            return txn(txn);
-        }
-        if (command instanceof DeleteRange delete) {
-            return delete(delete);
+        if (command instanceof Operation operation) {
+            return operation instanceof Txn txn ? txn(txn) : operate(operation);
         }
         if (command instanceof Compact compact) {
             return compact(compact);
@@ -202,34 +256,18 @@ final class Execution {
             return done.outcome();
         }
         if (command instanceof AuthCommand auth) {
-            Outcome outcome = AuthRules.run(state.meta(), auth, state.revision(), this::take);
+            Outcome outcome = AuthRules.run(state.meta(), auth, state.revision(), budget::take);
             access = Access.of(state.meta());
             return outcome;
         }
         if (command instanceof ApplicationCommand own) {
-            return runApplication(own);
+            return machine.apply(versions, user, own.body(), own.mayPut());
         }
-        return runLease(command);
-    }
-
-    private Outcome runApplication(ApplicationCommand command) {
-        if (application == null) {
-            throw new FaultException(
-                    "the log has a command of an embedding program, and this peer was started without its state"
-                            + " machine");
+        if (command instanceof Command.Upgrade upgrade) {
+            versions = versions.raisedTo(upgrade.clusterVersion(), upgrade.machine());
+            return new Outcome.Published(state.revision());
         }
-        CommandTransaction transaction = new CommandTransaction(state, this::take, limit.published());
-        Outcome outcome = transaction.run(application, command.body());
-        if (outcome instanceof Outcome.ApplicationResult applied) {
-            takeIfPublished(applied.result().length());
-            if (!command.mayPut() && transaction.puts()) {
-                throw new RejectionException(Reason.NO_SPACE);
-            }
-            transaction.commit();
-            return new Outcome.ApplicationResult(state.revision(), applied.result());
-        }
-        bytes = bytesBefore;
-        return outcome;
+        return command instanceof Command.Tick ? new Outcome.Published(state.revision()) : runLease(command);
     }
 
     private Outcome runLease(Command command) {
@@ -276,10 +314,10 @@ final class Execution {
     /** Never rejected for size, since the lease could then never be removed. */
     private Outcome revoke(Lease lease) {
         boolean all = state.leases().keys(lease.id(), key -> {
-            if (bytes + changeOf(key) > limit.leaseBytes()) {
+            if (budget.used() + changeOf(key) > budget.limit().leaseBytes()) {
                 return false;
             }
-            take(changeOf(key));
+            budget.take(changeOf(key));
             state.delete(key, lease.id());
             return true;
         });
@@ -304,13 +342,13 @@ final class Execution {
         Iterator<TxnPlan> nested = plan.nested().iterator();
         for (Operation operation : plan.operations()) {
             // An operation takes a few bytes in the entry, and nested transactions hold a hundred thousand.
-            takeIfPublished(OPERATION_BYTES);
-            outcomes.add(operation instanceof Txn ? run(nested.next()) : run(operation));
+            budget.takeIfPublished(OPERATION_BYTES);
+            outcomes.add(operation instanceof Txn ? run(nested.next()) : operate(operation));
         }
         return new Outcome.Txn(state.revision(), plan.succeeded(), outcomes);
     }
 
-    private Outcome run(Operation operation) {
+    private Outcome operate(Operation operation) {
         if (operation instanceof Put put) {
             return put(put);
         }
@@ -320,7 +358,20 @@ final class Execution {
         if (operation instanceof Range range) {
             return Query.run(state, range, this::take);
         }
+        if (operation instanceof Operation.LogWrite write) {
+            return logs.write(write);
+        }
+        if (operation instanceof Operation.Submit submit) {
+            return submit(submit);
+        }
         throw new FaultException("unsupported command or operation: " + operation.getClass());
+    }
+
+    private Outcome submit(Operation.Submit submit) {
+        if (versions.machine() == null) {
+            throw new RejectionException(Reason.NO_STATE_MACHINE);
+        }
+        return machine.apply(versions, user, submit.body(), !membership.alarmed(Alarm.Type.NOSPACE));
     }
 
     private Outcome put(Put put) {
@@ -335,7 +386,7 @@ final class Execution {
         if (previous != null && put.ignoreValue()) {
             value = previous.value();
             // Held in the change and its row. A value carried by the command is already bounded by the entry's size.
-            take(2L * value.length());
+            budget.take(2L * value.length());
         }
         if (previous != null && put.prevKv()) {
             take(previous);
@@ -358,7 +409,7 @@ final class Execution {
             try (State.Cursor cursor = state.cursor(delete.range(), state.revision())) {
                 while (cursor.next()) {
                     KeyValue kv = cursor.keyValue();
-                    take(changeOf(kv.key()));
+                    budget.take(changeOf(kv.key()));
                     delete(kv, delete.prevKv(), previous);
                     count++;
                 }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 
 /** The column families, in the order in which they are opened. */
 enum Family {
-    /** Required by RocksDB; empty. */
-    DEFAULT("default"),
+    /** See {@link ApplicationRows}. RocksDB's default family, which builds of cluster version 1 open and leave empty. */
+    APPLICATION("default"),
     /** Key to the row of its newest version, live keys only. */
     LATEST("latest"),
     /** Bucket key (main and sub revision) to the row of that change. */

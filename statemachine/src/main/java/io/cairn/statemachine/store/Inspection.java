@@ -41,7 +41,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         if (!Files.isDirectory(files)) {
             throw new IOException(files + " is not a directory");
         }
-        return read(files, List.of(Family.DEFAULT.label(), Family.META.label()), (rocks, meta) -> {
+        return read(files, List.of(Family.APPLICATION.label(), Family.META.label()), (rocks, meta) -> {
             StoredState state = MetaRows.state(rocks.get(meta, MetaRows.APPLIED));
             Membership membership = MetaRows.membership(rocks.get(meta, MetaRows.MEMBERSHIP));
             return new Inspection(state, membership.configuration(), membership.members());

@@ -3,8 +3,10 @@ package io.cairn.statemachine.store;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.store.Collector.CollectorRow;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -23,8 +25,9 @@ import org.rocksdb.WriteBatch;
  * Rows of the meta family.
  *
  * <pre>
- * format       varint: version of all formats in this store
- * applied      fixed64 each: term, index, revision, compacted revision. Written with every entry
+ * format       varint: the cluster version, which decides all formats in this store
+ * applied      fixed64 each: term, index, revision, compacted revision, time unless 0. Written with every entry
+ * machine      sharedKeys:byte version:varint name?      since cluster version 2; see {@link Versions}
  * membership   see {@link MembershipCodec}
  * origin + id  fixed64 each: incarnation, nonce, sequence
  * collected    see {@link CollectorRow}
@@ -35,27 +38,30 @@ import org.rocksdb.WriteBatch;
  * </pre>
  */
 final class MetaRows {
-    /** Raised when an older build would misread the store. */
-    static final int FORMAT = 1;
-
     static final byte[] COLLECTED = ascii("collected");
 
     private static final byte[] FORMAT_ROW = ascii("format");
     static final byte[] APPLIED = ascii("applied");
     static final byte[] MEMBERSHIP = ascii("membership");
+    private static final byte[] MACHINE = ascii("machine");
     private static final byte[] ORIGIN = ascii("origin");
     private static final byte[] AFTER_ORIGINS = ascii("origio");
 
     private MetaRows() {}
 
-    /** Rejects a newer format. A fresh, empty database has no format row. */
+    /** Rejects a newer format. */
     static void checkFormat(Rows rows, String where) throws IOException {
-        byte[] row = rows.read(Family.META, FORMAT_ROW);
-        long format = row == null ? FORMAT : parse(row, ByteReader::readVarint);
-        if (format > FORMAT) {
+        long format = format(rows);
+        if (format > ClusterVersion.LATEST) {
             throw new IOException("the store in " + where + " has format " + format + ", this build knows up to "
-                    + FORMAT + "; use the build that wrote it or a newer one");
+                    + ClusterVersion.LATEST + "; use the build that wrote it or a newer one");
         }
+    }
+
+    /** A fresh, empty database has no format row. */
+    private static long format(Rows rows) {
+        byte[] row = rows.read(Family.META, FORMAT_ROW);
+        return row == null ? ClusterVersion.INITIAL : parse(row, ByteReader::readVarint);
     }
 
     static StoreMetadata read(Rows rows) {
@@ -63,12 +69,26 @@ final class MetaRows {
         if (applied == null) {
             return StoreMetadata.EMPTY;
         }
+        return parse(applied, MetaRows::readApplied)
+                .with(membership(rows.read(Family.META, MEMBERSHIP)), readOrigins(rows))
+                .with(readVersions(rows));
+    }
 
-        DedupTable origins = readOrigins(rows);
-        Membership members = membership(rows.read(Family.META, MEMBERSHIP));
-        return parse(
-                applied,
-                in -> new StoreMetadata(readPosition(in), in.readFixed64(), in.readFixed64(), members, origins));
+    private static StoreMetadata readApplied(ByteReader in) {
+        Position position = readPosition(in);
+        StoreMetadata read = StoreMetadata.EMPTY.withRevisions(in.readFixed64(), in.readFixed64());
+        return read.at(position, in.remaining() > 0 ? in.readFixed64() : 0);
+    }
+
+    private static Versions readVersions(Rows rows) {
+        byte[] machine = rows.read(Family.META, MACHINE);
+        if (machine == null) {
+            return Versions.INITIAL;
+        }
+        return parse(machine, in -> {
+            boolean sharedKeys = in.readByte() != 0;
+            return new Versions((int) format(rows), Versions.Machine.read(in), sharedKeys);
+        });
     }
 
     static Membership membership(byte @Nullable [] row) {
@@ -114,10 +134,27 @@ final class MetaRows {
         if (after.origins() != before.origins()) {
             writeOrigins(batch, meta, before.origins(), after.origins());
         }
+        if (after.versions() != before.versions()) {
+            writeVersions(batch, meta, after.versions());
+        }
+    }
+
+    private static void writeVersions(WriteBatch batch, ColumnFamilyHandle meta, Versions versions)
+            throws RocksDBException {
+        ByteWriter machine = new ByteWriter().writeByte(versions.machineKeysAreShared() ? 1 : 0);
+        Versions.Machine.write(machine, versions.machine());
+        batch.put(meta, MACHINE, machine.toArray());
+        batch.put(
+                meta,
+                FORMAT_ROW,
+                new ByteWriter().writeVarint(versions.cluster()).toArray());
     }
 
     static void writeFormat(WriteBatch batch, ColumnFamilyHandle meta) throws RocksDBException {
-        batch.put(meta, FORMAT_ROW, new ByteWriter().writeVarint(FORMAT).toArray());
+        batch.put(
+                meta,
+                FORMAT_ROW,
+                new ByteWriter().writeVarint(ClusterVersion.INITIAL).toArray());
     }
 
     private static void writeOrigins(WriteBatch batch, ColumnFamilyHandle meta, DedupTable before, DedupTable after)
@@ -143,12 +180,12 @@ final class MetaRows {
     }
 
     private static byte[] applied(StoreMetadata metadata) {
-        return new ByteWriter()
+        ByteWriter out = new ByteWriter()
                 .writeFixed64(metadata.position().term())
                 .writeFixed64(metadata.position().index())
                 .writeFixed64(metadata.revision())
-                .writeFixed64(metadata.compactedRevision())
-                .toArray();
+                .writeFixed64(metadata.compactedRevision());
+        return (metadata.timeMillis() == 0 ? out : out.writeFixed64(metadata.timeMillis())).toArray();
     }
 
     private static byte[] originKey(long id) {
@@ -171,7 +208,7 @@ final class MetaRows {
         try {
             return reader.apply(new ByteReader(row));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new FaultException("the store has a malformed meta row", e);
+            throw new FaultException("the store has a malformed row", e);
         }
     }
 

@@ -4,6 +4,9 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.KeyValue;
+import io.cairn.statemachine.LogInfo;
+import io.cairn.statemachine.Rejection;
+import io.cairn.statemachine.Retention;
 import io.cairn.statemachine.command.Outcome;
 import java.util.List;
 
@@ -13,6 +16,12 @@ final class OutcomeCodec {
     private static final int DELETED = 2;
     private static final int RANGE = 3;
     private static final int TXN = 4;
+    private static final int APPENDED = 5;
+    private static final int TRIMMED = 6;
+    private static final int WRONG_POSITION = 7;
+    private static final int RESULT = 8;
+    private static final int REJECTED = 9;
+    private static final int FAILED = 10;
 
     /** Upper bound on the tag, numbers and lengths of one outcome or key. */
     private static final int OVERHEAD = 64;
@@ -21,7 +30,7 @@ final class OutcomeCodec {
 
     /** An upper bound, without encoding. */
     static long size(Outcome outcome) {
-        long size = OVERHEAD;
+        long size = OVERHEAD + payload(outcome);
         if (outcome instanceof Outcome.Txn txn) {
             for (Outcome inner : txn.outcomes()) {
                 size += size(inner);
@@ -31,6 +40,18 @@ final class OutcomeCodec {
             size += OVERHEAD + kv.key().length() + kv.value().length();
         }
         return size;
+    }
+
+    /** A character is at most three bytes of UTF-8. */
+    private static long payload(Outcome outcome) {
+        if (outcome instanceof Outcome.ApplicationResult applied) {
+            return applied.result().length();
+        }
+        if (outcome instanceof Outcome.Failed) {
+            return 3L * Rejection.REASON_LENGTH_MAX;
+        }
+        boolean namesLog = outcome instanceof Outcome.Trimmed || outcome instanceof Outcome.WrongPosition;
+        return namesLog ? OVERHEAD + LogInfo.NAME_BYTES_MAX : 0;
     }
 
     private static List<KeyValue> keys(Outcome outcome) {
@@ -58,9 +79,34 @@ final class OutcomeCodec {
             out.writeByte(TXN).writeVarint(txn.revision()).writeByte(txn.succeeded() ? 1 : 0);
             out.writeVarint(txn.outcomes().size());
             txn.outcomes().forEach(inner -> write(out, inner));
+        } else if (outcome instanceof Outcome.Appended appended) {
+            out.writeByte(APPENDED).writeVarint(appended.revision()).writeVarint(appended.first());
+        } else if (outcome instanceof Outcome.Trimmed trimmed) {
+            write(out.writeByte(TRIMMED).writeVarint(trimmed.revision()), trimmed.log());
+        } else if (outcome instanceof Outcome.WrongPosition wrong) {
+            out.writeByte(WRONG_POSITION).writeVarint(wrong.revision());
+            out.writeText(wrong.log()).writeVarint(wrong.next());
+        } else if (outcome instanceof Outcome.ApplicationResult applied) {
+            out.writeByte(RESULT).writeVarint(applied.revision()).writeBytes(applied.result());
+        } else if (outcome instanceof Outcome.Failed failed) {
+            write(out, failed);
         } else {
             throw new IllegalArgumentException("no operation has the outcome " + outcome.getClass());
         }
+    }
+
+    /** Only a rejection is kept. The text of another exception may differ between JVMs, and so would the row. */
+    private static void write(ByteWriter out, Outcome.Failed failed) {
+        if (failed.cause() instanceof Rejection rejection) {
+            out.writeByte(REJECTED).writeVarint(failed.revision()).writeText(rejection.reason());
+        } else {
+            out.writeByte(FAILED).writeVarint(failed.revision());
+        }
+    }
+
+    private static void write(ByteWriter out, LogInfo log) {
+        out.writeText(log.name()).writeVarint(log.first()).writeVarint(log.next());
+        log.retention().write(out.writeVarint(log.bytes()));
     }
 
     private static void write(ByteWriter out, List<KeyValue> kvs) {
@@ -77,6 +123,16 @@ final class OutcomeCodec {
             case DELETED -> new Outcome.Deleted(revision, in.readVarint(), readKeys(in));
             case RANGE -> new Outcome.Range(revision, readKeys(in), in.readByte() != 0, in.readVarint());
             case TXN -> new Outcome.Txn(revision, in.readByte() != 0, in.readList(() -> read(in)));
+            case APPENDED -> new Outcome.Appended(revision, in.readVarint());
+            case TRIMMED ->
+                new Outcome.Trimmed(
+                        revision,
+                        new LogInfo(
+                                in.readText(), in.readVarint(), in.readVarint(), in.readVarint(), Retention.read(in)));
+            case WRONG_POSITION -> new Outcome.WrongPosition(revision, in.readText(), in.readVarint());
+            case RESULT -> new Outcome.ApplicationResult(revision, in.readBytes());
+            case REJECTED -> new Outcome.Failed(revision, new Rejection(in.readText()));
+            case FAILED -> new Outcome.Failed(revision, new RuntimeException("an exception in an earlier attempt"));
             default -> throw new IllegalArgumentException("outcome with unknown tag " + tag);
         };
     }

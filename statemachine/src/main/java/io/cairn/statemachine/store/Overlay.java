@@ -35,7 +35,8 @@ final class Overlay implements State {
     }
 
     private final State base;
-    private final MetaOverlay meta;
+    private final TableOverlay meta;
+    private final TableOverlay application;
     private final LeaseOverlay leases;
     private final NavigableMap<Bytes, Change> newest = new TreeMap<>();
     private final List<Change> changes = new ArrayList<>();
@@ -45,7 +46,8 @@ final class Overlay implements State {
 
     Overlay(State base) {
         this.base = base;
-        this.meta = new MetaOverlay(base.meta());
+        this.meta = new TableOverlay(base.meta());
+        this.application = new TableOverlay(base.application());
         this.leases = new LeaseOverlay(base.leases());
         this.revision = base.revision();
         this.compactedRevision = base.compactedRevision();
@@ -58,6 +60,7 @@ final class Overlay implements State {
     Savepoint begin() {
         nextSub = 0;
         meta.begin();
+        application.begin();
         return new Savepoint(changes.size(), leases.edits(), revision, compactedRevision);
     }
 
@@ -72,6 +75,7 @@ final class Overlay implements State {
             }
         }
         meta.undo();
+        application.undo();
         leases.undoTo(savepoint.leaseEdits());
         revision = savepoint.revision();
         compactedRevision = savepoint.compactedRevision();
@@ -115,8 +119,13 @@ final class Overlay implements State {
     }
 
     @Override
-    public MetaOverlay meta() {
+    public TableOverlay meta() {
         return meta;
+    }
+
+    @Override
+    public TableOverlay application() {
+        return application;
     }
 
     private long advance() {

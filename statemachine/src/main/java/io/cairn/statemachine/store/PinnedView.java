@@ -7,11 +7,13 @@ import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
 import io.cairn.statemachine.KeyValue;
+import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.Restore;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
@@ -107,6 +109,32 @@ final class PinnedView implements View {
     @Override
     public AuthView auth() {
         return new AuthTable(rows().meta());
+    }
+
+    @Override
+    public LogView logs() {
+        return new LogView(() -> rows().application());
+    }
+
+    @Override
+    public Keys machineKeys() {
+        return versions().machineKeysAreShared() ? new SharedKeyReader(rows()) : new OwnKeyReader(rows().application());
+    }
+
+    @Override
+    public Versions versions() {
+        return metadata.versions();
+    }
+
+    /** See {@link Store#nextDueMillis}. */
+    long nextDueMillis() {
+        RowTable table = rows().application();
+        Membership membership = metadata.membership();
+        return Math.min(
+                AlarmRules.allowsTimers(membership)
+                        ? Timers.nextDue(table, ApplicationRows.MACHINE_TIMER)
+                        : Timers.NEVER,
+                AlarmRules.allowsExpiry(membership) ? Timers.nextDue(table, ApplicationRows.LOG_EXPIRY) : Timers.NEVER);
     }
 
     @Override

@@ -5,8 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.store.State.LeaseTable;
-import io.cairn.statemachine.store.State.MetaState;
-import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +66,13 @@ final class Rows implements State {
     }
 
     @Override
-    public StoredMeta meta() {
-        return new StoredMeta(this);
+    public RowTable meta() {
+        return new StoredTable(this, Family.META);
+    }
+
+    @Override
+    public RowTable application() {
+        return new StoredTable(this, Family.APPLICATION);
     }
 
     @Override
@@ -159,22 +163,22 @@ final class Rows implements State {
         }
     }
 
-    /** The rows about users, roles and sessions that are in a database. */
-    record StoredMeta(Rows rows) implements MetaState {
+    private record StoredTable(Rows rows, Family family) implements RowTable {
         @Override
         public byte @Nullable [] row(Bytes key) {
-            return rows.read(Family.META, key.unsafeArray());
+            return rows.read(family, key.unsafeArray());
         }
 
         @Override
-        public void rows(Bytes prefix, BiConsumer<Bytes, byte[]> visitor) {
-            try (Scan scan = rows.scan(Family.META, null)) {
-                for (boolean more = scan.seek(prefix.unsafeArray()); more; more = scan.next()) {
-                    Bytes key = Bytes.unsafeWrap(scan.key());
-                    if (!key.startsWith(prefix)) {
-                        return;
-                    }
-                    visitor.accept(key, scan.value());
+        public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+            if (range.isEmpty()) {
+                return;
+            }
+            Bytes end = range.end();
+            try (Scan scan = rows.scan(family, end == null ? null : end.unsafeArray())) {
+                boolean more = scan.seek(range.start().unsafeArray());
+                while (more && visitor.test(Bytes.unsafeWrap(scan.key()), scan.value())) {
+                    more = scan.next();
                 }
             }
         }

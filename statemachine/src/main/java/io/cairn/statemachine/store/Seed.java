@@ -99,11 +99,8 @@ public final class Seed {
         Membership membership =
                 new Membership(cluster.configuration(), cluster.members(), List.of(), List.of(), backups);
         long revision = cluster.restore().firstRevision();
-        return new StoreMetadata(
-                new Position(FIRST_TERM, Math.max(1, before.position().index())),
-                revision,
-                cluster.compact() ? revision : before.compactedRevision(),
-                membership,
-                DedupTable.NONE.with(membership));
+        return before.at(new Position(FIRST_TERM, Math.max(1, before.position().index())))
+                .withRevisions(revision, cluster.compact() ? revision : before.compactedRevision())
+                .with(membership, DedupTable.NONE.with(membership));
     }
 }

@@ -6,7 +6,6 @@ import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.command.Command.OpenSession;
 import io.cairn.statemachine.command.Command.RequestId;
 import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.State.MetaState;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +38,7 @@ final class Sessions {
     }
 
     /** Whether a session was ever opened. */
-    static boolean areUsed(MetaState state) {
+    static boolean areUsed(RowTable state) {
         return state.row(NEXT) != null;
     }
 

@@ -4,7 +4,6 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,10 @@ interface State {
     long count(KeyRange range, long revision);
 
     /** Users, roles and sessions. */
-    MetaState meta();
+    RowTable meta();
+
+    /** Logs, timers and the keys of the state machine; see {@link ApplicationRows}. */
+    RowTable application();
 
     LeaseTable leases();
 
@@ -60,13 +62,5 @@ interface State {
          * @return whether the predicate accepted every key
          */
         boolean keys(long id, Predicate<Bytes> wanted);
-    }
-
-    /** The published or pending rows for users, roles and sessions. */
-    interface MetaState {
-        byte @Nullable [] row(Bytes key);
-
-        /** Visits all rows with the prefix: published rows in key order, then pending ones. */
-        void rows(Bytes prefix, BiConsumer<Bytes, byte[]> visitor);
     }
 }

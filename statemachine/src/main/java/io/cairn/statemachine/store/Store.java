@@ -7,6 +7,7 @@ import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.TokenKey;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.Batch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ReadOptions;
@@ -51,6 +54,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
     private @Nullable StateMachine application;
     private volatile @Nullable Published published;
     private volatile @Nullable PublishListener listener;
+    private volatile Consumer<Predicate<String>> appendListener = logs -> {};
 
     private Store(StoreOptions options, long entryBytesMax, Generations generations, Database database)
             throws IOException {
@@ -116,21 +120,28 @@ public final class Store implements ReplicatedState, AutoCloseable {
         return apply(position, List.of(batch)).get(0);
     }
 
-    /**
-     * Executes an entry's batches in order, skipping duplicate and stale ones, then publishes the resulting state.
-     * Apply thread.
-     *
-     * @return the result of each batch, in order
-     */
     @Override
     public List<BatchResult> apply(Position position, List<Batch> batches) {
+        return apply(position, 0, batches);
+    }
+
+    /**
+     * Runs the timers that are due, executes an entry's batches in order, skipping duplicate and stale ones, then
+     * publishes the resulting state. Apply thread.
+     *
+     * @param timeMillis the entry's time since the epoch; if an earlier entry had a later time, that applies
+     * @return the result of each batch, in order
+     */
+    public List<BatchResult> apply(Position position, long timeMillis, List<Batch> batches) {
         if (covers(position)) {
             return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }
         Overlay overlay =
                 new Overlay(new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision()));
         EntryLimit limit = EntryLimit.of(overlay.meta(), metadata.membership().configuration(), entryBytesMax);
-        Execution execution = new Execution(overlay, metadata.membership(), access, position, limit, application);
+        StoreMetadata entry = metadata.at(position, timeMillis);
+        Execution execution = new Execution(overlay, entry, access, limit, application);
+        execution.fireTimers();
         DedupTable origins = metadata.origins();
         List<BatchResult> applied = new ArrayList<>(batches.size());
         for (Batch batch : batches) {
@@ -146,8 +157,12 @@ public final class Store implements ReplicatedState, AutoCloseable {
         access = execution.access();
         write(
                 overlay,
-                new StoreMetadata(
-                        position, overlay.revision(), overlay.compactedRevision(), execution.membership(), origins));
+                entry.withRevisions(overlay.revision(), overlay.compactedRevision())
+                        .with(execution.membership(), origins)
+                        .with(execution.versions()));
+        if (!execution.appended().isEmpty()) {
+            appendListener.accept(execution.appended()::contains);
+        }
         return applied;
     }
 
@@ -159,9 +174,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
         }
         Membership membership = metadata.membership().with(configuration);
         DedupTable origins = metadata.origins().with(membership);
-        write(
-                null,
-                new StoreMetadata(position, metadata.revision(), metadata.compactedRevision(), membership, origins));
+        write(null, metadata.at(position).with(membership, origins));
     }
 
     private boolean covers(Position position) {
@@ -210,6 +223,14 @@ public final class Store implements ReplicatedState, AutoCloseable {
         this.listener = listener;
     }
 
+    /**
+     * Sets the listener for new records, replacing any previous one. It is called like a {@link PublishListener}, with a
+     * test for the names of the logs that may have grown.
+     */
+    public void listenToAppends(Consumer<Predicate<String>> listener) {
+        this.appendListener = listener;
+    }
+
     /** The newest published state, to be closed by the caller. */
     @Override
     public View view() {
@@ -241,6 +262,26 @@ public final class Store implements ReplicatedState, AutoCloseable {
     @Override
     public @Nullable TokenKey tokenKey() {
         return current().access().tokenKey();
+    }
+
+    /** The active versions in the newest published state. Cheap. */
+    public Versions versions() {
+        return current().metadata().versions();
+    }
+
+    /** The time of the newest published state, in milliseconds since the epoch; 0 before the first entry with a time. */
+    public long timeMillis() {
+        return current().metadata().timeMillis();
+    }
+
+    /**
+     * The time from which an entry may fire a timer or expire a record, in milliseconds since the epoch;
+     * {@link Long#MAX_VALUE} if there is none, or while an alarm holds them back. Costs two lookups.
+     */
+    public long nextDueMillis() {
+        try (PinnedView view = pinned()) {
+            return view.nextDueMillis();
+        }
     }
 
     /** Whether a client session was ever opened, by the newest published state. Costs one lookup. */
@@ -338,6 +379,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
                 : read.position();
         access = access(replacement);
         publish(new Published(new SharedSnapshot(replacement), read.at(position), access));
+        appendListener.accept(log -> true);
         try {
             old.retire(() -> delete(retired));
         } catch (RocksDBException e) {

@@ -40,7 +40,7 @@ public final class StoreImport implements AutoCloseable {
     private final WriteBatch batch = new WriteBatch();
     private final ReadOptions lookups = new ReadOptions();
     private final Rows rows;
-    private final MetaOverlay auth;
+    private final TableOverlay auth;
     private final Set<Long> leases = new HashSet<>();
     private long revision = StoreMetadata.EMPTY.revision();
 
@@ -48,7 +48,7 @@ public final class StoreImport implements AutoCloseable {
         this.files = files;
         this.database = database;
         this.rows = new Rows(database, lookups, null, 0, 0);
-        this.auth = new MetaOverlay(rows.meta());
+        this.auth = new TableOverlay(rows.meta());
     }
 
     /** @param directory the store directory; must not exist, but its parent must */
@@ -132,7 +132,7 @@ public final class StoreImport implements AutoCloseable {
         attachLeases();
         auth.changes().forEach((key, row) -> row.ifPresent(value -> put(Family.META, key.unsafeArray(), value)));
         long last = Math.max(revision, compactedRevision);
-        StoreMetadata all = new StoreMetadata(POSITION, last, compactedRevision, Membership.NONE, DedupTable.NONE);
+        StoreMetadata all = StoreMetadata.EMPTY.at(POSITION).withRevisions(last, compactedRevision);
         try {
             MetaRows.writeFormat(batch, database.handle(Family.META));
             MetaRows.write(batch, database.handle(Family.META), StoreMetadata.EMPTY, all);

@@ -37,7 +37,8 @@ final class Tuning implements AutoCloseable {
     private static final double BLOOM_BITS_PER_KEY = 10;
 
     /** Families with lookups that can miss. The index is only scanned, and the history is asked for rows that exist. */
-    private static final Set<Family> FILTERED = EnumSet.of(Family.LATEST, Family.META, Family.LEASE);
+    private static final Set<Family> FILTERED =
+            EnumSet.of(Family.APPLICATION, Family.LATEST, Family.META, Family.LEASE);
 
     /** A memtable's filter spares new keys a search. This share gives each of 50,000 rows 20 bits. */
     private static final double MEMTABLE_FILTER_SHARE = 0.004;

@@ -71,6 +71,12 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
         if (operation instanceof DeleteRange delete) {
             return mayWrite(delete.range()) && (!delete.prevKv() || mayRead(delete.range()));
         }
+        if (operation instanceof Operation.LogWrite write) {
+            return mayWrite(KeyRange.single(Bytes.utf8(write.log())));
+        }
+        if (operation instanceof Operation.Submit) {
+            return mayWrite(KeyRange.single(Operation.Submit.PERMISSION_KEY));
+        }
         Txn txn = (Txn) operation;
         return txn.compares().stream().map(Compare::range).allMatch(this::mayRead)
                 && txn.success().stream().allMatch(inner -> allow(inner, leases, writable))

@@ -8,11 +8,13 @@ import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
+import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.Restore;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
@@ -90,6 +92,14 @@ public interface View extends AutoCloseable {
 
     /** Usable until the view is closed. */
     AuthView auth();
+
+    /** Usable until the view is closed. */
+    LogView logs();
+
+    /** The keys of the state machine, for a query. They must not be used once the view is closed. */
+    Keys machineKeys();
+
+    Versions versions();
 
     /**
      * Returns the events between two revisions, up to the limits. The cost is proportional to the result. At the

@@ -1,9 +1,11 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.store.Overlay.Change;
 import io.cairn.statemachine.store.RowKeys.IndexValue;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -32,6 +34,7 @@ final class Writer implements AutoCloseable {
                 addIndex(database.handle(Family.INDEX), state);
                 addLatest(database.handle(Family.LATEST), state);
                 add(database.handle(Family.META), state.meta());
+                add(database.handle(Family.APPLICATION), state.application());
                 add(database.handle(Family.LEASE), state.leases());
             }
             database.rocks().write(options, batch);
@@ -65,9 +68,15 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    private void add(ColumnFamilyHandle meta, MetaOverlay rows) throws RocksDBException {
+    private void add(ColumnFamilyHandle family, TableOverlay rows) throws RocksDBException {
         for (Map.Entry<Bytes, Optional<byte[]>> row : rows.changes().entrySet()) {
-            set(meta, row.getKey(), row.getValue().orElse(null));
+            set(family, row.getKey(), row.getValue().orElse(null));
+        }
+        for (KeyRange range : rows.discarded()) {
+            batch.deleteRange(
+                    family,
+                    range.start().unsafeArray(),
+                    Objects.requireNonNull(range.end()).unsafeArray());
         }
     }
 

@@ -1,20 +1,25 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
+import io.cairn.statemachine.LogInfo;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.Compact;
+import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Operation.DeleteRange;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.command.Records;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -27,6 +32,8 @@ final class Fixture implements AutoCloseable {
     final Store store;
     long index;
     long sequence;
+    /** Of the next entries. */
+    long timeMillis;
 
     Fixture(Path directory) throws IOException {
         this(Store.open(directory, OPTIONS));
@@ -68,11 +75,48 @@ final class Fixture implements AutoCloseable {
 
     /** Applies one entry with these commands. */
     List<Outcome> apply(Command... commands) {
-        return ((BatchResult.Executed) store.apply(next(), batch(commands))).outcomes();
+        return ((BatchResult.Executed) store.apply(next(), timeMillis, List.of(batch(commands)))
+                        .get(0))
+                .outcomes();
     }
 
     Outcome applyOne(Command command) {
         return apply(command).get(0);
+    }
+
+    /** Raises the cluster version, as in a new cluster. */
+    Fixture upgraded() {
+        apply(new Command.Upgrade(ClusterVersion.LATEST, null));
+        return this;
+    }
+
+    LogInfo log(String name) {
+        try (View view = store.view()) {
+            return view.logs().info(name);
+        }
+    }
+
+    List<LogView.Entry> read(String name, long from) {
+        List<LogView.Entry> entries = new ArrayList<>();
+        try (View view = store.view()) {
+            view.logs().read(view.logs().info(name), from, entries::add);
+        }
+        return entries;
+    }
+
+    /** The number of rows of this kind that are stored. */
+    int rows(ApplicationRows kind) {
+        try (PinnedView view = (PinnedView) store.view()) {
+            return view.rows()
+                    .application()
+                    .first(kind.range(KeyRange.all()), Integer.MAX_VALUE)
+                    .size();
+        }
+    }
+
+    static Operation.Append append(String log, long expected, String... records) {
+        return new Operation.Append(
+                log, Records.of(Arrays.stream(records).map(Bytes::utf8).toList()), expected);
     }
 
     long hash(long revision) {

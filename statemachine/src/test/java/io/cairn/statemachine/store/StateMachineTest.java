@@ -188,13 +188,26 @@ class StateMachineTest {
                 (proxy, method, args) -> switch (method.getName()) {
                     case "get", "cursor" -> throw damage;
                     case "revision", "compactedRevision" -> 1L;
+                    case "meta" ->
+                        Proxy.newProxyInstance(
+                                State.class.getClassLoader(),
+                                new Class<?>[] {RowTable.class},
+                                (table, row, key) -> null);
                     default -> null;
                 });
         List<Consumer<Transaction>> reads =
                 List.of(keys -> keys.get(A), keys -> keys.scan(KeyRange.all(), (key, value) -> true));
         for (Consumer<Transaction> read : reads) {
-            CommandTransaction transaction = new CommandTransaction(new Overlay(damaged), bytes -> {}, true);
-            assertSame(damage, assertThrows(FaultException.class, () -> transaction.run(catching(read), A)));
+            Execution execution = new Execution(
+                    new Overlay(damaged),
+                    StoreMetadata.EMPTY,
+                    Access.of(new Overlay(damaged).meta()),
+                    new EntryLimit(ENTRY_BYTES_MAX, true),
+                    catching(read));
+            assertSame(
+                    damage,
+                    assertThrows(
+                            FaultException.class, () -> execution.execute(fixture.batch(new ApplicationCommand(A)))));
         }
     }
 

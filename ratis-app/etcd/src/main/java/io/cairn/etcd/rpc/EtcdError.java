@@ -83,6 +83,7 @@ public enum EtcdError {
     NOT_SENT("context deadline exceeded", Code.DEADLINE_EXCEEDED),
     OUTCOME_LOST(Code.UNAVAILABLE, "request timed out, possibly due to previous leader failure"),
     NOT_READY(Code.UNAVAILABLE, "request timed out, waiting for the applied index took too long"),
+    NO_STATE_MACHINE("cairn: the cluster has no state machine", Code.FAILED_PRECONDITION),
     /** Not an etcd error: the command failed identically on every peer and was rolled back. */
     INTERNAL(Code.UNKNOWN, "internal error, the request changed nothing; see the log of the server");
 
@@ -152,6 +153,7 @@ public enum EtcdError {
             case LOGGED_OUT -> INVALID_TOKEN;
             case PERMISSION_DENIED -> PERMISSION_DENIED;
             case TOO_LARGE -> ENTRY_TOO_LARGE;
+            case NO_STATE_MACHINE -> NO_STATE_MACHINE;
             case ENTRY_FULL -> TOO_MANY_REQUESTS;
             case INTERNAL, MEMBER_JOINED -> INTERNAL;
         };

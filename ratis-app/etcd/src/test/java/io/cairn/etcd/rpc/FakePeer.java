@@ -25,16 +25,19 @@ import io.cairn.log.TransferStatus;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
 import io.cairn.statemachine.KeyValue;
+import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.TokenKey;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
@@ -42,6 +45,7 @@ import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.RequiredPermission;
 import io.cairn.statemachine.store.AuthView;
 import io.cairn.statemachine.store.HistoryCursor;
+import io.cairn.statemachine.store.LogView;
 import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.Events;
 import io.cairn.statemachine.store.View.KeyChange;
@@ -310,6 +314,21 @@ public final class FakePeer
     }
 
     private final class FakeView implements View {
+        @Override
+        public LogView logs() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Keys machineKeys() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Versions versions() {
+            return Versions.INITIAL.raisedTo(ClusterVersion.LATEST, null);
+        }
+
         private final AtomicInteger closed = new AtomicInteger();
 
         @Override

@@ -1,14 +1,12 @@
 package io.cairn.log.application;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +29,35 @@ final class HashingMachine implements StateMachine {
 
     @Override
     public Bytes apply(Bytes command, Transaction transaction) {
+        return hashed(transaction, changes -> machine.apply(command, changes));
+    }
+
+    @Override
+    public void onTimer(Bytes id, Transaction transaction) {
+        hashed(transaction, changes -> {
+            machine.onTimer(id, changes);
+            return id;
+        });
+    }
+
+    @Override
+    public Bytes query(Bytes query, Keys keys) {
+        return machine.query(query, keys);
+    }
+
+    @Override
+    public int version() {
+        return machine.version();
+    }
+
+    private Bytes hashed(Transaction transaction, Function<Transaction, Bytes> method) {
         ran = true;
         // If the command throws, only this marker is hashed, since nothing changes.
         add(null);
-        Changes changes = new Changes(transaction, new TreeMap<>());
-        Bytes result = machine.apply(command, changes);
+        RecordingTransaction changes = new RecordingTransaction(transaction);
+        Bytes result = method.apply(changes);
         add(result);
-        changes.last().forEach(this::changed);
+        changes.forEach(this::changed);
         return result;
     }
 
@@ -64,32 +84,5 @@ final class HashingMachine implements StateMachine {
         ran = false;
         firstKey = Bytes.EMPTY;
         return digest;
-    }
-
-    /** @param last value of each changed key, null if deleted. Sorted, since the order of writes makes no difference to the store */
-    private record Changes(Transaction keys, Map<Bytes, @Nullable Bytes> last) implements Transaction {
-        @Override
-        public @Nullable Bytes get(Bytes key) {
-            return keys.get(key);
-        }
-
-        @Override
-        public void put(Bytes key, Bytes value) {
-            keys.put(key, value);
-            last.put(key, value);
-        }
-
-        @Override
-        public void delete(Bytes key) {
-            if (keys.get(key) != null) {
-                keys.delete(key);
-                last.put(key, null);
-            }
-        }
-
-        @Override
-        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-            keys.scan(range, visitor);
-        }
     }
 }

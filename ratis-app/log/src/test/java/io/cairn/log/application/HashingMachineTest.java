@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Transaction;
+import java.lang.reflect.Proxy;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -17,20 +17,16 @@ class HashingMachineTest {
     private static final Bytes B = Bytes.utf8("b");
 
     /** Has every key. */
-    private static final class Keys implements Transaction {
-        @Override
-        public Bytes get(Bytes key) {
-            return key;
-        }
-
-        @Override
-        public void put(Bytes key, Bytes value) {}
-
-        @Override
-        public void delete(Bytes key) {}
-
-        @Override
-        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {}
+    private static Transaction transaction() {
+        return (Transaction) Proxy.newProxyInstance(
+                Transaction.class.getClassLoader(),
+                new Class<?>[] {Transaction.class},
+                (proxy, method, args) -> switch (method.getName()) {
+                    case "get" -> args[0];
+                    case "shared" -> proxy;
+                    case "append" -> 1L;
+                    default -> null;
+                });
     }
 
     private static int hash(Bytes answer, Consumer<Transaction> changes) {
@@ -38,10 +34,10 @@ class HashingMachineTest {
             changes.accept(keys);
             return answer;
         });
-        machine.apply(A, new Keys());
+        machine.apply(A, transaction());
         HashingMachine.Digest first = machine.endEntry();
         assertNull(machine.endEntry());
-        machine.apply(A, new Keys());
+        machine.apply(A, transaction());
         assertEquals(first, machine.endEntry(), "a peer that restarted has seen fewer entries");
         return first.hash();
     }
@@ -54,6 +50,12 @@ class HashingMachineTest {
                 hash(A, keys -> keys.put(A, A)),
                 hash(A, keys -> keys.put(B, A)),
                 hash(A, keys -> keys.put(A, Bytes.EMPTY)),
+                hash(A, keys -> keys.shared().put(B, B)),
+                hash(A, keys -> keys.append("log", A)),
+                hash(A, keys -> keys.append("log", B)),
+                hash(A, keys -> keys.schedule(A, Instant.EPOCH)),
+                hash(A, keys -> keys.schedule(A, Instant.MAX)),
+                hash(A, keys -> keys.cancel(B)),
                 hash(A, keys -> keys.delete(A)));
         assertEquals(hashes.size(), Set.copyOf(hashes).size());
     }

@@ -1,0 +1,18 @@
+package io.cairn.statemachine;
+
+import io.cairn.common.Bytes;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Read access to keys and their values. Valid only on the thread that it was passed to, and until that call returns. */
+public interface Keys {
+    /** Returns the key's value, or null if the key does not exist. */
+    @Nullable
+    Bytes get(Bytes key);
+
+    /**
+     * Visits keys and values in ascending order until the visitor returns false. The visitor may modify keys; the scan
+     * still returns them as they were when it began.
+     */
+    void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor);
+}

@@ -1,0 +1,61 @@
+package io.cairn.statemachine;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The versions that are active in a cluster. They only rise.
+ *
+ * @param cluster see {@link ClusterVersion}
+ * @param machine null until a state machine has been activated
+ * @param machineKeysAreShared whether the machine dates from cluster version 1, where its keys were those of the
+ *     key-value store. They stay there
+ */
+public record Versions(int cluster, @Nullable Machine machine, boolean machineKeysAreShared) {
+    /** Of an empty store, and of every store of cluster version 1. */
+    public static final Versions INITIAL = new Versions(ClusterVersion.INITIAL, null, true);
+
+    /**
+     * Identifies a state machine.
+     *
+     * @param name of its class
+     * @param version see {@link StateMachine#version}
+     */
+    public record Machine(String name, int version) {
+        /** @throws IllegalArgumentException if the version is below 1 */
+        public Machine {
+            if (version < 1) {
+                throw new IllegalArgumentException("the version of " + name + " must be at least 1, not " + version);
+            }
+        }
+
+        public static Machine of(StateMachine machine) {
+            return new Machine(machine.getClass().getName(), machine.version());
+        }
+
+        public static @Nullable Machine read(ByteReader in) {
+            int version = (int) in.readVarint();
+            return version == 0 ? null : new Machine(in.readText(), version);
+        }
+
+        public static void write(ByteWriter out, @Nullable Machine machine) {
+            if (machine == null) {
+                out.writeVarint(0);
+            } else {
+                out.writeVarint(machine.version).writeText(machine.name);
+            }
+        }
+    }
+
+    /** See {@link Transaction#version}. */
+    public int machineVersion() {
+        return machine == null ? 1 : machine.version();
+    }
+
+    /** Ignores whatever is not higher than what is active. */
+    public Versions raisedTo(int nextCluster, @Nullable Machine nextMachine) {
+        Machine active = machine == null || nextMachine != null && nextMachine.version() > machine.version()
+                ? nextMachine
+                : machine;
+        return new Versions(Math.max(cluster, nextCluster), active, machineKeysAreShared && active != null);
+    }
+}

@@ -1,0 +1,63 @@
+package io.cairn.statemachine.store;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.FaultException;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Transaction;
+import io.cairn.statemachine.Versions;
+import io.cairn.statemachine.command.Outcome;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the state machine's commands and timers in one entry. Failures are thrown as by {@link MachineCall#run}. */
+final class MachineRunner {
+    private final @Nullable StateMachine machine;
+    private final CommandTransaction.Context entry;
+    private final EntryBudget budget;
+
+    /** @param machine null if this peer has none */
+    MachineRunner(@Nullable StateMachine machine, CommandTransaction.Context entry, EntryBudget budget) {
+        this.machine = machine;
+        this.entry = entry;
+        this.budget = budget;
+    }
+
+    /** @param mayGrow false to reject the command if it needs space */
+    Outcome apply(Versions versions, String user, Bytes command, boolean mayGrow) {
+        Bytes result = run(versions, user, mayGrow, (own, transaction) -> own.apply(command, transaction));
+        return new Outcome.ApplicationResult(entry.state().revision(), result);
+    }
+
+    void fire(Versions versions, Bytes timer) {
+        run(versions, "", true, (own, transaction) -> {
+            own.onTimer(timer, transaction);
+            return Bytes.EMPTY;
+        });
+    }
+
+    private Bytes run(
+            Versions versions, String user, boolean mayGrow, BiFunction<StateMachine, Transaction, Bytes> method) {
+        StateMachine own = require(versions);
+        MachineCall call = new MachineCall(budget.limit().published());
+        CommandTransaction transaction = new CommandTransaction(entry, versions, user, call);
+        Bytes result = call.run(() -> method.apply(own, transaction));
+        budget.takeIfPublished(result.length());
+        if (!mayGrow && transaction.grows()) {
+            throw new RejectionException(Outcome.Reason.NO_SPACE);
+        }
+        transaction.commit();
+        return result;
+    }
+
+    private StateMachine require(Versions versions) {
+        if (machine == null) {
+            throw new FaultException(
+                    "the log has a command for a state machine, and this peer was started without its state machine");
+        }
+        if (machine.version() < versions.machineVersion()) {
+            throw new FaultException("the cluster runs version " + versions.machineVersion()
+                    + " of its state machine, and this peer was started with version " + machine.version());
+        }
+        return machine;
+    }
+}

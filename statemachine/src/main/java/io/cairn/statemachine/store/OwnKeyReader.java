@@ -1,0 +1,23 @@
+package io.cairn.statemachine.store;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.Keys;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the keys that only the state machine can reach. */
+record OwnKeyReader(RowTable table) implements Keys {
+    @Override
+    public @Nullable Bytes get(Bytes key) {
+        byte[] row = table.row(ApplicationRows.MACHINE_KEY.key(key));
+        return row == null ? null : Bytes.unsafeWrap(row);
+    }
+
+    @Override
+    public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        table.scan(
+                ApplicationRows.MACHINE_KEY.range(range),
+                (key, row) -> visitor.test(ApplicationRows.name(key), Bytes.unsafeWrap(row)));
+    }
+}

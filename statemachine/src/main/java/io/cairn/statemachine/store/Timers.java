@@ -1,0 +1,123 @@
+package io.cairn.statemachine.store;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.ByteReader;
+import io.cairn.statemachine.KeyRange;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ids that are due at a time of the log, in milliseconds since the epoch. After the prefix of their kind, the rows are:
+ *
+ * <pre>
+ * 'i' id                   due:fixed64
+ * 'q' due:fixed64 id       (empty)
+ * 'n'                      due:fixed64: no timer is due earlier. Scans begin there, after the deleted rows
+ * </pre>
+ */
+final class Timers {
+    static final long NEVER = Long.MAX_VALUE;
+
+    private static final Bytes NEXT = Bytes.utf8("n");
+    private static final int QUEUE_PREFIX_BYTES = 2 + Long.BYTES;
+
+    private final TableOverlay table;
+    private final ApplicationRows kind;
+    private final LongConsumer budget;
+
+    /** @param budget charged with the heap bytes that a row is about to use; may throw */
+    Timers(TableOverlay table, ApplicationRows kind, LongConsumer budget) {
+        this.table = table;
+        this.kind = kind;
+        this.budget = budget;
+    }
+
+    record Timer(Bytes id, long dueMillis) {}
+
+    /** No timer of that kind is due before this time; {@link #NEVER} if there is none. Costs one lookup. */
+    static long nextDue(RowTable table, ApplicationRows kind) {
+        return time(table.row(kind.key(NEXT)));
+    }
+
+    private static long time(byte @Nullable [] row) {
+        return row == null ? NEVER : MetaRows.parse(row, ByteReader::readFixed64);
+    }
+
+    /** Replaces a timer with the same id. The time must not be negative. */
+    void schedule(Bytes id, long dueMillis) {
+        cancel(id);
+        if (dueMillis != NEVER) {
+            budget.accept(2 * Execution.changeOf(id));
+            restore(new Timer(id, dueMillis));
+            putTime(kind.key(NEXT), Math.min(dueMillis, nextDue(table, kind)));
+        }
+    }
+
+    void cancel(Bytes id) {
+        long due = time(table.row(idKey(id)));
+        if (due != NEVER) {
+            budget.accept(2 * Execution.changeOf(id));
+            delete(new Timer(id, due));
+        }
+    }
+
+    /** The timers that are due, by time and then by id. */
+    List<Timer> due(long nowMillis, int limit) {
+        long next = nextDue(table, kind);
+        return next > nowMillis ? List.of() : first(next, nowMillis + 1, limit);
+    }
+
+    /** Removes a due timer. Returns false if it has been cancelled or moved since it was listed. */
+    boolean take(Timer timer) {
+        boolean pending = time(table.row(idKey(timer.id()))) == timer.dueMillis();
+        if (pending) {
+            delete(timer);
+        }
+        return pending;
+    }
+
+    /** The inverse of {@link #take}. */
+    void restore(Timer timer) {
+        putTime(idKey(timer.id()), timer.dueMillis());
+        table.put(queueKey(timer.dueMillis(), timer.id()), new byte[0]);
+    }
+
+    /** Call after taking timers. */
+    void advance(long nowMillis) {
+        long next = nextDue(table, kind);
+        if (next <= nowMillis) {
+            List<Timer> first = first(next, NEVER, 1);
+            putTime(kind.key(NEXT), first.isEmpty() ? NEVER : first.get(0).dueMillis());
+        }
+    }
+
+    private List<Timer> first(long fromMillis, long beforeMillis, int limit) {
+        KeyRange range = new KeyRange(queueKey(fromMillis, Bytes.EMPTY), queueKey(beforeMillis, Bytes.EMPTY));
+        return table.first(range, limit).stream()
+                .map(row -> row.getKey().unsafeArray())
+                .map(key -> new Timer(
+                        Bytes.unsafeWrap(Arrays.copyOfRange(key, QUEUE_PREFIX_BYTES, key.length)),
+                        ByteBuffer.wrap(key).getLong(QUEUE_PREFIX_BYTES - Long.BYTES)))
+                .toList();
+    }
+
+    private void delete(Timer timer) {
+        table.delete(idKey(timer.id()));
+        table.delete(queueKey(timer.dueMillis(), timer.id()));
+    }
+
+    private void putTime(Bytes key, long millis) {
+        table.put(key, ApplicationRows.sortable(millis).unsafeArray());
+    }
+
+    private Bytes idKey(Bytes id) {
+        return kind.key(Bytes.utf8("i"), id);
+    }
+
+    private Bytes queueKey(long dueMillis, Bytes id) {
+        return kind.key(Bytes.utf8("q"), ApplicationRows.sortable(dueMillis), id);
+    }
+}
