@@ -45,6 +45,11 @@ cat >"$project/pom.xml" <<XML
   </properties>
   <dependencies>
 $(element dependency docs/embedded.md)
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>$(sed -n 's/.*<slf4j.version>\(.*\)<.*/\1/p' "$CAIRN_HOME/pom.xml")</version>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -66,6 +71,10 @@ XML
   test_class README.md
 } >"$project/src/test/java/GreetingTest.java"
 expect "its test" 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' mvn -B -f "$project/pom.xml" test
+
+step "its test logs a few lines"
+lines=$(grep -c '] INFO ' "$project"/target/surefire-reports/TEST-*.xml)
+((lines < 30)) || die "its test logged $lines lines at INFO"
 
 step "its class path has no test tooling, and only artifacts of Cairn that the BOM lists"
 artifacts=$(grep -F 'name="surefire.test.class.path"' "$project"/target/surefire-reports/TEST-*.xml | grep -oE 'cairn-[^/:]*\.jar')

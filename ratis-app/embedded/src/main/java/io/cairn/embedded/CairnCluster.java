@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * A complete cluster inside this JVM, on free loopback ports, for tests, demos and development. Peers are named n1, n2
  * and so on. Methods that take a name throw {@link IllegalArgumentException} unless it is that of a running peer or,
  * for {@link #start(String)}, a stopped one. Several clusters can run at once. Thread-safe.
+ *
+ * <p>With Logback or slf4j-simple, a cluster sets the logger {@code org.apache.ratis} to WARN, unless it has a level.
  *
  * <pre>{@code
  * try (CairnCluster cluster = CairnCluster.start(3)) {
@@ -48,6 +52,8 @@ public final class CairnCluster implements AutoCloseable {
 
     /** Member ids of the peers that are cut off or paused. */
     private final Set<Long> isolated = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean closed;
 
     private CairnCluster(Builder builder, Path directory) {
         this.builder = builder;
@@ -103,6 +109,7 @@ public final class CairnCluster implements AutoCloseable {
     public String leader() throws InterruptedException {
         long began = System.nanoTime();
         while (System.nanoTime() - began < READY_TIMEOUT.toNanos()) {
+            requireOpen();
             for (CairnPeer peer : peers()) {
                 if (peer.isLeader() && peer.isReady() && isReachable(peer)) {
                     return peer.name();
@@ -111,6 +118,12 @@ public final class CairnCluster implements AutoCloseable {
             Thread.sleep(1);
         }
         throw new IllegalStateException("no leader was elected; running peers: " + running());
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new IllegalStateException("the cluster is closed");
+        }
     }
 
     private synchronized List<CairnPeer> peers() {
@@ -151,8 +164,8 @@ public final class CairnCluster implements AutoCloseable {
     }
 
     /**
-     * Simulates a crash: connections break, in-flight calls get no response, and leadership is not transferred. The
-     * peer's files are closed cleanly, and it can be restarted.
+     * Simulates a crash: connections break, in-flight calls get no response, and leadership is not transferred. The peer
+     * takes no snapshot and loses what its store held in memory, so {@link #start(String)} replays the log.
      */
     public void kill(String name) {
         isolate(name);
@@ -236,6 +249,8 @@ public final class CairnCluster implements AutoCloseable {
     }
 
     private synchronized CairnPeer begin(String name) {
+        requireOpen();
+        RatisLogging.limitToWarnings();
         Map<String, String> own = addresses(name);
         if (running.containsKey(name)) {
             throw new IllegalArgumentException(name + " is already running");
@@ -249,7 +264,7 @@ public final class CairnCluster implements AutoCloseable {
                         .collect(Collectors.joining(",")));
         builder.settings.forEach(peer::setting);
         if (builder.application != null) {
-            peer.stateMachine(builder.application);
+            peer.stateMachine(builder.application.get());
         }
         CairnPeer started = peer.start();
         started.faults().refuse(sender -> isolated.contains(sender) || isolated.contains(started.id()));
@@ -257,14 +272,17 @@ public final class CairnCluster implements AutoCloseable {
         return started;
     }
 
-    /** Stops all peers in parallel, since none has to take over. */
+    /** Stops all peers in parallel, since none has to take over. Idempotent. */
     @Override
     public void close() {
+        closed = true;
         ports.close();
         client.close();
-        List<CairnPeer> left = peers();
-        CompletableFuture.allOf(left.stream()
-                        .map(peer -> CompletableFuture.runAsync(() -> end(peer), task -> new Thread(task).start()))
+        // Files that are about to be deleted need no last snapshot.
+        Consumer<CairnPeer> end = builder.directory == null ? CairnPeer::halt : this::end;
+        CompletableFuture.allOf(peers().stream()
+                        .map(peer ->
+                                CompletableFuture.runAsync(() -> end.accept(peer), task -> new Thread(task).start()))
                         .toArray(CompletableFuture[]::new))
                 .join();
         synchronized (this) {
@@ -285,12 +303,16 @@ public final class CairnCluster implements AutoCloseable {
 
     /** Configures a cluster. Not thread-safe. */
     public static final class Builder {
-        /** A short election timeout speeds up tests, and peers in one JVM rarely miss heartbeats. */
-        private final Map<String, String> settings = new LinkedHashMap<>(Map.of("election-timeout", "500ms"));
+        /**
+         * A short election timeout speeds up tests, and peers in one JVM rarely miss heartbeats. Nor does a test need
+         * space set aside for the day that the disk is full.
+         */
+        private final Map<String, String> settings =
+                new LinkedHashMap<>(Map.of("election-timeout", "500ms", "disk-reserve-bytes", "0"));
 
         private int peers = 1;
         private @Nullable Path directory;
-        private @Nullable StateMachine application;
+        private @Nullable Supplier<? extends StateMachine> application;
 
         private Builder() {}
 
@@ -320,7 +342,12 @@ public final class CairnCluster implements AutoCloseable {
 
         /** Sets the state machine, which all peers call concurrently; see {@link CairnPeer.Builder#stateMachine}. */
         public Builder stateMachine(StateMachine machine) {
-            this.application = machine;
+            return stateMachine(() -> machine);
+        }
+
+        /** Gives each peer a new state machine at each start, as separate processes would have. */
+        public Builder stateMachine(Supplier<? extends StateMachine> machines) {
+            this.application = machines;
             return this;
         }
 

@@ -1,10 +1,8 @@
 package io.cairn.embedded;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.api.admin.Role;
 import io.cairn.common.Bytes;
 import io.cairn.common.HostPort;
-import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.log.MemoryPlan;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.DataDirectory;
@@ -23,15 +21,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peer embedded in this JVM, with the same ports, files and settings as one started by {@code scripts/start-peer.sh}.
- * Works with any etcd client, {@code cairn} and {@code CairnClient}. Thread-safe.
+ * A peer embedded in this JVM, with the same files and settings as one started by {@code scripts/start-peer.sh}. It opens
+ * only the ports that its settings name, and keeps the JVM running until it is closed or stops. Thread-safe.
  *
  * <pre>{@code
  * CairnPeer peer = CairnPeer.builder("n1", Path.of("data/n1"))
@@ -48,40 +45,14 @@ public final class CairnPeer implements AutoCloseable {
     private final PeerConfig config;
     private final Peer peer;
     private final MirroredRegistry metrics;
-    private final Stop stop;
+    private final Lifetime lifetime;
     private boolean closed;
 
-    private CairnPeer(PeerConfig config, Peer peer, MirroredRegistry metrics, Stop stop) {
+    private CairnPeer(PeerConfig config, Peer peer, MirroredRegistry metrics, Lifetime lifetime) {
         this.config = config;
         this.peer = peer;
         this.metrics = metrics;
-        this.stop = stop;
-        stop.done.thenRun(() -> DaemonThreads.start("halt", this::halt));
-    }
-
-    /** Records why the peer had to stop, for waiting threads and the application's callback. */
-    private static final class Stop {
-        private final Consumer<String> listener;
-        private final CompletableFuture<Void> done = new CompletableFuture<>();
-        private final AtomicBoolean stopped = new AtomicBoolean();
-        private volatile @Nullable String why;
-
-        Stop(Consumer<String> listener) {
-            this.listener = listener;
-        }
-
-        void because(String what, Throwable cause) {
-            String reason = what.equals(cause.getMessage()) ? what : what + ": " + cause;
-            if (stopped.compareAndSet(false, true)) {
-                why = reason;
-                try {
-                    LOG.error("a peer stopped: {}", what, cause);
-                    listener.accept(reason);
-                } finally {
-                    done.complete(null);
-                }
-            }
-        }
+        this.lifetime = lifetime;
     }
 
     /**
@@ -99,42 +70,42 @@ public final class CairnPeer implements AutoCloseable {
         return config.log().name();
     }
 
-    /** This peer's client endpoints, as {@code host:port}; never empty. */
+    /** This peer's client endpoints, as {@code host:port}; empty unless {@code listen-client-urls} is set. */
     public List<String> endpoints() {
         return config.etcd().clients().listen().stream().map(HostPort::hostPort).toList();
     }
 
-    /** The registry with this peer's metrics: the one passed to {@link Builder#metrics}, or else one of its own. */
+    /** The registry with this peer's metrics: the one passed to {@link Builder#metrics}, or else one of its own. They leave it when the peer closes. */
     public MetricRegistry metrics() {
         return metrics.mirror();
     }
 
-    /** Whether this peer has caught up and serves clients. */
+    /** Whether this peer has caught up and serves requests. False once it is closed. */
     public boolean isReady() {
-        return stop.why == null && peer.info().status().getReady();
+        return !lifetime.isOver() && peer.info().status().getReady();
     }
 
     /** Why this peer stopped itself; empty if it has not. See {@link Builder#onStop}. */
     public Optional<String> stopReason() {
-        return Optional.ofNullable(stop.why);
+        return lifetime.stopReason();
     }
 
-    /** Whether this peer leads its cluster, as far as it knows. */
+    /** Whether this peer leads its cluster, as far as it knows. False once it is closed. */
     public boolean isLeader() {
-        return stop.why == null && peer.info().role() == Role.LEADER;
+        return !lifetime.isOver() && peer.leadingTerm() != 0;
     }
 
     /**
-     * Waits until this peer serves clients. The first start of a cluster needs all of its initial members.
+     * Waits until this peer {@link #isReady}. The first start of a cluster needs all of its initial members.
      *
-     * @throws IllegalStateException if this peer has stopped, or is not ready in time; the message says why
+     * @throws IllegalStateException if this peer is closed, has stopped, or is not ready in time; the message says why
      */
     public void awaitReady(Duration timeout) throws InterruptedException {
         long began = System.nanoTime();
         while (!isReady()) {
-            String why = stop.why;
-            if (why != null) {
-                throw new IllegalStateException(name() + " stopped: " + why);
+            if (lifetime.isOver()) {
+                throw new IllegalStateException(
+                        name() + stopReason().map(why -> " stopped: " + why).orElse(" is closed"));
             }
             if (System.nanoTime() - began > timeout.toNanos()) {
                 throw new IllegalStateException(name() + " is not ready after " + timeout + ": it "
@@ -158,14 +129,21 @@ public final class CairnPeer implements AutoCloseable {
         return result;
     }
 
-    /** Transfers leadership, completes in-flight requests, and releases threads, ports and files. */
+    /** Transfers leadership, completes in-flight requests, and releases threads, ports and files. Idempotent. */
     @Override
     public void close() {
+        boolean interrupted = Thread.interrupted();
+        lifetime.end();
+        lifetime.awaitResignation();
         end(peer::close);
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Stops abruptly, as if the process had crashed. */
     void halt() {
+        lifetime.end();
         end(peer::halt);
     }
 
@@ -174,6 +152,8 @@ public final class CairnPeer implements AutoCloseable {
             closed = true;
             try (metrics) {
                 how.run();
+            } finally {
+                lifetime.release();
             }
         }
     }
@@ -191,6 +171,7 @@ public final class CairnPeer implements AutoCloseable {
         private final Map<String, String> settings = new LinkedHashMap<>();
         private @Nullable StateMachine application;
         private @Nullable MetricRegistry registry;
+        private Consumer<Boolean> onLeadership = leads -> {};
         private Consumer<String> onStop = why -> {};
 
         private Builder(String name, Path data) {
@@ -226,9 +207,23 @@ public final class CairnPeer implements AutoCloseable {
         }
 
         /**
-         * Sets a callback that receives the reason when the peer has to stop: a lost disk, corrupt files, removal from
-         * the cluster, or a non-deterministic state machine. Runs on one of the peer's threads and must not block. The
-         * peer closes itself afterwards.
+         * Sets a listener that receives true when this peer has become the leader, and false when it no longer is: the
+         * two alternate, and closing a leader waits up to 5 seconds for the last call before it hands over. A leader
+         * that is cut off notices only after about two election timeouts, when another may lead already; for mutual
+         * exclusion, use a lock and its guard.
+         *
+         * <p>Listeners run one at a time on a thread of their own, where they may block and call the peer. What they
+         * throw is logged.
+         */
+        public Builder onLeadership(Consumer<Boolean> listener) {
+            this.onLeadership = listener;
+            return this;
+        }
+
+        /**
+         * Sets a listener that receives the reason when the peer had to stop: a lost disk, corrupt files, removal from
+         * the cluster, or a non-deterministic state machine. It runs once the peer has closed itself, or has tried to
+         * for 30 seconds, on the thread of {@link #onLeadership}.
          */
         public Builder onStop(Consumer<String> listener) {
             this.onStop = listener;
@@ -246,7 +241,7 @@ public final class CairnPeer implements AutoCloseable {
                     .map(setting -> "--" + setting.getKey() + "=" + setting.getValue())
                     .toArray(String[]::new);
             try {
-                PeerConfig config = PeerConfigReader.read(flags, Map.of(), LOG::warn, DataDirectory::persistedSettings);
+                PeerConfig config = PeerConfigReader.readEmbedded(flags, LOG::warn, DataDirectory::persistedSettings);
                 return start(config);
             } catch (ConfigException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
@@ -259,9 +254,12 @@ public final class CairnPeer implements AutoCloseable {
             var metrics = new MirroredRegistry(
                     Objects.requireNonNullElseGet(registry, MetricRegistry::new),
                     config.log().name());
-            Stop stop = new Stop(onStop);
+            var lifetime = new Lifetime(config.log().name(), onLeadership, onStop);
             try {
-                return new CairnPeer(config, Peer.start(config, application, metrics, stop::because), metrics, stop);
+                Peer peer = Peer.start(config, application, metrics, lifetime);
+                CairnPeer started = new CairnPeer(config, peer, metrics, lifetime);
+                lifetime.begin(peer::leadingTerm, started::halt);
+                return started;
             } catch (StartRefusedException | RuntimeException | Error e) {
                 metrics.close();
                 throw e;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.cairn.server.Peer;
+import io.cairn.server.config.PeerConfigReader;
 import io.cairn.testkit.Await;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.BindException;
@@ -12,7 +14,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +34,7 @@ class SharedHostTest {
     /** Several, because the work in progress when a peer closes varies. */
     private static final int CLUSTERS = 3;
 
-    /** Like several etcd members on one machine, configured with only client and peer addresses. */
+    /** Like several etcd members on one machine, configured with only client and peer addresses. An embedded peer has no usual port. */
     @Test
     void shouldServeMetricsElsewhereWhenTheUsualPortIsTaken(@TempDir Path directory) throws Exception {
         try (ServerSocket taken = new ServerSocket();
@@ -44,11 +45,13 @@ class SharedHostTest {
                 assertFalse(taken.isBound());
             }
             Map<String, String> free = ports.addresses(List.of("alone")).get("alone");
-            try (CairnPeer peer = CairnPeer.builder("alone", directory)
-                    .setting(LoopbackPorts.CLIENT, free.get(LoopbackPorts.CLIENT))
-                    .setting(LoopbackPorts.PEER, free.get(LoopbackPorts.PEER))
-                    .start()) {
-                peer.awaitReady(Duration.ofMinutes(1));
+            String[] flags = {
+                "--data-dir=" + directory,
+                "--listen-client-urls=" + free.get(LoopbackPorts.CLIENT),
+                "--listen-peer-urls=" + free.get(LoopbackPorts.PEER)
+            };
+            try (Peer peer = Peer.start(PeerConfigReader.read(flags, Map.of(), warning -> {}), (what, cause) -> {})) {
+                Await.until("it is ready", () -> peer.info().status().getReady());
             }
         }
     }

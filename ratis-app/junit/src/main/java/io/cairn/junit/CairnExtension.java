@@ -2,6 +2,8 @@ package io.cairn.junit;
 
 import io.cairn.client.CairnClient;
 import io.cairn.embedded.CairnCluster;
+import io.cairn.statemachine.StateMachine;
+import java.lang.reflect.Constructor;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -41,7 +43,23 @@ final class CairnExtension implements BeforeAllCallback, ParameterResolver {
             }
             cluster.setting(setting.substring(0, equals), setting.substring(equals + 1));
         }
+        if (wanted.stateMachine() != StateMachine.class) {
+            cluster.stateMachine(() -> instanceOf(wanted.stateMachine()));
+        }
         return cluster.start();
+    }
+
+    private static StateMachine instanceOf(Class<? extends StateMachine> machine) {
+        try {
+            Constructor<? extends StateMachine> constructor = machine.getDeclaredConstructor();
+            constructor.setAccessible(true);
+            return constructor.newInstance();
+        } catch (NoSuchMethodException e) {
+            throw new IllegalArgumentException(
+                    machine.getName() + " needs a constructor without parameters; a nested class must be static", e);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("cannot create a " + machine.getName(), e);
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.cairn.junit;
 
+import io.cairn.statemachine.StateMachine;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -36,6 +37,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface CairnTest {
     /** The number of peers. With three, one can be stopped. */
     int peers() default 1;
+
+    /**
+     * The state machine that the peers run: a class with a constructor without parameters. Each peer gets a new instance
+     * at each start. Default: none.
+     */
+    Class<? extends StateMachine> stateMachine() default StateMachine.class;
 
     /** Flags for all peers, as {@code name=value} without leading dashes; see {@code scripts/start-peer.sh --help}. */
     String[] settings() default {};

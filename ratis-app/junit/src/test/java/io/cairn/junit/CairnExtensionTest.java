@@ -9,15 +9,31 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.Op;
 import io.cairn.client.Txn;
+import io.cairn.common.Bytes;
 import io.cairn.embedded.CairnCluster;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Transaction;
+import io.cairn.testkit.Await;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@CairnTest(peers = 3, settings = "max-txn-ops=1")
+@CairnTest(peers = 3, settings = "max-txn-ops=1", stateMachine = CairnExtensionTest.Echo.class)
 class CairnExtensionTest {
     private static CairnCluster first;
+
+    static final class Echo implements StateMachine {
+        private static final Set<Echo> USED = ConcurrentHashMap.newKeySet();
+
+        @Override
+        public Bytes apply(Bytes command, Transaction keys) {
+            USED.add(this);
+            return command;
+        }
+    }
 
     @BeforeAll
     static void share(CairnCluster cluster, CairnClient client) {
@@ -39,6 +55,12 @@ class CairnExtensionTest {
     void shouldStartPeersWithSettings(CairnClient client) {
         Txn two = Txn.when().then(Op.put("a", "1"), Op.put("b", "1"));
         assertThrows(CairnException.class, () -> client.kv().commit(two));
+    }
+
+    @Test
+    void shouldGiveEachPeerItsOwnStateMachine(CairnCluster cluster) throws Exception {
+        assertEquals("hello", Await.result(cluster.submit(Bytes.utf8("hello"))).text());
+        Await.until("three instances have run", () -> Echo.USED.size() >= 3);
     }
 
     @Nested

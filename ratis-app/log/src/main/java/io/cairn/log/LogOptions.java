@@ -40,8 +40,9 @@ public record LogOptions(
      * The peer port, which carries Raft and the other calls between peers.
      *
      * @param kept whether no advertised address was given, so that the one in the member list stays
+     * @param open false if the port stays closed, which only the sole member of a cluster can afford
      */
-    public record PeerAddress(HostPort listen, HostPort advertised, boolean kept) {
+    public record PeerAddress(HostPort listen, HostPort advertised, boolean kept, boolean open) {
         /** Where other peers should find this one by its settings, which may not be where the cluster looks for it. */
         public HostPort expected() {
             return kept && !listen.wildcard() ? listen : advertised;

@@ -17,6 +17,7 @@ import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.FirstStart;
 import io.cairn.log.bootstrap.StopReason;
 import io.cairn.log.node.RaftNode;
+import io.cairn.log.raft.LogState;
 import io.cairn.log.ratis.repair.RatisInternals;
 import io.cairn.log.transport.EventLoops;
 import io.cairn.server.config.PeerConfig;
@@ -132,7 +133,11 @@ public final class Peer implements AutoCloseable {
                 application.start();
             }
             ClientAddresses clients = config.etcd().clients();
-            LOG.info("{} serves clients on {}", config.log().name(), String.join(", ", clients.listenUrls()));
+            if (clients.listenUrls().isEmpty()) {
+                LOG.info("{} is ready, without a client port", config.log().name());
+            } else {
+                LOG.info("{} serves clients on {}", config.log().name(), String.join(", ", clients.listenUrls()));
+            }
             log.publish(clients.advertisedUrls());
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -150,6 +155,14 @@ public final class Peer implements AutoCloseable {
 
     public PeerInfo info() {
         return etcd.info();
+    }
+
+    /** The term in which this peer leads, once it has applied the entries of earlier terms; otherwise 0. */
+    public long leadingTerm() {
+        LogState raft = log.replica().raft();
+        // In this order, so that a leader who just learned of a newer term does not claim it.
+        long term = raft.term();
+        return raft.leadsReady() ? term : 0;
     }
 
     public PeerFaults faults() {
@@ -175,12 +188,12 @@ public final class Peer implements AutoCloseable {
         }
     }
 
-    /** Like {@link #close}, but as in a crash: no leadership transfer, no further responses and no final snapshot. */
+    /** Like {@link #close}, but as in a crash: no leadership transfer, no further responses, no final snapshot or flush. */
     public void halt() {
         if (stopped.compareAndSet(false, true)) {
             startup.interrupt();
             etcd.connections().set(ClientConnections.State.CLOSED);
-            log.leave(false);
+            CloseStack.inOrder(() -> log.leave(false), log.store()::skipLastFlush);
         }
         close();
     }

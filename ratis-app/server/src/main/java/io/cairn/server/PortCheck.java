@@ -33,7 +33,9 @@ final class PortCheck {
             for (HostPort endpoint : config.etcd().clients().listen()) {
                 listen("--listen-client-urls", endpoint, held);
             }
-            listen("--listen-peer-urls", config.log().address().listen(), held);
+            if (config.log().address().open()) {
+                listen("--listen-peer-urls", config.log().address().listen(), held);
+            }
             if (config.etcd().http().explicit()) {
                 for (HostPort endpoint : config.etcd().http().listen()) {
                     listen("--listen-metrics-urls", endpoint, held);

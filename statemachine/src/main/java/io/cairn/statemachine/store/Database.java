@@ -139,9 +139,14 @@ final class Database {
      * @param action run after the database closes, by the thread that releases the last reference
      */
     void retire(Runnable action) throws RocksDBException {
-        rocks.setDBOptions(
-                MutableDBOptions.builder().setAvoidFlushDuringShutdown(true).build());
+        skipLastFlush();
         afterClose = action;
         release();
+    }
+
+    /** Makes closing discard the memtables. */
+    void skipLastFlush() throws RocksDBException {
+        rocks.setDBOptions(
+                MutableDBOptions.builder().setAvoidFlushDuringShutdown(true).build());
     }
 }

@@ -466,6 +466,15 @@ public final class Store implements ReplicatedState, AutoCloseable {
         }
     }
 
+    /** Makes {@link #close} lose what has not been flushed, as a crash does. */
+    public void skipLastFlush() {
+        try (PinnedView view = pinned()) {
+            view.database().skipLastFlush();
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        }
+    }
+
     /** Flushes and closes the store; open views keep the database open. Apply thread. */
     @Override
     public void close() {

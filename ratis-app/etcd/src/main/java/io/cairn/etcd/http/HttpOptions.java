@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * Where HTTP is served, and who may use it on the client port. In both sets, {@code *} allows all.
  *
- * @param listen where metrics and health are served, at least one
+ * @param listen where metrics and health are served, if anywhere
  * @param explicit whether those addresses were set explicitly; if not, another port may be used
  * @param gateway whether the JSON API is served
  * @param origins origins of other web pages that may send requests

@@ -39,7 +39,7 @@ public final class ClientServer {
     /**
      * Where the port listens.
      *
-     * @param addresses at least one; Unix sockets among them never have TLS
+     * @param addresses any number; Unix sockets among them never have TLS
      * @param tls null to disable TLS
      * @param plaintext addresses that stay plaintext even with TLS enabled
      */

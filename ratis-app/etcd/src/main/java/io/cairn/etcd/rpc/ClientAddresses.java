@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 /**
  * Where the client API is served.
  *
- * @param listen TCP addresses; may be empty if there is a socket
+ * @param listen TCP addresses, if any
  * @param sockets Unix sockets, which have no TLS
- * @param advertisedUrls the URLs in the member list, at least one, for example http://127.0.0.1:2379
+ * @param advertisedUrls the URLs in the member list, for example http://127.0.0.1:2379
  */
 public record ClientAddresses(List<HostPort> listen, List<Path> sockets, List<String> advertisedUrls) {
     public ClientAddresses {

@@ -57,6 +57,7 @@ import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.View;
 import io.cairn.tls.endpoint.TlsEndpoint;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -183,7 +184,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     private RatisServer ratis(@Nullable TlsEndpoint tls) throws IOException {
         LogOptions options = core.options();
-        HostPort address = options.address().listen();
+        HostPort listen = options.address().listen();
         Identity identity = core.directory().identity();
         // The initial configuration comes from the store, never from the settings.
         try (View view = core.store().view()) {
@@ -191,8 +192,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                     new RatisServer.Options(
                             core.directory().raft(),
                             core.id(),
-                            address.host(),
-                            address.port(),
+                            options.address().open() ? new InetSocketAddress(listen.host(), listen.port()) : null,
                             options.electionTimeout(),
                             tls,
                             options.memory()),
@@ -246,6 +246,10 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     /** Opens the peer port. Commands are queued until this peer has joined its cluster, or they time out. */
     public void start() throws IOException {
         ratis.start(replica.clusterId());
+        if (!core.options().address().open()
+                && core.log().configuration().current().size() > 1) {
+            throw new IOException("the other members of this peer's cluster must reach it; set listen-peer-urls");
+        }
         proposer.start();
     }
 

@@ -52,18 +52,18 @@ public final class RatisServer implements AutoCloseable {
     /**
      * @param directory Ratis' storage directory
      * @param id this peer's Raft id
+     * @param listen the peer port; null for none
      * @param tls null for plaintext
      */
     public record Options(
             Path directory,
             long id,
-            String host,
-            int port,
+            @Nullable InetSocketAddress listen,
             Duration electionTimeout,
             @Nullable TlsEndpoint tls,
             MemoryPlan memory) {
         Options(Path directory, long id, String host, int port, Duration electionTimeout) {
-            this(directory, id, host, port, electionTimeout, null, MemoryPlan.DEFAULT);
+            this(directory, id, new InetSocketAddress(host, port), electionTimeout, null, MemoryPlan.DEFAULT);
         }
     }
 
@@ -105,7 +105,7 @@ public final class RatisServer implements AutoCloseable {
         traffic = new PeerTraffic(options.id());
         guard = new RaftCallGuard(log::division, durability, install, order, () -> pause.isPaused(options.id()));
         rpc = new RaftRpc(
-                new InetSocketAddress(options.host(), options.port()),
+                options.listen(),
                 options.tls(),
                 new RaftService(
                         guard,

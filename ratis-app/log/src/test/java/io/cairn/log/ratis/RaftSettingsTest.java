@@ -98,7 +98,7 @@ class RaftSettingsTest {
     @Test
     void shouldCacheSmallerSegmentsInASmallHeap() {
         RaftProperties small = RaftSettings.properties(new RatisServer.Options(
-                DIRECTORY, 1, "127.0.0.1", 2380, Duration.ofSeconds(1), null, MemoryPlan.of(MemoryPlan.LIMIT_MIN)));
+                DIRECTORY, 1, null, Duration.ofSeconds(1), null, MemoryPlan.of(MemoryPlan.LIMIT_MIN)));
 
         assertEquals(RatisLog.SEGMENT_BYTES, Log.segmentSizeMax(p).getSize());
         assertEquals(2 << 20, Log.segmentSizeMax(small).getSize());

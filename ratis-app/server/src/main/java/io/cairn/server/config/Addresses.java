@@ -35,7 +35,11 @@ final class Addresses {
         return all;
     }
 
+    /** Only a default can be no URL at all: an empty value may come from an unset variable. */
     static List<String> urls(SettingValue given) {
+        if (given.isDefault() && given.text().isEmpty()) {
+            return List.of();
+        }
         return Arrays.stream(given.text().split(COMMA, -1)).map(String::strip).toList();
     }
 

@@ -15,11 +15,16 @@ import java.util.stream.Stream;
 final class ConfigAssembly {
     private final Layers layers;
     private final boolean member;
+    private final boolean peerPort;
 
-    /** @param member whether the data directory belongs to a cluster already, so that {@code --initial-cluster} decides nothing */
-    ConfigAssembly(Layers layers, boolean member) {
+    /**
+     * @param member whether the data directory belongs to a cluster already, so that {@code --initial-cluster} decides nothing
+     * @param peerPort whether to open the peer port
+     */
+    ConfigAssembly(Layers layers, boolean member, boolean peerPort) {
         this.layers = layers;
         this.member = member;
+        this.peerPort = peerPort;
     }
 
     PeerConfig config() throws ConfigException {
@@ -44,7 +49,8 @@ final class ConfigAssembly {
                 new LogOptions.PeerAddress(
                         Addresses.one(given(Setting.LISTEN_PEER_URLS)),
                         reachable(Setting.INITIAL_ADVERTISE_PEER_URLS, Addresses.one(advertised)),
-                        advertised.origin().equals(PeerConfigReader.FROM_DATA_DIRECTORY)),
+                        advertised.origin().equals(PeerConfigReader.FROM_DATA_DIRECTORY),
+                        peerPort),
                 new LogOptions.InitialCluster(
                         Addresses.byName(given(Setting.INITIAL_CLUSTER)),
                         given(Setting.INITIAL_CLUSTER_STATE).isFirst("existing", "new"),

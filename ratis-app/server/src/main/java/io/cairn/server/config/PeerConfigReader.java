@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Reads a peer's configuration. Precedence per setting, highest first: flags, CAIRN_ variables, ETCD_ variables, the
@@ -39,7 +40,31 @@ public final class PeerConfigReader {
             Consumer<String> warnings,
             Function<Path, Optional<PersistedSettings>> directories)
             throws ConfigException {
-        Layers layers = layers(args, env);
+        return read(layers(args, env), true, warnings, directories);
+    }
+
+    /**
+     * Reads the settings of a peer inside a program, which ignores the environment and opens only the ports that it is
+     * asked to. It has a peer port if any setting names a peer URL.
+     */
+    public static PeerConfig readEmbedded(
+            String[] args, Consumer<String> warnings, Function<Path, Optional<PersistedSettings>> directories)
+            throws ConfigException {
+        Layers layers = layers(args, Map.of());
+        layers.putIfAbsent(Setting.LISTEN_CLIENT_URLS, "", SettingValue.DEFAULT);
+        layers.putIfAbsent(Setting.LISTEN_METRICS_URLS, "", SettingValue.DEFAULT);
+        boolean peerPort = Stream.of(
+                        Setting.LISTEN_PEER_URLS, Setting.INITIAL_ADVERTISE_PEER_URLS, Setting.INITIAL_CLUSTER)
+                .anyMatch(layers.given()::containsKey);
+        return read(layers, peerPort, warnings, directories);
+    }
+
+    private static PeerConfig read(
+            Layers layers,
+            boolean peerPort,
+            Consumer<String> warnings,
+            Function<Path, Optional<PersistedSettings>> directories)
+            throws ConfigException {
         try {
             EtcdValues values = new EtcdValues(layers);
             values.translateName();
@@ -50,9 +75,8 @@ public final class PeerConfigReader {
             }
             earlier.ifPresent(start -> complete(layers, start));
             values.translate();
-            return new ConfigAssembly(
-                            layers, earlier.filter(PersistedSettings::isMember).isPresent())
-                    .config();
+            boolean member = earlier.filter(PersistedSettings::isMember).isPresent();
+            return new ConfigAssembly(layers, member, peerPort).config();
         } finally {
             layers.warnings().forEach(warnings);
         }

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftRpc implements RaftServerRpc, ServerFactory {
     private static final Logger LOG = LoggerFactory.getLogger(RaftRpc.class);
 
-    private final InetSocketAddress address;
+    private final @Nullable InetSocketAddress address;
     private final @Nullable TlsEndpoint tls;
     private final RaftService service;
     private final VoteRequests votes;
@@ -50,9 +50,12 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     private final RaftClient elections;
     private volatile @Nullable PeerPort port;
 
-    /** @param tls null for plaintext */
+    /**
+     * @param address of the peer port; null for none
+     * @param tls null for plaintext
+     */
     public RaftRpc(
-            InetSocketAddress address,
+            @Nullable InetSocketAddress address,
             @Nullable TlsEndpoint tls,
             RaftService service,
             VoteRequests votes,
@@ -139,7 +142,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     }
 
     @Override
-    public InetSocketAddress getInetSocketAddress() {
+    public @Nullable InetSocketAddress getInetSocketAddress() {
         return address;
     }
 
@@ -150,7 +153,9 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
     @Override
     public void start() throws IOException {
-        port = new PeerPort(address, tls, service::newResponder);
+        if (address != null) {
+            port = new PeerPort(address, tls, service::newResponder);
+        }
     }
 
     @Override
