@@ -12,14 +12,14 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Passes a command's changes on, and remembers them. */
-final class RecordingTransaction implements Transaction {
+public final class RecordingTransaction implements Transaction {
     private final Transaction transaction;
     private final RecordingKeys own;
     private final RecordingKeys shared;
     private final Map<Bytes, @Nullable Bytes> timers = new TreeMap<>();
     private final Map<Bytes, Bytes> records = new TreeMap<>();
 
-    RecordingTransaction(Transaction transaction) {
+    public RecordingTransaction(Transaction transaction) {
         this.transaction = transaction;
         this.own = new RecordingKeys(transaction, new TreeMap<>());
         this.shared = new RecordingKeys(transaction.shared(), new TreeMap<>());
@@ -29,7 +29,7 @@ final class RecordingTransaction implements Transaction {
      * Visits the name and last value of everything that changed, null if it was deleted. In sorted order, since the
      * order of writes makes no difference to the store.
      */
-    void forEach(BiConsumer<Bytes, @Nullable Bytes> visitor) {
+    public void forEach(BiConsumer<Bytes, @Nullable Bytes> visitor) {
         own.last.forEach(visitor);
         shared.last.forEach(visitor);
         timers.forEach(visitor);

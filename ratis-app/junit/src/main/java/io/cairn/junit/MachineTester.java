@@ -1,0 +1,227 @@
+package io.cairn.junit;
+
+import io.cairn.common.Bytes;
+import io.cairn.common.CloseStack;
+import io.cairn.statemachine.ClusterVersion;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.KeyValue;
+import io.cairn.statemachine.Principal;
+import io.cairn.statemachine.Rejection;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Transaction;
+import io.cairn.statemachine.Versions;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Operation;
+import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.View;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Runs a state machine on Cairn's real store, without a network, and with a clock that moves only when it is told to.
+ *
+ * <p>Everything runs twice: on an instance that lives as long as the tester, and in a second store on a new instance for
+ * each call, as on a peer that keeps restarting. If the two differ in a change, a result or the class of an exception, the
+ * method throws an {@link AssertionError} that shows the difference. So does a method during which a timer throws.
+ *
+ * <p>There are no permissions, and no limit on the size of a command. Its changes must fit the smallest peer's entry
+ * limit. Not thread-safe.
+ *
+ * <pre>{@code
+ * try (MachineTester bank = MachineTester.of(Bank::new)) {
+ *     bank.submit("deposit ana 10");
+ *     assertThrows(Rejection.class, () -> bank.submit("transfer ana bo 11"));
+ *     bank.advance(Duration.ofDays(1));
+ *     assertEquals("10", bank.query("balance ana"));
+ * }
+ * }</pre>
+ */
+public final class MachineTester implements AutoCloseable {
+    /** Fixed, so that tests are repeatable. */
+    private static final Instant START = Instant.parse("2020-01-01T00:00:00Z");
+
+    private final Versions.Machine latest;
+    private final OfflinePeer steady;
+    private final OfflinePeer restarting;
+    private Instant time = START;
+
+    private MachineTester(Supplier<? extends StateMachine> machines, StateMachine first, int version) {
+        if (version > first.version()) {
+            throw new IllegalArgumentException("the state machine has version " + first.version() + ", not " + version);
+        }
+        latest = Versions.Machine.of(first);
+        var active = new Versions.Machine(latest.name(), version);
+        steady = new OfflinePeer(() -> first, active, START);
+        try {
+            restarting = new OfflinePeer(machines, active, START);
+        } catch (RuntimeException | Error e) {
+            steady.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Creates a tester without data, whose clock shows 2020-01-01T00:00:00Z.
+     *
+     * @param machines returns a new instance each time
+     */
+    public static MachineTester of(Supplier<? extends StateMachine> machines) {
+        StateMachine first = machines.get();
+        return new MachineTester(machines, first, first.version());
+    }
+
+    /**
+     * Like {@link #of}, but as in a cluster that is being upgraded, until {@link #finalizeUpgrade}.
+     *
+     * @param version what {@link Transaction#version} returns; from 1 to the machine's own version
+     */
+    public static MachineTester atVersion(int version, Supplier<? extends StateMachine> machines) {
+        return new MachineTester(machines, machines.get(), version);
+    }
+
+    /** Activates the machine's own version. */
+    public void finalizeUpgrade() {
+        onBoth(peer -> peer.apply(new Command.Upgrade(ClusterVersion.LATEST, latest)));
+    }
+
+    /**
+     * Applies a command without a user, then the timers that it has made due. Throws whatever the machine throws, such
+     * as a {@link Rejection}; the command has then changed nothing.
+     *
+     * @throws IllegalStateException if the command changes more than a log entry may
+     */
+    public Bytes submit(Bytes command) {
+        return execute(new Operation.Submit(command));
+    }
+
+    /** Like {@link #submit(Bytes)}, in UTF-8. */
+    public String submit(String command) {
+        return submit(Bytes.utf8(command)).text();
+    }
+
+    /** Like {@link #submit(Bytes)}, for this {@link Transaction#user}. */
+    public Bytes submitAs(String user, Bytes command) {
+        return execute(new Command.UserCommand(new Principal(user, 0), new Operation.Submit(command)));
+    }
+
+    /** Like {@link #submitAs(String, Bytes)}, in UTF-8. */
+    public String submitAs(String user, String command) {
+        return submitAs(user, Bytes.utf8(command)).text();
+    }
+
+    private Bytes execute(Command command) {
+        Outcome outcome = onBoth(peer -> peer.apply(command));
+        advance(Duration.ZERO);
+        return result(outcome);
+    }
+
+    /** Runs a query. Throws whatever the machine throws. */
+    public Bytes query(Bytes query) {
+        return result(onBoth(peer -> peer.query(query)));
+    }
+
+    /** Like {@link #query(Bytes)}, in UTF-8. */
+    public String query(String query) {
+        return query(Bytes.utf8(query)).text();
+    }
+
+    /**
+     * Moves the clock, and runs each timer on the way at exactly its time.
+     *
+     * @param duration 0 or more
+     */
+    public void advance(Duration duration) {
+        if (duration.isNegative()) {
+            throw new IllegalArgumentException("the clock cannot go back: " + duration);
+        }
+        time = time.plus(duration);
+        Optional<AssertionError> failedTimer = onBoth(peer -> peer.advanceTo(time));
+        if (failedTimer.isPresent()) {
+            throw failedTimer.get();
+        }
+    }
+
+    /** What the clock shows. */
+    public Instant time() {
+        return time;
+    }
+
+    /** The records that the machine has appended to a log. */
+    public List<Bytes> log(String name) {
+        List<Bytes> records = new ArrayList<>();
+        try (View view = steady.view()) {
+            view.logs().read(view.logs().info(name), 1, entry -> records.add(entry.value()));
+        }
+        return records;
+    }
+
+    /** Reads one of the {@link Transaction#shared} keys, as a client would. */
+    public Optional<Bytes> get(String key) {
+        try (View view = steady.view()) {
+            var found = (Outcome.Range) view.range(Operation.Range.of(KeyRange.single(Bytes.utf8(key))));
+            return found.kvs().stream().findFirst().map(KeyValue::value);
+        }
+    }
+
+    /** Writes one of the {@link Transaction#shared} keys, as a client would. */
+    public void put(String key, Bytes value) {
+        onBoth(peer -> peer.apply(new Operation.Put(Bytes.utf8(key), value, 0, false, false, false)));
+    }
+
+    private <T> T onBoth(Function<OfflinePeer, T> step) {
+        T result = step.apply(steady);
+        List<TracedMachine.Call> expected = steady.takeCalls();
+        if (!expected.isEmpty()) {
+            awaitNextMillisecond();
+        }
+        T unused = step.apply(restarting);
+        requireEqual(expected, restarting.takeCalls());
+        return result;
+    }
+
+    /** Otherwise a machine that reads the system's clock would mostly get the same time twice. */
+    private static void awaitNextMillisecond() {
+        long now = System.currentTimeMillis();
+        while (System.currentTimeMillis() == now) {
+            Thread.onSpinWait();
+        }
+    }
+
+    /** The lists can differ in length only after a call that differs. */
+    private void requireEqual(List<TracedMachine.Call> expected, List<TracedMachine.Call> actual) {
+        for (int i = 0; i < Math.min(expected.size(), actual.size()); i++) {
+            if (!expected.get(i).equals(actual.get(i))) {
+                throw new AssertionError(
+                        latest.name() + " is not deterministic; does it use a clock, random numbers or a field?"
+                                + "\n  one instance: " + expected.get(i) + "\n  a new one:    " + actual.get(i));
+            }
+        }
+    }
+
+    private static Bytes result(Outcome outcome) {
+        if (outcome instanceof Outcome.ApplicationResult applied) {
+            return applied.result();
+        }
+        if (outcome instanceof Outcome.Failed failed) {
+            if (failed.cause() instanceof Error error) {
+                throw error;
+            }
+            throw failed.cause() instanceof RuntimeException thrown
+                    ? thrown
+                    : new UndeclaredThrowableException(failed.cause());
+        }
+        throw new IllegalStateException("a peer would reject the command: " + ((Outcome.Rejected) outcome).reason());
+    }
+
+    /** Deletes the tester's temporary files. */
+    @Override
+    public void close() {
+        CloseStack.inOrder(steady, restarting);
+    }
+}

@@ -1,0 +1,113 @@
+package io.cairn.junit;
+
+import io.cairn.common.Bytes;
+import io.cairn.common.CloseStack;
+import io.cairn.common.DurableFiles;
+import io.cairn.statemachine.ClusterVersion;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Versions;
+import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.BatchResult;
+import io.cairn.statemachine.store.EntryLimit;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.StoreOptions;
+import io.cairn.statemachine.store.View;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** A store in a temporary directory, which applies each command as an entry of its own. */
+final class OfflinePeer implements AutoCloseable {
+    private static final long ID = 1;
+    private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 8 << 20);
+
+    /** An entry runs up to a thousand timers, so only a timer that keeps scheduling itself for now needs this many. */
+    private static final int ENTRIES_PER_INSTANT_MAX = 1000;
+
+    private final CloseStack resources = new CloseStack();
+    private final TracedMachine machine;
+    private final Store store;
+    private long index;
+    private long nowMillis;
+
+    OfflinePeer(Supplier<? extends StateMachine> machines, Versions.Machine active, Instant now) {
+        machine = new TracedMachine(machines);
+        nowMillis = now.toEpochMilli();
+        store = open(resources);
+        store.use(machine);
+        var members = new Configuration(List.of(new Participant(ID, "", true)), List.of());
+        store.applyConfiguration(new Position(1, ++index), members);
+        // In two steps like a new cluster, whose machine has keys of its own.
+        apply(new Command.Upgrade(ClusterVersion.LATEST, null));
+        apply(new Command.Upgrade(ClusterVersion.LATEST, active));
+        apply(new Command.PublishEntryLimit(ID, EntryLimit.BYTES_MIN));
+    }
+
+    private static Store open(CloseStack resources) {
+        try {
+            Path directory = Files.createTempDirectory("cairn");
+            resources.push(() -> DurableFiles.delete(directory));
+            Store store = resources.push(Store.open(directory, OPTIONS));
+            store.skipLastFlush();
+            return store;
+        } catch (IOException e) {
+            resources.close();
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    Outcome apply(Command command) {
+        index++;
+        Batch batch = new Batch(ID, 1, 1, index, List.of(command));
+        var executed = (BatchResult.Executed)
+                store.apply(new Position(1, index), nowMillis, List.of(batch)).get(0);
+        return executed.outcomes().get(0);
+    }
+
+    /** Returns what a command with the same result or exception would. */
+    Outcome query(Bytes query) {
+        try (View view = store.view()) {
+            return new Outcome.ApplicationResult(0, machine.query(query, view.machineKeys()));
+        } catch (RuntimeException | Error thrown) {
+            return new Outcome.Failed(0, thrown);
+        }
+    }
+
+    /** Runs the timers that are due by then, and returns the first failure among them. */
+    Optional<AssertionError> advanceTo(Instant time) {
+        int entriesAtThisTime = 0;
+        for (long due = store.nextDueMillis(); due <= time.toEpochMilli(); due = store.nextDueMillis()) {
+            entriesAtThisTime = due > nowMillis ? 1 : entriesAtThisTime + 1;
+            if (entriesAtThisTime > ENTRIES_PER_INSTANT_MAX) {
+                return Optional.of(new AssertionError("timers keep scheduling timers that are due at once"));
+            }
+            nowMillis = Math.max(nowMillis, due);
+            apply(new Command.Tick());
+        }
+        nowMillis = time.toEpochMilli();
+        return machine.takeTimerFailure();
+    }
+
+    List<TracedMachine.Call> takeCalls() {
+        return machine.takeCalls();
+    }
+
+    View view() {
+        return store.view();
+    }
+
+    @Override
+    public void close() {
+        resources.close();
+    }
+}

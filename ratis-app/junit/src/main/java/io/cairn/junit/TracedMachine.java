@@ -1,0 +1,109 @@
+package io.cairn.junit;
+
+import io.cairn.common.Bytes;
+import io.cairn.log.application.RecordingTransaction;
+import io.cairn.statemachine.Keys;
+import io.cairn.statemachine.Rejection;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Passes each call to the instance that a supplier gives it then, and notes what came of it. */
+final class TracedMachine implements StateMachine {
+    private final Supplier<? extends StateMachine> machines;
+    private final List<Call> calls = new ArrayList<>();
+    private @Nullable AssertionError timerFailure;
+
+    TracedMachine(Supplier<? extends StateMachine> machines) {
+        this.machines = machines;
+    }
+
+    /**
+     * @param effect what was changed and returned, or thrown. The message of a defect is left out, since it may name an
+     *     object's identity
+     */
+    record Call(String method, Bytes argument, String effect) {
+        @Override
+        public String toString() {
+            return method + "(" + argument + ") " + effect;
+        }
+    }
+
+    @Override
+    public Bytes apply(Bytes command, Transaction transaction) {
+        RecordingTransaction changes = new RecordingTransaction(transaction);
+        return trace("apply", command, changes, () -> machines.get().apply(command, changes));
+    }
+
+    @Override
+    public void onTimer(Bytes id, Transaction transaction) {
+        RecordingTransaction changes = new RecordingTransaction(transaction);
+        try {
+            trace("onTimer", id, changes, () -> {
+                machines.get().onTimer(id, changes);
+                return Bytes.EMPTY;
+            });
+        } catch (RuntimeException | Error thrown) {
+            if (timerFailure == null) {
+                timerFailure = new AssertionError("the timer " + id + " threw " + thrown, thrown);
+            }
+            throw thrown;
+        }
+    }
+
+    @Override
+    public Bytes query(Bytes query, Keys keys) {
+        return trace(
+                "query",
+                query,
+                null,
+                () -> Objects.requireNonNull(machines.get().query(query, keys), "query returned null"));
+    }
+
+    /** Whatever is active: the tester has checked the machine's version. */
+    @Override
+    public int version() {
+        return Integer.MAX_VALUE;
+    }
+
+    private Bytes trace(String method, Bytes argument, @Nullable RecordingTransaction changes, Supplier<Bytes> call) {
+        try {
+            Bytes result = call.get();
+            StringBuilder effect = new StringBuilder("returned '" + result + "'");
+            if (changes != null) {
+                changes.forEach((name, value) ->
+                        effect.append(value == null ? ", removed " + name : ", set " + name + " to '" + value + "'"));
+            }
+            calls.add(new Call(method, argument, effect.toString()));
+            return result;
+        } catch (RuntimeException | Error thrown) {
+            calls.add(new Call(
+                    method,
+                    argument,
+                    "threw "
+                            + (thrown instanceof Rejection
+                                    ? thrown
+                                    : thrown.getClass().getName())));
+            throw thrown;
+        }
+    }
+
+    /** The calls since the last time. */
+    List<Call> takeCalls() {
+        List<Call> taken = List.copyOf(calls);
+        calls.clear();
+        return taken;
+    }
+
+    /** The first failure of a timer since the last time. */
+    Optional<AssertionError> takeTimerFailure() {
+        Optional<AssertionError> taken = Optional.ofNullable(timerFailure);
+        timerFailure = null;
+        return taken;
+    }
+}

@@ -1,0 +1,162 @@
+package io.cairn.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.Keys;
+import io.cairn.statemachine.Rejection;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Transaction;
+import io.cairn.statemachine.store.EntryLimit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MachineTesterTest {
+    private static final Bytes K = Bytes.utf8("k");
+    private static final Bytes DONE = Bytes.EMPTY;
+
+    /** The id of a timer is the command that it runs. */
+    private static final class Scripted implements StateMachine {
+        private int calls;
+
+        @Override
+        public Bytes apply(Bytes command, Transaction transaction) {
+            String[] words = command.text().split(" ", 3);
+            switch (words[0]) {
+                case "field" -> transaction.put(K, text(++calls));
+                case "clock" -> transaction.shared().put(K, text(System.currentTimeMillis()));
+                case "random" -> transaction.append("log", text(UUID.randomUUID()));
+                case "jitter" -> transaction.schedule(K, Instant.now());
+                case "reason" -> throw new Rejection("call " + ++calls);
+                case "in" ->
+                    transaction.schedule(
+                            Bytes.utf8(words[2]), transaction.time().plusSeconds(Long.parseLong(words[1])));
+                case "every" -> {
+                    transaction.append("log", text(transaction.time().getEpochSecond() % 3600));
+                    transaction.schedule(command, transaction.time().plusSeconds(Long.parseLong(words[1])));
+                }
+                case "copy" -> {
+                    transaction.put(text("own"), K);
+                    transaction.shared().put(text("copy"), transaction.shared().get(K));
+                }
+                case "large" -> transaction.put(K, Bytes.unsafeWrap(new byte[(int) EntryLimit.BYTES_MIN]));
+                case "who" -> {
+                    return text(transaction.user() + transaction.version());
+                }
+                default -> {
+                    transaction.append("log", command);
+                    throw new ArithmeticException(toString());
+                }
+            }
+            return DONE;
+        }
+
+        @Override
+        public void onTimer(Bytes id, Transaction transaction) {
+            apply(id, transaction);
+        }
+
+        @Override
+        public Bytes query(Bytes query, Keys keys) {
+            return query.isEmpty() ? StateMachine.super.query(query, keys) : text(calls);
+        }
+
+        @Override
+        public int version() {
+            return 2;
+        }
+    }
+
+    private static Bytes text(Object value) {
+        return Bytes.utf8(value.toString());
+    }
+
+    @AutoClose
+    private final MachineTester tester = MachineTester.atVersion(1, Scripted::new);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"clock", "random", "jitter", "in 0 clock", "in 60 random"})
+    void shouldFindWhatDependsOnMoreThanItsArguments(String command) {
+        AssertionError found = assertThrows(AssertionError.class, () -> {
+            tester.submit(command);
+            tester.advance(Duration.ofMinutes(1));
+        });
+
+        assertTrue(found.getMessage().contains("Scripted is not deterministic"), found.getMessage());
+    }
+
+    @Test
+    void shouldFindAFieldInCommandsQueriesAndRejections() {
+        tester.submit("field");
+
+        assertThrows(AssertionError.class, () -> tester.query("calls"));
+        assertThrows(AssertionError.class, () -> tester.submit("reason"));
+        assertEquals(
+                List.of(
+                        "  one instance: apply(field) returned '', set k to '3'",
+                        "  a new one:    apply(field) returned '', set k to '1'"),
+                assertThrows(AssertionError.class, () -> tester.submit("field"))
+                        .getMessage()
+                        .lines()
+                        .skip(1)
+                        .toList());
+    }
+
+    @Test
+    void shouldRunEachTimerAtItsTime() {
+        Instant start = tester.time();
+        tester.submit("every 10");
+
+        tester.advance(Duration.ofMillis(29_999));
+        assertEquals(List.of(text(0), text(10), text(20)), tester.log("log"));
+        tester.advance(Duration.ofMillis(1));
+        assertEquals(4, tester.log("log").size());
+        assertEquals(start.plusSeconds(30), tester.time());
+        assertThrows(IllegalArgumentException.class, () -> tester.advance(Duration.ofSeconds(-1)));
+    }
+
+    @Test
+    void shouldReportTimersThatThrowOrNeverEnd() {
+        tester.submit("in 1 bug");
+
+        AssertionError failed = assertThrows(AssertionError.class, () -> tester.advance(Duration.ofSeconds(1)));
+        assertInstanceOf(ArithmeticException.class, failed.getCause());
+        tester.advance(Duration.ofSeconds(1));
+        assertEquals(
+                "timers keep scheduling timers that are due at once",
+                assertThrows(AssertionError.class, () -> tester.submit("every 0"))
+                        .getMessage());
+    }
+
+    @Test
+    void shouldThrowWhatTheMachineThrowsAndUndoTheCommand() {
+        assertThrows(ArithmeticException.class, () -> tester.submit("bug"));
+        assertThrows(Rejection.class, () -> tester.query(""));
+        assertThrows(IllegalStateException.class, () -> tester.submit("large"));
+
+        assertEquals(List.of(), tester.log("log"));
+    }
+
+    @Test
+    void shouldPassUserAndVersionAndShareOnlySharedKeys() {
+        assertEquals("ana1", tester.submitAs("ana", "who"));
+        tester.finalizeUpgrade();
+        assertEquals("2", tester.submit("who"));
+        assertThrows(IllegalArgumentException.class, () -> MachineTester.atVersion(3, Scripted::new));
+
+        tester.put("k", text("v"));
+        tester.submit("copy");
+        assertEquals(Optional.of(text("v")), tester.get("copy"));
+        assertEquals(Optional.empty(), tester.get("own"));
+    }
+}
