@@ -23,7 +23,9 @@ public final class UnavailableException extends RuntimeException {
         /** The write was applied, but this peer missed its outcome because a snapshot install skipped the entry. */
         OUTCOME_LOST,
         /** The peer is still catching up; nothing was done. */
-        NOT_READY
+        NOT_READY,
+        /** The command needs a higher cluster version; nothing was done. */
+        NOT_FINALIZED
     }
 
     private final Reason reason;

@@ -129,14 +129,15 @@ public final class Peer implements AutoCloseable {
                 LOG.warn("no majority reachable: serving this peer's own last state");
             }
             etcd.serve();
-            if (application != null) {
-                application.start();
-            }
             ClientAddresses clients = config.etcd().clients();
             if (clients.listenUrls().isEmpty()) {
                 LOG.info("{} is ready, without a client port", config.log().name());
             } else {
                 LOG.info("{} serves clients on {}", config.log().name(), String.join(", ", clients.listenUrls()));
+            }
+            log.awaitFirstVersion();
+            if (application != null) {
+                application.start();
             }
             log.publish(clients.advertisedUrls());
         } catch (InterruptedException stopping) {

@@ -15,7 +15,7 @@ public interface ReplicatedState {
 
     Position published();
 
-    List<BatchResult> apply(Position position, List<Batch> batches);
+    List<BatchResult> apply(Position position, long timeMillis, List<Batch> batches);
 
     void applyConfiguration(Position position, Configuration configuration);
 

@@ -115,14 +115,9 @@ public final class Store implements ReplicatedState, AutoCloseable {
         return metadata.position();
     }
 
-    /** Applies an entry with a single batch. */
+    /** For tests: applies an entry with a single batch and no time. */
     public BatchResult apply(Position position, Batch batch) {
-        return apply(position, List.of(batch)).get(0);
-    }
-
-    @Override
-    public List<BatchResult> apply(Position position, List<Batch> batches) {
-        return apply(position, 0, batches);
+        return apply(position, 0, List.of(batch)).get(0);
     }
 
     /**
@@ -132,6 +127,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
      * @param timeMillis the entry's time since the epoch; if an earlier entry had a later time, that applies
      * @return the result of each batch, in order
      */
+    @Override
     public List<BatchResult> apply(Position position, long timeMillis, List<Batch> batches) {
         if (covers(position)) {
             return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));

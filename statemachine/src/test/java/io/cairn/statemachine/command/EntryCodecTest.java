@@ -13,25 +13,36 @@ import io.cairn.statemachine.command.Operation.Put;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class EntryCodecTest {
+    private static final long TIME = 1_800_000_000_000L;
     private static final Batch ONE = new Batch(1, 2, 3, 4, List.of(Put.of(Bytes.utf8("a"), Bytes.utf8("b"))));
     private static final Batch TWO = new Batch(5, 6, 7, 8, List.of(new Compact(9), new Compact(10)));
 
     private static byte[] entry() {
-        return EntryCodec.encode(List.of(BatchCodec.encode(ONE), BatchCodec.encode(TWO)));
+        return EntryCodec.encode(TIME, List.of(BatchCodec.encode(ONE), BatchCodec.encode(TWO)));
     }
 
-    private static List<Batch> decode(byte[] bytes) throws MalformedBatchException {
+    private static Entry decode(byte[] bytes) throws MalformedBatchException {
         return EntryCodec.decode(ByteBuffer.wrap(bytes));
     }
 
     @Test
     void shouldReadTheBatchesInOrder() throws MalformedBatchException {
-        assertEquals(List.of(ONE, TWO), decode(entry()));
+        assertEquals(new Entry(TIME, List.of(ONE, TWO)), decode(entry()));
+    }
+
+    @Test
+    void shouldKeepTheBytesOfBothVersions() throws MalformedBatchException {
+        List<byte[]> batch = List.of(new byte[] {7, 8});
+        assertEquals("0101020708", HexFormat.of().formatHex(EntryCodec.encode(Entry.NO_TIME, batch)));
+        assertEquals("02000001a3185c500001020708", HexFormat.of().formatHex(EntryCodec.encode(TIME, batch)));
+        byte[] withoutTime = EntryCodec.encode(Entry.NO_TIME, List.of(BatchCodec.encode(ONE)));
+        assertEquals(new Entry(Entry.NO_TIME, List.of(ONE)), decode(withoutTime));
     }
 
     @Test
@@ -50,6 +61,7 @@ class EntryCodecTest {
         long seed = Long.getLong("cairn.seed", 20_261_122);
         Random random = new Random(seed);
         byte[] good = EntryCodec.encode(
+                TIME,
                 List.of(BatchCodec.encode(ONE), BatchCodec.encode(BatchCodecTest.EVERYTHING), BatchCodec.encode(TWO)));
         int refused = 0;
         int tries = 50_000;
@@ -75,7 +87,7 @@ class EntryCodecTest {
     @Test
     void shouldDistinguishANewerFormatFromGarbage() {
         byte[] entry = entry();
-        entry[0] = 2;
+        entry[0] = 3;
         assertThrows(UnknownCommandException.class, () -> decode(entry));
     }
 }

@@ -58,7 +58,7 @@ class BatchRulesTest {
         Batch first = new Batch(ORIGIN, 2, NONCE, 1, List.of(put("k", "1")));
         Batch second = new Batch(ORIGIN, 2, NONCE, 2, List.of(put("k", "2")));
         Batch stranger = new Batch(99, 1, 1, 1, List.of(put("k", "never")));
-        List<BatchResult> applied = fixture.store.apply(fixture.next(), List.of(first, first, stranger, second));
+        List<BatchResult> applied = fixture.store.apply(fixture.next(), 0, List.of(first, first, stranger, second));
         assertInstanceOf(BatchResult.Executed.class, applied.get(0));
         assertEquals(skipped(BatchResult.SkipReason.DUPLICATE), applied.get(1));
         assertEquals(skipped(BatchResult.SkipReason.UNKNOWN_ORIGIN), applied.get(2));

@@ -83,6 +83,9 @@ public enum EtcdError {
     NOT_SENT("context deadline exceeded", Code.DEADLINE_EXCEEDED),
     OUTCOME_LOST(Code.UNAVAILABLE, "request timed out, possibly due to previous leader failure"),
     NOT_READY(Code.UNAVAILABLE, "request timed out, waiting for the applied index took too long"),
+    NOT_FINALIZED(
+            "cairn: this needs a higher cluster version; upgrade all members, then run `cairn upgrade finalize`",
+            Code.FAILED_PRECONDITION),
     NO_STATE_MACHINE("cairn: the cluster has no state machine", Code.FAILED_PRECONDITION),
     /** Not an etcd error: the command failed identically on every peer and was rolled back. */
     INTERNAL(Code.UNKNOWN, "internal error, the request changed nothing; see the log of the server");
@@ -185,6 +188,7 @@ public enum EtcdError {
             case TOO_LARGE -> REQUEST_TOO_LARGE;
             case OUTCOME_LOST -> OUTCOME_LOST;
             case NOT_READY -> NOT_READY;
+            case NOT_FINALIZED -> NOT_FINALIZED;
         };
     }
 }

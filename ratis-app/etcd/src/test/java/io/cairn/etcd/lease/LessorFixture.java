@@ -109,7 +109,8 @@ final class LessorFixture implements AutoCloseable {
 
     List<Outcome> apply(Command... commands) {
         Position position = new Position(log.term, ++index);
-        List<BatchResult> applied = store.apply(position, List.of(new Batch(1, 1, 1, ++sequence, List.of(commands))));
+        List<BatchResult> applied =
+                store.apply(position, 0, List.of(new Batch(1, 1, 1, ++sequence, List.of(commands))));
         lessor.applied(index, applied);
         return ((BatchResult.Executed) applied.get(0)).outcomes();
     }

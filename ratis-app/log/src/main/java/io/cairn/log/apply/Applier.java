@@ -9,6 +9,7 @@ import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.DedupEntry;
 import io.cairn.statemachine.store.ReplicatedState;
@@ -75,18 +76,18 @@ public final class Applier implements LogConsumer {
     }
 
     @Override
-    public void apply(Position position, List<Batch> batches, int bytes) {
+    public void apply(Position position, Entry entry, int bytes) {
         if (paused) {
             return;
         }
         expectNext(position);
         CrashPoint.ENTRY_DELIVERED.reached();
         meter.begins();
-        List<BatchResult> applied = store.apply(position, batches);
+        List<BatchResult> applied = store.apply(position, entry.timeMillis(), entry.batches());
         progress.deliver(position, true);
         CrashPoint.ENTRY_PUBLISHED.reached();
         listeners.entries().applied(position.index(), applied);
-        notifyProposer(batches, applied);
+        notifyProposer(entry.batches(), applied);
         CrashPoint.ENTRY_ANSWERED.reached();
         publish(position);
         meter.applied(bytes, more(position));

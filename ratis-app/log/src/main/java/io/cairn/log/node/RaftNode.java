@@ -48,7 +48,12 @@ import io.cairn.log.read.QuorumProbe;
 import io.cairn.log.read.ReadIndex;
 import io.cairn.log.read.ReadIndexService;
 import io.cairn.log.snapshot.SnapshotFetcher;
+import io.cairn.log.time.ClockStamps;
+import io.cairn.log.time.ClusterClock;
+import io.cairn.log.time.Ticker;
 import io.cairn.log.transport.EventLoops;
+import io.cairn.log.version.FirstVersion;
+import io.cairn.log.version.VersionGate;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.PublishEntryLimit;
@@ -66,7 +71,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer's {@link ReplicatedLog}. Its owner calls {@link #open}, {@link #start}, {@link #join}, {@link #catchUp} and
+ * One peer's {@link ReplicatedLog}. Its owner calls {@link #open}, {@link #start}, {@link #join}, {@link #catchUp}, {@link #awaitFirstVersion} and
  * {@link #publish} in this order, and at the end {@link #leave}, {@link #stop} and {@link #close}.
  */
 public final class RaftNode implements ReplicatedLog, AutoCloseable {
@@ -89,7 +94,10 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private final Storage storage;
     private final MemberFeatures features;
     private final StepLoop proposerLoop = StepLoop.onThread("proposer");
+    private final ClusterClock clock;
     private final Proposer proposer;
+    private final VersionGate gate;
+    private final FirstVersion firstVersion;
     private final ReadIndex readIndex;
     private final LinearizableReads reads;
     private final LogListeners listeners;
@@ -99,6 +107,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private final Bootstrap bootstrap;
     private final LocalReplica replica;
     private volatile boolean joined;
+    private volatile boolean versionSettled;
 
     /** Loads the data directory, and repairs it from other peers if it has to. Opens no port. Blocks. */
     public static RaftNode open(LogOptions options, Host host) throws IOException, StartRefusedException {
@@ -123,10 +132,16 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         Lag lag = new Lag(
                 core.log()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff, core.clock());
         listeners = new LogListeners(core.log(), core.metrics(), proposerLoop);
+        clock = resources.push(new ClusterClock(
+                core.id(), core.log()::configuration, core.calls(), core.clock(), SharedScheduler.newScheduler()));
+        core.serve(CallCase.CLOCK, clock);
         proposer = resources.push(proposer(lag, slow));
         readIndex = new ReadIndex(core.id(), core.log(), core.progress(), core.calls());
         reads = resources.push(reads(slow));
 
+        gate = new VersionGate(this::clusterVersion, reads::linearizable, proposer);
+        firstVersion = new FirstVersion(core.store(), features::query, proposer, core.clock());
+        listeners.add(resources.push(ticker()));
         applier = applier();
         resources.push(RatisRegistries.export(core.id(), host.metrics()));
         ratis = resources.push(ratis(host.tls()));
@@ -143,6 +158,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         Scheduler timer = resources.push(new ThreadScheduler("proposer-timer"));
         GroupCommit groupCommit = new GroupCommit(
                 core.log(),
+                new ClockStamps(clock, this::clusterVersion),
                 memory,
                 storage.snapshots().schedule()::writeDelayNanos,
                 core.clock(),
@@ -158,6 +174,16 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                 memory,
                 core.clock(),
                 proposerLoop);
+    }
+
+    private int clusterVersion() {
+        return core.store().versions().cluster();
+    }
+
+    private Ticker ticker() {
+        Store store = core.store();
+        LongSupplier now = () -> Math.max(store.timeMillis(), clock.millis().orElse(0));
+        return new Ticker(core.log()::leads, store::nextDueMillis, now, proposer, new ThreadScheduler("ticker"));
     }
 
     private WriteTrace.Source traces() {
@@ -257,6 +283,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     public void join() throws IOException, StartRefusedException, InterruptedException {
         bootstrap.run();
         storage.start();
+        clock.start();
         joined = true;
         proposerLoop.wake();
     }
@@ -267,14 +294,32 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
      * @return false if no majority is reachable, so that its state may be stale
      */
     public boolean catchUp() throws InterruptedException {
-        QuorumProbe probe = new QuorumProbe(core.id(), core.log(), core.calls());
-        if (!new StartBarrier(readIndex::fromLeader, probe::reachesMajority, replica.appliedIndex()::get, core.clock())
-                .await()) {
-            return false;
-        }
+        do {
+            if (!awaitBarrier()) {
+                return false;
+            }
+        } while (!firstVersion.settle());
+        versionSettled = true;
         // Before this peer's clients can send a command that it has no memory for.
         entryLimit().tryPublish();
         return true;
+    }
+
+    private boolean awaitBarrier() throws InterruptedException {
+        QuorumProbe probe = new QuorumProbe(core.id(), core.log(), core.calls());
+        return new StartBarrier(
+                        readIndex::fromLeader, probe::reachesMajority, replica.appliedIndex()::get, core.clock())
+                .await();
+    }
+
+    /**
+     * Blocks while this may be a new cluster whose version is still to be raised, which {@link #catchUp} does if it reaches
+     * a majority. A state machine must not run before: the version decides where its keys are.
+     */
+    public void awaitFirstVersion() throws InterruptedException {
+        while (!versionSettled && firstVersion.isOpen()) {
+            catchUp();
+        }
     }
 
     /** Blocks until the replicated state has this peer's name, URLs and limits. */
@@ -291,7 +336,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
     @Override
     public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        return proposer.propose(command, requester);
+        return gate.propose(command, requester);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.cairn.log.proto.FeaturesRequest;
 import io.cairn.log.proto.FeaturesResponse;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import java.time.Duration;
@@ -30,6 +31,7 @@ public final class MemberFeatures implements PeerService.Call {
         this.members = members;
         this.calls = calls;
         this.own = FeaturesResponse.newBuilder()
+                .setClusterVersion(ClusterVersion.LATEST)
                 .setSessions(true)
                 .setEntryLimits(true)
                 .setLacksStateMachine(!hasStateMachine)

@@ -8,6 +8,7 @@ import io.cairn.log.raft.ProposalLog;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.EntryCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ public final class GroupCommit implements ProposalLog {
     }
 
     private final EntryLog log;
+    private final EntryStamps stamps;
     private final long bytesMax;
     private final LongUnaryOperator holdNanos;
     private final Clock clock;
@@ -68,12 +70,14 @@ public final class GroupCommit implements ProposalLog {
      */
     public GroupCommit(
             EntryLog log,
+            EntryStamps stamps,
             MemoryPlan memory,
             LongUnaryOperator holdNanos,
             Clock clock,
             Scheduler timer,
             Runnable pumper) {
         this.log = log;
+        this.stamps = stamps;
         this.bytesMax = memory.batchBytes();
         this.holdNanos = holdNanos;
         this.clock = clock;
@@ -154,14 +158,15 @@ public final class GroupCommit implements ProposalLog {
         // The next wait may end sooner than the last one would have.
         timerSet.set(false);
         try {
-            byte[] entry =
-                    EntryCodec.encode(next.stream().map(PendingBatch::bytes).toList());
+            List<Batch> batches = next.stream().map(PendingBatch::batch).toList();
+            Entry entry = new Entry(stamps.timeMillis(batches), batches);
+            byte[] bytes = EntryCodec.encode(
+                    entry.timeMillis(), next.stream().map(PendingBatch::bytes).toList());
             CrashPoint.ENTRY_MADE.reached();
-            CompletableFuture<?> settled =
-                    log.append(own.term, next.stream().map(PendingBatch::batch).toList(), entry);
+            CompletableFuture<?> settled = log.append(own.term, entry, bytes);
             CrashPoint.ENTRY_APPENDED.reached();
             next.forEach(w -> w.appended().complete(null));
-            settled.whenComplete((done, failure) -> finishAfter(own, holdNanos.applyAsLong(entry.length)));
+            settled.whenComplete((done, failure) -> finishAfter(own, holdNanos.applyAsLong(bytes.length)));
             return true;
         } catch (RefusedException rejected) {
             next.forEach(w -> w.reject(rejected.reason()));

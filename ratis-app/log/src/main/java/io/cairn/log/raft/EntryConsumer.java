@@ -2,8 +2,7 @@ package io.cairn.log.raft;
 
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.command.Batch;
-import java.util.List;
+import io.cairn.statemachine.command.Entry;
 
 /** Receives log entries in order, each exactly once, on a single thread. */
 public interface EntryConsumer {
@@ -12,7 +11,7 @@ public interface EntryConsumer {
      *
      * @param bytes encoded size of the entry
      */
-    void apply(Position position, List<Batch> batches, int bytes);
+    void apply(Position position, Entry entry, int bytes);
 
     void configuration(Position position, Configuration configuration);
 

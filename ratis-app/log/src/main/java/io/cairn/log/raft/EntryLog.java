@@ -1,7 +1,6 @@
 package io.cairn.log.raft;
 
-import io.cairn.statemachine.command.Batch;
-import java.util.List;
+import io.cairn.statemachine.command.Entry;
 import java.util.concurrent.CompletableFuture;
 
 /** Entry-level access to the leader's log. Thread-safe; never blocks. */
@@ -16,9 +15,8 @@ public interface EntryLog {
      * Appends one entry to the local log. This peer must be the leader.
      *
      * @param term the term in which the proposers believe this peer is the leader
-     * @param batches the contents of the entry
-     * @param entry the encoded batches
+     * @param bytes the encoded entry
      * @return completes, normally or not, when the entry is no longer in flight; does not imply it was executed
      */
-    CompletableFuture<?> append(long term, List<Batch> batches, byte[] entry) throws RefusedException;
+    CompletableFuture<?> append(long term, Entry entry, byte[] bytes) throws RefusedException;
 }

@@ -13,7 +13,7 @@ import io.cairn.log.ratis.storage.LogFiles;
 import io.cairn.log.ratis.storage.PurgeableLog;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
-import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Entry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -187,7 +187,7 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
     }
 
     @Override
-    public CompletableFuture<?> append(long term, List<Batch> batches, byte[] entry) throws RefusedException {
+    public CompletableFuture<?> append(long term, Entry entry, byte[] bytes) throws RefusedException {
         Division current = division();
         if (current == null || !current.getInfo().isLeader()) {
             throw new RefusedException(RefusedException.Reason.NOT_LEADER);
@@ -195,7 +195,7 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
         if (!current.getInfo().isLeaderReady()) {
             throw new RefusedException(RefusedException.Reason.NOT_READY);
         }
-        if (entry.length > ENTRY_BYTES_MAX) {
+        if (bytes.length > ENTRY_BYTES_MAX) {
             throw new RefusedException(RefusedException.Reason.TOO_LARGE);
         }
         RaftClientRequest request = RaftClientRequest.newBuilder()
@@ -203,7 +203,7 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
                 .setServerId(current.getId())
                 .setGroupId(groupId())
                 .setCallId(callId.incrementAndGet())
-                .setMessage(new Proposal(term, batches, entry))
+                .setMessage(new Proposal(term, entry, bytes))
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
@@ -214,7 +214,7 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
                 throwRejection(reply.join().getException());
             }
             long index = lastIndex();
-            batches.forEach(batch -> expediteCommit(batch.origin(), index));
+            entry.batches().forEach(batch -> expediteCommit(batch.origin(), index));
             return reply;
         } catch (IOException | CompletionException e) {
             throwRejection(e instanceof CompletionException ? e.getCause() : e);

@@ -9,7 +9,7 @@ import io.cairn.log.ratis.storage.LogFileDurability;
 import io.cairn.log.ratis.storage.TermDurability;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.EntryCodec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -152,10 +152,10 @@ final class RatisStateMachine extends BaseStateMachine {
         LogEntryProto entry = transaction.getLogEntry();
         try {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
-            List<Batch> batches = transaction.getStateMachineContext() instanceof Proposal proposal
-                    ? proposal.batches()
+            Entry contents = transaction.getStateMachineContext() instanceof Proposal proposal
+                    ? proposal.entry()
                     : EntryCodec.decode(data.asReadOnlyByteBuffer());
-            consumer.apply(RaftIds.position(entry.getTerm(), entry.getIndex()), batches, data.size());
+            consumer.apply(RaftIds.position(entry.getTerm(), entry.getIndex()), contents, data.size());
             return DONE;
         } catch (Throwable unexpected) {
             throw fatal("apply of entry " + entry.getIndex(), unexpected);

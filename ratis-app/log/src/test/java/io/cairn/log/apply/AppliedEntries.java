@@ -11,6 +11,7 @@ import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.DedupEntry;
@@ -100,7 +101,7 @@ public final class AppliedEntries implements OwnBatches, Installs, ReplicatedLog
 
     public void put(String key) {
         List<Command> commands = List.of(Put.of(Bytes.utf8(key), Bytes.utf8("v")));
-        applier.apply(next(), List.of(new Batch(2, 1, 1, ++sequence, commands)), BATCH_BYTES);
+        applier.apply(next(), new Entry(0, List.of(new Batch(2, 1, 1, ++sequence, commands))), BATCH_BYTES);
     }
 
     public void advance() {

@@ -13,6 +13,7 @@ import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
@@ -68,10 +69,13 @@ class ApplierTest {
     /** An out-of-order Raft callback is never a log entry (an install reports configurations ahead of the log). */
     @Test
     void shouldStopAtAGap() {
-        assertThrows(FaultException.class, () -> applier.apply(at(3), List.of(own(7, 99, 1)), 1));
+        assertThrows(FaultException.class, () -> applier.apply(at(3), new Entry(0, List.of(own(7, 99, 1))), 1));
         assertThrows(FaultException.class, () -> applier.configuration(at(500), new Configuration(TWO, List.of())));
         assertThrows(FaultException.class, () -> applier.advance(at(3)));
-        assertThrows(FaultException.class, () -> applier.apply(at(1), List.of(own(7, 99, 1)), 1), "a step back");
+        assertThrows(
+                FaultException.class,
+                () -> applier.apply(at(1), new Entry(0, List.of(own(7, 99, 1))), 1),
+                "a step back");
         assertEquals(at(1), applier.delivered());
         assertEquals(at(1), entries.store().position());
     }
@@ -89,7 +93,7 @@ class ApplierTest {
     void shouldDropWhatComesWhileAnInstallIsUnderWay() {
         applier.pause();
         assertTrue(entries.told.contains("abandon"));
-        applier.apply(at(2), List.of(own(7, 99, 1)), 1);
+        applier.apply(at(2), new Entry(0, List.of(own(7, 99, 1))), 1);
         applier.configuration(at(700), new Configuration(TWO, List.of()));
         applier.advance(at(800));
         assertEquals(at(1), applier.delivered());
@@ -99,7 +103,7 @@ class ApplierTest {
     @Test
     void shouldTellTheProposerOfItsOwnBatchesAndWakeFollowersForOthers() {
         entries.told.clear();
-        applier.apply(entries.next(), List.of(own(7, 99, 1)), 1);
+        applier.apply(entries.next(), new Entry(0, List.of(own(7, 99, 1))), 1);
         assertEquals(List.of("leases 2", "own 1 Executed", "term 1"), entries.told);
         entries.told.clear();
         entries.put();
@@ -108,14 +112,17 @@ class ApplierTest {
 
     @Test
     void shouldStopWhenAnotherProcessHasItsIdentity() {
-        applier.apply(entries.next(), List.of(own(6, 5, 1)), 1);
+        applier.apply(entries.next(), new Entry(0, List.of(own(6, 5, 1))), 1);
         assertThrows(
-                FaultException.class, () -> applier.apply(entries.next(), List.of(own(8, 99, 1)), 1), "a later start");
+                FaultException.class,
+                () -> applier.apply(entries.next(), new Entry(0, List.of(own(8, 99, 1))), 1),
+                "a later start");
     }
 
     @Test
     void shouldStopWhenAnotherProcessHasItsIncarnation() {
-        assertThrows(FaultException.class, () -> applier.apply(entries.next(), List.of(own(7, 98, 1)), 1));
+        assertThrows(
+                FaultException.class, () -> applier.apply(entries.next(), new Entry(0, List.of(own(7, 98, 1))), 1));
     }
 
     @Test
@@ -134,7 +141,7 @@ class ApplierTest {
         entries.put();
         AppliedEntries again = new AppliedEntries(entries.store(), at(1));
         assertEquals(at(1), again.progress().lastIncluded());
-        again.applier().apply(at(2), List.of(own(7, 99, 1)), 1);
+        again.applier().apply(at(2), new Entry(0, List.of(own(7, 99, 1))), 1);
         assertEquals(at(2), again.progress().lastIncluded());
         assertEquals(at(3), again.store().position());
         assertEquals(3, again.progress().appliedIndex().get(), "readers see all there is");
@@ -166,7 +173,7 @@ class ApplierTest {
         assertEquals(9, entries.progress().appliedIndex().get(), "the files hold more");
         assertEquals(9, entries.progress().lastChange());
         assertEquals(List.of("finished", "installed"), entries.told);
-        applier.apply(at(9), List.of(own(7, 99, 1)), 1);
+        applier.apply(at(9), new Entry(0, List.of(own(7, 99, 1))), 1);
         assertEquals(at(9), entries.progress().lastIncluded());
     }
 

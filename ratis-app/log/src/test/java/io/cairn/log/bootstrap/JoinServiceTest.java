@@ -21,6 +21,7 @@ import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.ClusterCommand.AddMember;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.PublishMember;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.BatchResult;
 import java.io.IOException;
@@ -58,7 +59,7 @@ class JoinServiceTest {
         entries = new AppliedEntries(directory);
         entries.configuration(List.of(N1, N2, N3));
         List<PublishMember> names = List.of(named(1, "n1"), named(2, "n2"), named(3, "n3"));
-        entries.applier().apply(entries.next(), List.of(new Batch(2, 1, 1, 1, List.copyOf(names))), 1);
+        entries.applier().apply(entries.next(), new Entry(0, List.of(new Batch(2, 1, 1, 1, List.copyOf(names)))), 1);
         log.ready = true;
         log.leader = 1;
         log.configuration = new Configuration(List.of(N1, N2, N3), List.of());

@@ -14,6 +14,7 @@ import io.cairn.log.raft.EntryLog;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.EntryCodec;
 import io.cairn.statemachine.command.Operation.Put;
 import java.nio.ByteBuffer;
@@ -35,11 +36,11 @@ import org.junit.jupiter.api.Test;
 class GroupCommitTest {
     /** Records each entry and keeps it in flight until the test completes it. */
     private static final class Log implements EntryLog {
-        private record Entry(long term, List<Batch> batches, byte[] bytes, CompletableFuture<Void> settled) {}
+        private record Appended(long term, List<Batch> batches, byte[] bytes, CompletableFuture<Void> settled) {}
 
         private long term = 5;
         private RefusedException.Reason refusal;
-        private final List<Entry> entries = new ArrayList<>();
+        private final List<Appended> entries = new ArrayList<>();
 
         @Override
         public long term() {
@@ -52,11 +53,11 @@ class GroupCommitTest {
         }
 
         @Override
-        public CompletableFuture<?> append(long inTerm, List<Batch> batches, byte[] entry) throws RefusedException {
+        public CompletableFuture<?> append(long inTerm, Entry entry, byte[] bytes) throws RefusedException {
             if (refusal != null) {
                 throw new RefusedException(refusal);
             }
-            Entry next = new Entry(inTerm, batches, entry, new CompletableFuture<>());
+            Appended next = new Appended(inTerm, entry.batches(), bytes, new CompletableFuture<>());
             entries.add(next);
             return next.settled();
         }
@@ -84,7 +85,7 @@ class GroupCommitTest {
         }
 
         @Override
-        public CompletableFuture<?> append(long inTerm, List<Batch> batches, byte[] entry) {
+        public CompletableFuture<?> append(long inTerm, Entry entry, byte[] bytes) {
             return CompletableFuture.completedFuture(null);
         }
     }
@@ -96,7 +97,13 @@ class GroupCommitTest {
     private final SimulatedTime time = new SimulatedTime();
     private final AtomicInteger wakes = new AtomicInteger();
     private final GroupCommit commit = new GroupCommit(
-            log, MemoryPlan.DEFAULT, bytes -> holdNanos, time, time.newScheduler(), wakes::incrementAndGet);
+            log,
+            batches -> 77,
+            MemoryPlan.DEFAULT,
+            bytes -> holdNanos,
+            time,
+            time.newScheduler(),
+            wakes::incrementAndGet);
 
     private static Batch batch(long origin, int valueBytes) {
         return new Batch(origin, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes]))));
@@ -110,7 +117,7 @@ class GroupCommitTest {
     void shouldAppendAtOnceWhenNothingIsInFlight() throws Exception {
         assertTrue(append(5, batch(2, 1)).isDone());
         assertEquals(
-                List.of(batch(2, 1)),
+                new Entry(77, List.of(batch(2, 1))),
                 EntryCodec.decode(ByteBuffer.wrap(log.entries.get(0).bytes())));
         assertEquals(5, log.entries.get(0).term());
     }
@@ -129,7 +136,7 @@ class GroupCommitTest {
         assertEquals(List.of(batch(2, 1), batch(3, 1)), log.entries.get(1).batches());
         assertTrue(second.isDone() && third.isDone());
         assertEquals(
-                log.entries.get(1).batches(),
+                new Entry(77, log.entries.get(1).batches()),
                 EntryCodec.decode(ByteBuffer.wrap(log.entries.get(1).bytes())));
     }
 
@@ -285,8 +292,8 @@ class GroupCommitTest {
     void shouldForgetNoBatchWhenTwoTermsTakeAtOnce() throws Exception {
         int threads = 3;
         RestlessLog restless = new RestlessLog();
-        GroupCommit racing =
-                new GroupCommit(restless, MemoryPlan.DEFAULT, bytes -> 0, time, time.newScheduler(), () -> {});
+        GroupCommit racing = new GroupCommit(
+                restless, batches -> 77, MemoryPlan.DEFAULT, bytes -> 0, time, time.newScheduler(), () -> {});
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             List<Future<List<CompletableFuture<Void>>>> appenders = IntStream.range(0, threads)

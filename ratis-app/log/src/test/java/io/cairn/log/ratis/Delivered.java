@@ -5,8 +5,8 @@ import io.cairn.log.ratis.storage.TermDurability;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Entry;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -59,9 +59,9 @@ public class Delivered implements LogConsumer {
     }
 
     @Override
-    public void apply(Position position, List<Batch> entry, int bytes) {
+    public void apply(Position position, Entry entry, int bytes) {
         last = position;
-        batches.addAll(entry);
+        batches.addAll(entry.batches());
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.EntryCodec;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.testkit.Await;
@@ -72,13 +73,18 @@ class RatisLogTest {
     }
 
     private RefusedException.Reason refusal(long term, byte[] bytes) {
-        return assertThrows(RefusedException.class, () -> server.log().append(term, List.of(batch(1)), bytes))
+        return assertThrows(
+                        RefusedException.class, () -> server.log().append(term, new Entry(0, List.of(batch(1))), bytes))
                 .reason();
     }
 
     private void append(long sequence) throws Exception {
         Batch batch = batch(sequence);
-        server.log().append(server.log().term(), List.of(batch), EntryCodec.encode(List.of(BatchCodec.encode(batch))));
+        server.log()
+                .append(
+                        server.log().term(),
+                        new Entry(0, List.of(batch)),
+                        EntryCodec.encode(0, List.of(BatchCodec.encode(batch))));
         assertEquals(batch, delivered.batches.poll(60, TimeUnit.SECONDS));
     }
 
@@ -95,8 +101,8 @@ class RatisLogTest {
     void shouldRefuseProposalsWhileThereIsNoCluster(@TempDir Path other) throws IOException {
         RatisServer.Options options = new RatisServer.Options(other, 2, "127.0.0.1", Ports.free(), ELECTION_TIMEOUT);
         try (RatisServer early = RatisServer.open(options, delivered.connections(), 0, Configuration.EMPTY)) {
-            RefusedException refused =
-                    assertThrows(RefusedException.class, () -> early.log().append(0, List.of(batch(1)), new byte[1]));
+            RefusedException refused = assertThrows(
+                    RefusedException.class, () -> early.log().append(0, new Entry(0, List.of(batch(1))), new byte[1]));
             assertEquals(RefusedException.Reason.NOT_LEADER, refused.reason());
         }
     }
@@ -212,7 +218,7 @@ class RatisLogTest {
         int appended = 0;
         try {
             for (; delivered.failures.isEmpty() && appended < BLOCKED; appended++) {
-                server.log().append(server.log().term(), List.of(batch(2 + appended)), new byte[1 << 20]);
+                server.log().append(server.log().term(), new Entry(0, List.of(batch(2 + appended))), new byte[1 << 20]);
             }
         } catch (RefusedException noticed) {
             assertNotEquals(RefusedException.Reason.TOO_LARGE, noticed.reason());

@@ -12,6 +12,7 @@ import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.EntryCodec;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.testkit.Await;
@@ -90,7 +91,11 @@ class ReplicatorTest {
 
     private void append(int valueBytes) throws RefusedException {
         Batch batch = new Batch(1, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes]))));
-        server.log().append(server.log().term(), List.of(batch), EntryCodec.encode(List.of(BatchCodec.encode(batch))));
+        server.log()
+                .append(
+                        server.log().term(),
+                        new Entry(0, List.of(batch)),
+                        EntryCodec.encode(0, List.of(BatchCodec.encode(batch))));
     }
 
     private void awaitCommit() {

@@ -57,7 +57,7 @@ final class MemoryState implements ReplicatedState {
     }
 
     @Override
-    public List<BatchResult> apply(Position position, List<Batch> batches) {
+    public List<BatchResult> apply(Position position, long timeMillis, List<Batch> batches) {
         if (covers(position)) {
             return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }

@@ -5,12 +5,11 @@ import io.cairn.log.raft.LogState;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec.MalformedBatchException;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.EntryCodec;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -119,7 +118,7 @@ final class ModelRaft implements LogState, EntryLog {
     }
 
     @Override
-    public CompletableFuture<?> append(long term, List<Batch> batches, byte[] entry) throws RefusedException {
+    public CompletableFuture<?> append(long term, Entry entry, byte[] bytes) throws RefusedException {
         if (!leadsReady()) {
             throw new RefusedException(
                     leads() ? RefusedException.Reason.NOT_READY : RefusedException.Reason.NOT_LEADER);
@@ -127,13 +126,13 @@ final class ModelRaft implements LogState, EntryLog {
         if (term != disk.term) {
             throw new RefusedException(RefusedException.Reason.WRONG_TERM);
         }
-        if (batches.size() > 1) {
-            peer.record(Event.ENTRY_WITH_SEVERAL_BATCHES, () -> batches.size() + " at " + (log.next() + 1));
+        if (entry.batches().size() > 1) {
+            peer.record(Event.ENTRY_WITH_SEVERAL_BATCHES, () -> entry.batches().size() + " at " + (log.next() + 1));
         }
         CompletableFuture<?> applied = leading.append(LogEntryProto.newBuilder()
                 .setStateMachineLogEntry(
-                        StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(entry))));
-        batches.forEach(batch -> expediteCommit(batch.origin(), log.next()));
+                        StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(bytes))));
+        entry.batches().forEach(batch -> expediteCommit(batch.origin(), log.next()));
         return applied;
     }
 

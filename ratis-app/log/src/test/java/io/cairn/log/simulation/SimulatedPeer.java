@@ -96,8 +96,14 @@ final class SimulatedPeer {
 
     private Proposer proposer(OwnIdentity identity, SlowRequests slow, StepLoop loop) {
         SnapshotSchedule schedule = snapshots.schedule;
-        GroupCommit groupCommit =
-                new GroupCommit(raft, MemoryPlan.DEFAULT, schedule::writeDelayNanos, world.time, thread, loop::wake);
+        GroupCommit groupCommit = new GroupCommit(
+                raft,
+                batches -> world.time.currentTimeMillis(),
+                MemoryPlan.DEFAULT,
+                schedule::writeDelayNanos,
+                world.time,
+                thread,
+                loop::wake);
         service.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
         return new Proposer(
                 identity,

@@ -3,7 +3,7 @@ package io.cairn.server.offline;
 import io.cairn.log.raft.EntryConsumer;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Entry;
 import java.io.IOException;
 import java.util.List;
 
@@ -59,10 +59,10 @@ final class DataLoss {
         }
 
         @Override
-        public void apply(Position position, List<Batch> batches, int bytes) {
+        public void apply(Position position, Entry entry, int bytes) {
             at(position);
             if (position.index() > after) {
-                batches.forEach(batch -> commands += batch.commands().size());
+                entry.batches().forEach(batch -> commands += batch.commands().size());
             }
         }
 

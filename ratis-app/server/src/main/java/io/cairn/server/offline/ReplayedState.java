@@ -5,7 +5,7 @@ import io.cairn.log.raft.EntryConsumer;
 import io.cairn.server.offline.Survivor.Base;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.statemachine.snapshot.SnapshotStore;
@@ -16,7 +16,6 @@ import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 
 /** A directory's state with its whole log applied. Built from copies, leaving the old cluster's files untouched. */
@@ -62,9 +61,9 @@ record ReplayedState(Snapshot snapshot) implements NewDataDirectories.Source {
         }
 
         @Override
-        public void apply(Position position, List<Batch> batches, int bytes) {
+        public void apply(Position position, Entry entry, int bytes) {
             if (counts(position)) {
-                store.apply(position, batches);
+                store.apply(position, entry.timeMillis(), entry.batches());
             }
         }
 

@@ -11,7 +11,7 @@ import io.cairn.server.offline.Survivor.Base;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.snapshot.Manifest;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Verification;
@@ -137,7 +137,7 @@ final class SurvivorReader {
         private @Nullable Configuration found;
 
         @Override
-        public void apply(Position position, List<Batch> batches, int bytes) {}
+        public void apply(Position position, Entry entry, int bytes) {}
 
         @Override
         public void configuration(Position position, Configuration configuration) {

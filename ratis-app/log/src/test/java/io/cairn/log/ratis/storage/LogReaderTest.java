@@ -12,7 +12,7 @@ import io.cairn.log.ratis.storage.LogContents.LogDamage;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,8 +62,8 @@ class LogReaderTest {
         private final List<String> entries = new ArrayList<>();
 
         @Override
-        public void apply(Position position, List<Batch> batches, int bytes) {
-            entries.add(position + " batch " + batches.get(0).sequence());
+        public void apply(Position position, Entry entry, int bytes) {
+            entries.add(position + " batch " + entry.batches().get(0).sequence());
         }
 
         @Override

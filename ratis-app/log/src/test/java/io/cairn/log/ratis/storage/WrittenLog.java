@@ -58,7 +58,7 @@ public final class WrittenLog {
         Batch batch = new Batch(2, 1, 1, sequence, List.of(Put.of(Bytes.utf8(key), Bytes.utf8("v"))));
         return entry(entry(term, next)
                 .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
-                        .setLogData(ByteString.copyFrom(EntryCodec.encode(List.of(BatchCodec.encode(batch)))))));
+                        .setLogData(ByteString.copyFrom(EntryCodec.encode(0, List.of(BatchCodec.encode(batch)))))));
     }
 
     public WrittenLog configuration(long term, List<Participant> members) {
@@ -112,7 +112,7 @@ public final class WrittenLog {
         Batch batch = new Batch(2, 1, 1, index, List.of(Put.of(Bytes.utf8(key), Bytes.utf8("v"))));
         return frame(entry(term, index)
                 .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
-                        .setLogData(ByteString.copyFrom(EntryCodec.encode(List.of(BatchCodec.encode(batch))))))
+                        .setLogData(ByteString.copyFrom(EntryCodec.encode(0, List.of(BatchCodec.encode(batch))))))
                 .build());
     }
 
