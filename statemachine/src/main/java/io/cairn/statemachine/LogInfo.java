@@ -19,14 +19,19 @@ public record LogInfo(String name, long first, long next, long bytes, Retention 
      * @throws IllegalArgumentException unless it has 1 to {@link #NAME_BYTES_MAX} bytes of UTF-8 and no control character
      */
     public static String checkName(String name) {
-        Bytes encoded = Bytes.utf8(name);
-        if (name.isEmpty()
-                || encoded.length() > NAME_BYTES_MAX
-                || name.chars().anyMatch(Character::isISOControl)
-                || !encoded.text().equals(name)) {
+        if (!isName(name)) {
             throw new IllegalArgumentException(
                     "the name of a log must have 1 to " + NAME_BYTES_MAX + " bytes of UTF-8 and no control characters");
         }
         return name;
+    }
+
+    /** Whether {@link #checkName} accepts the name. */
+    public static boolean isName(String name) {
+        Bytes encoded = Bytes.utf8(name);
+        return !name.isEmpty()
+                && encoded.length() <= NAME_BYTES_MAX
+                && name.chars().noneMatch(Character::isISOControl)
+                && encoded.text().equals(name);
     }
 }

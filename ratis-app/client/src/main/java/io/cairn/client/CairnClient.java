@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * A client of a Cairn cluster. Create one and share it: it is thread-safe and multiplexes all calls over one
  * connection. It connects on first use, to one endpoint at a time, and fails over to the next.
  *
- * <p>Reads are retried on other endpoints until the request timeout. So are puts, deletes and transactions, which Cairn
+ * <p>Reads are retried on other endpoints until the request timeout. So are puts, deletes, transactions and writes to logs, which Cairn
  * applies once. Other writes, and all writes to etcd, are retried only while it is certain that nothing was applied.
  * Otherwise the call fails, and {@link CairnException#applied()} is UNKNOWN: the caller decides.
  *
@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class CairnClient implements AutoCloseable {
     private final Connections connections;
     private final Kv kv;
+    private final LogCalls logs;
     private final Leases leases;
     private final Maintenance maintenance;
     private final Members members;
@@ -56,7 +57,9 @@ public final class CairnClient implements AutoCloseable {
                 builder.tls,
                 builder.observer);
         Calls calls = new Calls(connections, builder.requestTimeout, builder.connectTimeout);
-        this.kv = new Kv(calls, builder.exactlyOnce);
+        KvCalls keys = new KvCalls(calls, builder.exactlyOnce);
+        this.kv = new Kv(calls, keys);
+        this.logs = new LogCalls(calls, keys);
         this.leases = new Leases(calls);
         this.maintenance = new Maintenance(calls);
         this.members = new Members(calls);
@@ -85,6 +88,16 @@ public final class CairnClient implements AutoCloseable {
     /** Keys and values. */
     public Kv kv() {
         return kv;
+    }
+
+    /** The log of this name, which exists once it is written. Cheap: it makes no call. */
+    public Log log(String name) {
+        return new Log(name, logs);
+    }
+
+    /** The logs whose names start with {@code prefix} and that this user may read, in ascending order. */
+    public List<Log.Info> logs(String prefix) {
+        return Calls.await(logs.list(prefix));
     }
 
     /** Leases that keys can be attached to. */
@@ -221,7 +234,7 @@ public final class CairnClient implements AutoCloseable {
         }
 
         /**
-         * Sets whether puts, deletes and transactions use sessions, which make them safe to retry after a lost
+         * Sets whether puts, deletes, transactions and writes to logs use sessions, which make them safe to retry after a lost
          * response. Default: true. Opening a session costs as much as a write, so a program that writes only once may
          * want it off.
          */

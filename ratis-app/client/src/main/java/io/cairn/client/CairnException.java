@@ -22,6 +22,10 @@ public final class CairnException extends RuntimeException {
         COMPACTED,
         /** The requested revision does not exist yet. */
         FUTURE_REVISION,
+        /** The requested records are trimmed. {@link #position()} is the first one left. */
+        TRIMMED,
+        /** The position does not match the end of the log. {@link #position()} is the one that its next record gets. */
+        WRONG_POSITION,
         /** The request is invalid: an empty key, too many operations, a key put twice, … */
         INVALID_REQUEST,
         /** The request, or what it deletes or returns in one revision, exceeds the server's limit. */
@@ -72,6 +76,19 @@ public final class CairnException extends RuntimeException {
     /** Whether the write took effect. */
     public Applied applied() {
         return applied;
+    }
+
+    /**
+     * The log's first position for TRIMMED, and its next position for WRONG_POSITION. The message ends in it.
+     *
+     * @throws IllegalStateException for any other kind
+     */
+    public long position() {
+        if (kind != Kind.TRIMMED && kind != Kind.WRONG_POSITION) {
+            throw new IllegalStateException("a failure of kind " + kind + " has no position", this);
+        }
+        String message = String.valueOf(getMessage());
+        return Long.parseLong(message.substring(message.lastIndexOf(' ') + 1));
     }
 
     /** Whether the failure is transient: the call may succeed later or on another endpoint. */

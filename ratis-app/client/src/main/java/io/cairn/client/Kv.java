@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 public final class Kv {
     private final Async async;
 
-    Kv(Calls calls, boolean exactlyOnce) {
-        this.async = new Async(calls, new KvCalls(calls, exactlyOnce));
+    Kv(Calls calls, KvCalls keys) {
+        this.async = new Async(calls, keys);
     }
 
     /** The result of one operation. In a transaction only the revision of its header is set. */
@@ -95,6 +95,22 @@ public final class Kv {
     }
 
     /**
+     * An applied {@link Op#append}.
+     *
+     * @param header that of the transaction
+     * @param position of the first record
+     */
+    public record AppendResult(Header header, long position) implements OpResult {}
+
+    /**
+     * An applied {@link Op#trim}.
+     *
+     * @param header that of the transaction
+     * @param log after the trim
+     */
+    public record TrimResult(Header header, Log.Info log) implements OpResult {}
+
+    /**
      * An applied transaction.
      *
      * @param header its revision is that of the transaction, or the current one if it changed nothing
@@ -107,17 +123,26 @@ public final class Kv {
         }
 
         static TxnResult of(TxnResponse wire) {
-            List<OpResult> results =
-                    wire.getResponsesList().stream().map(TxnResult::result).toList();
+            return of(wire, Wire.header(wire.getHeader()));
+        }
+
+        /** @param outermost the header for operations whose responses have none */
+        private static TxnResult of(TxnResponse wire, Header outermost) {
+            List<OpResult> results = wire.getResponsesList().stream()
+                    .map(op -> result(op, outermost))
+                    .toList();
             return new TxnResult(Wire.header(wire.getHeader()), wire.getSucceeded(), results);
         }
 
-        private static OpResult result(ResponseOp wire) {
+        private static OpResult result(ResponseOp wire, Header header) {
             return switch (wire.getResponseCase()) {
                 case RESPONSE_RANGE -> GetResult.of(wire.getResponseRange());
                 case RESPONSE_PUT -> PutResult.of(wire.getResponsePut());
                 case RESPONSE_DELETE_RANGE -> DeleteResult.of(wire.getResponseDeleteRange());
-                case RESPONSE_TXN -> of(wire.getResponseTxn());
+                case RESPONSE_TXN -> of(wire.getResponseTxn(), header);
+                case RESPONSE_APPEND ->
+                    new AppendResult(header, wire.getResponseAppend().getPosition());
+                case RESPONSE_TRIM -> new TrimResult(header, Log.Info.of(wire.getResponseTrim()));
                 case RESPONSE_NOT_SET ->
                     throw new IllegalStateException("the server sent an operation without a result");
             };
@@ -292,7 +317,7 @@ public final class Kv {
         /** See {@link Kv#commit(Txn)}. */
         public CompletableFuture<TxnResult> commit(Txn txn) {
             return txn.readsOnly()
-                    ? Calls.mapped(keys.read(txn.request()), TxnResult::of)
+                    ? Calls.mapped(keys.read(KVGrpc.getTxnMethod(), txn.request()), TxnResult::of)
                     : Calls.mapped(
                             keys.write(KVGrpc.getTxnMethod(), SessionGrpc.getTxnMethod(), txn.request()),
                             TxnResult::of);

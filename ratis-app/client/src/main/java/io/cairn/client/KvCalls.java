@@ -3,8 +3,6 @@ package io.cairn.client;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
-import io.cairn.api.etcd.TxnRequest;
-import io.cairn.api.etcd.TxnResponse;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.CallQueue;
@@ -20,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the reads and writes of {@link Kv}: with back-pressure, and writes in a session if the cluster has sessions.
+ * Sends the reads and writes of {@link Kv} and {@link Log}: with back-pressure, and writes in a session if the cluster has sessions.
  */
 final class KvCalls {
     private final Calls calls;
@@ -37,9 +35,8 @@ final class KvCalls {
         this.writes = new CallQueue(calls.requestTimeout(), true);
     }
 
-    CompletableFuture<TxnResponse> read(TxnRequest request) {
-        return reads.submit(deadline ->
-                calls.anywhere(KVGrpc.getTxnMethod(), request, Metadata::new, Effect.NONE, deadline.left()));
+    <Q, A> CompletableFuture<A> read(MethodDescriptor<Q, A> method, Q request) {
+        return reads.submit(deadline -> calls.anywhere(method, request, Metadata::new, Effect.NONE, deadline.left()));
     }
 
     CompletableFuture<RangeResponse> read(KeyRange range, GetOptions options) {
@@ -69,17 +66,39 @@ final class KvCalls {
 
     /** Sends a write through either its plain or its session RPC. */
     <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> plain, MethodDescriptor<Q, A> inSession, Q request) {
-        return writes.submit(deadline -> new Write<>(plain, inSession, request, deadline).start());
+        return writes.submit(deadline -> new Write<>(plain, inSession, request, null, deadline).start());
+    }
+
+    /** Sends a write through an RPC that takes a request id but does not require one. */
+    <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> method, Q request) {
+        return write(method, method, request);
+    }
+
+    SessionPool.Series newSeries() {
+        return sessions.new Series();
+    }
+
+    /** Sends the next write of a series. */
+    <Q, A> CompletableFuture<A> write(
+            MethodDescriptor<Q, A> method, Q request, SessionPool.Series series, Deadline due) {
+        return writes.submit(due, deadline -> new Write<>(method, method, request, series, deadline).start());
     }
 
     private final class Write<Q, A> {
         private final MethodDescriptor<Q, A> plain;
         private final MethodDescriptor<Q, A> inSession;
         private final Q request;
+        private final SessionPool.@Nullable Series series;
         private final Deadline deadline;
         private final PendingCall<A> result = new PendingCall<>(true);
 
-        Write(MethodDescriptor<Q, A> plain, MethodDescriptor<Q, A> inSession, Q request, Deadline deadline) {
+        Write(
+                MethodDescriptor<Q, A> plain,
+                MethodDescriptor<Q, A> inSession,
+                Q request,
+                SessionPool.@Nullable Series series,
+                Deadline deadline) {
+            this.series = series;
             this.plain = plain;
             this.inSession = inSession;
             this.request = request;
@@ -88,7 +107,7 @@ final class KvCalls {
 
         CompletableFuture<A> start() {
             if (exactlyOnce && sessions.isSupported()) {
-                sendIn(sessions.take(deadline));
+                sendIn(series == null ? sessions.take(deadline) : series.take(deadline));
             } else {
                 sendPlain();
             }
@@ -117,9 +136,14 @@ final class KvCalls {
                             sendIn(sessions.open(deadline));
                             return;
                         }
-                        sessions.release(session);
-                        if (failure == null) {
-                            result.complete(response);
+                        if (series == null) {
+                            sessions.release(session);
+                        } else {
+                            series.release(session, failure);
+                        }
+                        // A server that lacks an RPC of both kinds may still have sessions.
+                        if (failure == null || plain == inSession) {
+                            result.end(response, failure);
                         } else {
                             failed(failure);
                         }

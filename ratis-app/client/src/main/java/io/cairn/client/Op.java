@@ -1,7 +1,10 @@
 package io.cairn.client;
 
 import io.cairn.api.etcd.RequestOp;
+import io.cairn.api.log.TrimRequest;
+import io.cairn.client.internal.AppendQueues;
 import io.cairn.common.Bytes;
+import java.util.List;
 
 /** An operation of a {@link Txn}. Operations run in order, and each sees the effects of those before it. */
 public final class Op {
@@ -46,6 +49,38 @@ public final class Op {
     /** Deletes one key; returns a {@link Kv.DeleteResult}. */
     public static Op delete(String key) {
         return delete(KeyRange.key(key), DeleteOptions.DEFAULTS);
+    }
+
+    /** Appends one record to a log; returns a {@link Kv.AppendResult}. */
+    public static Op append(String log, String record) {
+        return append(log, Bytes.utf8(record));
+    }
+
+    /** Appends one record to a log; returns a {@link Kv.AppendResult}. */
+    public static Op append(String log, Bytes record) {
+        return append(log, List.of(record));
+    }
+
+    /** Appends at least one record to a log; returns a {@link Kv.AppendResult}. */
+    public static Op append(String log, List<Bytes> records) {
+        return new Op(RequestOp.newBuilder().setRequestAppend(AppendQueues.request(log, 0, records)));
+    }
+
+    /**
+     * Like {@link #append(String, List)}, but the whole transaction fails with WRONG_POSITION unless the first record gets
+     * this position.
+     *
+     * @throws IllegalArgumentException if the position is less than 1
+     */
+    public static Op appendAt(String log, long position, List<Bytes> records) {
+        return new Op(RequestOp.newBuilder()
+                .setRequestAppend(AppendQueues.request(log, Log.checkPosition(position), records)));
+    }
+
+    /** See {@link Log#trim}; returns a {@link Kv.TrimResult}. */
+    public static Op trim(String log, long before) {
+        return new Op(RequestOp.newBuilder()
+                .setRequestTrim(TrimRequest.newBuilder().setLog(log).setBefore(before)));
     }
 
     /** Nests a transaction; returns a {@link Kv.TxnResult}. */

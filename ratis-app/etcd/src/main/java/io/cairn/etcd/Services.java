@@ -17,6 +17,8 @@ import io.cairn.etcd.kv.SessionService;
 import io.cairn.etcd.kv.SessionSupport;
 import io.cairn.etcd.lease.LeaseService;
 import io.cairn.etcd.lease.LeaseTimes;
+import io.cairn.etcd.logs.Arrivals;
+import io.cairn.etcd.logs.LogService;
 import io.cairn.etcd.maintenance.AuthorizedMembers;
 import io.cairn.etcd.maintenance.ClusterService;
 import io.cairn.etcd.maintenance.HealthService;
@@ -69,6 +71,7 @@ final class Services {
     private final BackupSource backups;
     private final AdminService admin;
     private final GrpcServices grpc;
+    private final Arrivals arrivals = new Arrivals();
 
     /** @param resources receives everything that has to be closed */
     Services(Backend backend, PeerInfo peer, EtcdOptions options, EtcdServer.Host host, CloseStack resources)
@@ -79,6 +82,7 @@ final class Services {
         Traces traces = options.tracing() == null ? null : resources.push(new Traces(options.tracing()));
         KvCounts counts = new KvCounts(host.metrics());
         log.register(new Observer(counts, traces));
+        log.store().listenToAppends(arrivals);
         budgets = PortBudgets.ofClientPort(host.log().memory(), SpoolDisk.of(host.log()));
         Failures failures = new Failures(fault -> host.failStop().stop("serving a request", fault));
         Replies replies = new Replies(
@@ -119,9 +123,11 @@ final class Services {
         PeerNetwork network = log.replica().network();
         SessionSupport sessions =
                 new SessionSupport(network.ownId(), network.configuration(), network.calls(), log.store()::hasSessions);
+        SessionService session = new SessionService(context, sessions, space.compaction(), counts);
         return List.of(
                 new KvService(context, space.compaction(), counts),
-                new SessionService(context, sessions, space.compaction(), counts),
+                session,
+                new LogService(session.optionalSessions(), arrivals),
                 new LeaseService(context, leases, budgets.renewals()),
                 new LockService(context, leases, backend.watches()),
                 new ElectionService(context, leases, backend.watches()),

@@ -18,9 +18,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ReadOptions;
@@ -54,7 +52,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
     private @Nullable StateMachine application;
     private volatile @Nullable Published published;
     private volatile @Nullable PublishListener listener;
-    private volatile Consumer<Predicate<String>> appendListener = logs -> {};
+    private volatile AppendListener appendListener = logs -> {};
 
     private Store(StoreOptions options, long entryBytesMax, Generations generations, Database database)
             throws IOException {
@@ -150,14 +148,15 @@ public final class Store implements ReplicatedState, AutoCloseable {
                         new DedupEntry(batch.origin(), batch.incarnation(), batch.nonce(), batch.sequence()));
             }
         }
+        boolean accessChanged = access != execution.access();
         access = execution.access();
         write(
                 overlay,
                 entry.withRevisions(overlay.revision(), overlay.compactedRevision())
                         .with(execution.membership(), origins)
                         .with(execution.versions()));
-        if (!execution.appended().isEmpty()) {
-            appendListener.accept(execution.appended()::contains);
+        if (accessChanged || !execution.appended().isEmpty()) {
+            appendListener.appended(accessChanged ? null : execution.appended());
         }
         return applied;
     }
@@ -219,11 +218,8 @@ public final class Store implements ReplicatedState, AutoCloseable {
         this.listener = listener;
     }
 
-    /**
-     * Sets the listener for new records, replacing any previous one. It is called like a {@link PublishListener}, with a
-     * test for the names of the logs that may have grown.
-     */
-    public void listenToAppends(Consumer<Predicate<String>> listener) {
+    /** Sets the listener for new records, replacing any previous one. */
+    public void listenToAppends(AppendListener listener) {
         this.appendListener = listener;
     }
 
@@ -375,7 +371,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
                 : read.position();
         access = access(replacement);
         publish(new Published(new SharedSnapshot(replacement), read.at(position), access));
-        appendListener.accept(log -> true);
+        appendListener.appended(null);
         try {
             old.retire(() -> delete(retired));
         } catch (RocksDBException e) {
@@ -495,5 +491,15 @@ public final class Store implements ReplicatedState, AutoCloseable {
          * @param compactedRevision of the state; -1: never compacted
          */
         void published(long revision, long compactedRevision);
+    }
+
+    /** Wakes the readers that wait at the end of a log. */
+    public interface AppendListener {
+        /**
+         * Called like {@link PublishListener#published}.
+         *
+         * @param logs those that may have grown; null if a snapshot or a change of permissions may concern any reader
+         */
+        void appended(@Nullable Set<String> logs);
     }
 }

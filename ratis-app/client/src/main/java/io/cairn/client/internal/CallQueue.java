@@ -38,8 +38,12 @@ public final class CallQueue {
 
     /** @param call starts the call; must honor the deadline */
     public <A> CompletableFuture<A> submit(Function<Deadline, CompletableFuture<A>> call) {
+        return submit(Deadline.after(timeout), call);
+    }
+
+    /** For a call whose timeout began to run before it got here. */
+    public <A> CompletableFuture<A> submit(Deadline deadline, Function<Deadline, CompletableFuture<A>> call) {
         PendingCall<A> result = new PendingCall<>(writes);
-        Deadline deadline = Deadline.after(timeout);
         // May be started by another call's completion, and must not inherit its deadline or cancellation.
         Runnable start = Context.current().wrap(() -> start(call, deadline, result));
         if (tryEnter()) {
@@ -65,13 +69,18 @@ public final class CallQueue {
     }
 
     private <A> void start(Function<Deadline, CompletableFuture<A>> call, Deadline deadline, PendingCall<A> result) {
-        boolean late = deadline.left().toNanos() < timeout.toNanos() / MIN_TIME_LEFT_DIVISOR;
+        boolean late = isLate(deadline, timeout);
         CompletableFuture<A> started =
                 late || result.isDone() ? CompletableFuture.failedFuture(overloaded()) : send(call, deadline);
         result.after(started, (response, failure) -> {
             leave();
             result.end(response, failure);
         });
+    }
+
+    /** Whether too little of the timeout is left to send a call. */
+    static boolean isLate(Deadline deadline, Duration timeout) {
+        return deadline.left().toNanos() < timeout.toNanos() / MIN_TIME_LEFT_DIVISOR;
     }
 
     /** A call that fails to start must still release its slot. */
@@ -113,7 +122,7 @@ public final class CallQueue {
         return next;
     }
 
-    private static CairnException overloaded() {
+    static CairnException overloaded() {
         return new CairnException(
                 Kind.OVERLOADED, Applied.NO, "too many pending calls in this client; wait for some to complete", null);
     }

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** The deadline of a multi-step call, in terms of {@link System#nanoTime}. */
 public record Deadline(long nanos) {
-    static Deadline after(Duration timeout) {
+    public static Deadline after(Duration timeout) {
         return new Deadline(System.nanoTime() + timeout.toNanos());
     }
 

@@ -84,6 +84,12 @@ public final class Errors {
         if (known != null) {
             return known;
         }
+        if (text.startsWith("cairn: wrong position; ")) {
+            return Kind.WRONG_POSITION;
+        }
+        if (text.startsWith("cairn: trimmed; ")) {
+            return Kind.TRIMMED;
+        }
         return switch (status.getCode()) {
             case INVALID_ARGUMENT -> Kind.INVALID_REQUEST;
             case NOT_FOUND -> Kind.NOT_FOUND;
@@ -104,6 +110,8 @@ public final class Errors {
         return switch (kind) {
             case COMPACTED,
                     FUTURE_REVISION,
+                    TRIMMED,
+                    WRONG_POSITION,
                     INVALID_REQUEST,
                     NOT_FOUND,
                     FAILED_PRECONDITION,
@@ -116,6 +124,11 @@ public final class Errors {
             // Not NO_SPACE: the write that crosses the quota is applied and still gets this error.
             case NO_SPACE, UNAVAILABLE, TIMEOUT, CORRUPT, CANCELLED, INTERNAL -> false;
         };
+    }
+
+    /** Whether a session remembers this failure, so that every copy of the write, earlier or later, ends the same way. */
+    static boolean isRemembered(Kind kind) {
+        return kind == Kind.WRONG_POSITION;
     }
 
     /** Go and Java servers word this differently. A limit of 2147483647 is the client's own. */

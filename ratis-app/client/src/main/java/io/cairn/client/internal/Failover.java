@@ -140,7 +140,8 @@ public final class Failover<Q, A> {
         reachedOne |= attempt.sent();
         String endpoint = connections.endpoints().get(position).text();
         CairnException failure = Errors.of(Calls.lost(status), attempt.sent(), effect != Effect.NONE, endpoint);
-        inDoubt |= failure.applied() == Applied.UNKNOWN;
+        boolean settled = effect == Effect.ONCE && Errors.isRemembered(failure.kind());
+        inDoubt = !settled && (inDoubt || failure.applied() == Applied.UNKNOWN);
         if (failure.isTransient()) {
             connections.failOver(position);
         }

@@ -2,6 +2,8 @@ package io.cairn.client.internal;
 
 import io.cairn.api.session.OpenSessionRequest;
 import io.cairn.api.session.SessionGrpc;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
 import io.grpc.Metadata;
 import java.time.Duration;
 import java.util.Deque;
@@ -71,5 +73,35 @@ public final class SessionPool {
     /** Safe whatever the write's outcome: the cluster ignores duplicates that arrive after the next write. */
     public void release(Session used) {
         idle.addFirst(new Session(used.id(), used.sequence() + 1));
+    }
+
+    /**
+     * Writes that are sent one at a time and must not overtake each other. After a failure the next write uses the same
+     * session, so the cluster ignores a copy of the failed one that arrives after it.
+     */
+    public final class Series {
+        private volatile @Nullable Session kept;
+
+        /** See {@link SessionPool#take}. */
+        public CompletableFuture<Session> take(Deadline deadline) {
+            Session session = kept;
+            return session == null ? SessionPool.this.take(deadline) : CompletableFuture.completedFuture(session);
+        }
+
+        /** @param failure of the write; null if it succeeded */
+        public void release(Session used, @Nullable Throwable failure) {
+            if (failure == null
+                    || kept == null && failure instanceof CairnException known && known.applied() == Applied.NO) {
+                kept = null;
+                SessionPool.this.release(used);
+            } else {
+                kept = new Session(used.id(), used.sequence() + 1);
+            }
+        }
+
+        /** Whether an earlier write may still be applied. */
+        public boolean isInDoubt() {
+            return kept != null;
+        }
     }
 }

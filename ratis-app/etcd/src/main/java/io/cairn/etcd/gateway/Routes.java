@@ -8,12 +8,13 @@ import io.cairn.api.etcd.MaintenanceGrpc;
 import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.election.ElectionGrpc;
 import io.cairn.api.etcd.lock.LockGrpc;
+import io.cairn.api.log.LogGrpc;
 import io.grpc.MethodDescriptor;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** etcd's paths. RangeStream has none there either. */
+/** etcd's paths, and Cairn's own. RangeStream has none in etcd either. */
 final class Routes {
     private static final String OLD_PREFIX = "/v3beta/";
     private static final String PREFIX = "/v3/";
@@ -22,6 +23,7 @@ final class Routes {
 
     Routes() {
         kv();
+        logs();
         lease();
         cluster();
         maintenance();
@@ -50,6 +52,15 @@ final class Routes {
         add("kv/txn", KVGrpc.getTxnMethod());
         add("kv/compaction", KVGrpc.getCompactMethod());
         routes.put(PREFIX + "watch", Route.to(WatchGrpc.getWatchMethod()).keptOpen());
+    }
+
+    private void logs() {
+        add("log/append", LogGrpc.getAppendMethod());
+        routes.put(PREFIX + "log/read", Route.to(LogGrpc.getReadMethod()).waiting());
+        add("log/trim", LogGrpc.getTrimMethod());
+        add("log/retain", LogGrpc.getRetainMethod());
+        add("log/info", LogGrpc.getInfoMethod());
+        add("log/list", LogGrpc.getListMethod());
     }
 
     private void lease() {

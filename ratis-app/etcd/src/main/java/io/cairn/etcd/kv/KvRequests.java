@@ -8,6 +8,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.common.Bytes;
+import io.cairn.etcd.logs.LogMessages;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Operation.Compare;
@@ -74,6 +75,9 @@ final class KvRequests {
             case REQUEST_PUT -> put(op.getRequestPut());
             case REQUEST_DELETE_RANGE -> deleteRange(op.getRequestDeleteRange());
             case REQUEST_TXN -> txn(op.getRequestTxn());
+            case REQUEST_APPEND -> LogMessages.append(op.getRequestAppend());
+            case REQUEST_TRIM -> LogMessages.trim(op.getRequestTrim());
+            case REQUEST_RETAIN -> LogMessages.retain(op.getRequestRetain());
             case REQUEST_NOT_SET -> throw new IllegalArgumentException("an empty operation passed validation");
         };
     }

@@ -10,6 +10,7 @@ import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.ResponseOp;
 import io.cairn.api.etcd.TxnResponse;
+import io.cairn.etcd.logs.LogMessages;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.statemachine.command.Outcome;
 import java.util.List;
@@ -88,6 +89,10 @@ public final class KvResponses {
         } else if (outcome instanceof Outcome.Txn txn) {
             // In etcd, a nested transaction's header is present but all zero.
             response.setResponseTxn(txn(txn, ResponseHeader.getDefaultInstance()));
+        } else if (outcome instanceof Outcome.Appended) {
+            response.setResponseAppend(LogMessages.appended(outcome));
+        } else if (outcome instanceof Outcome.Trimmed) {
+            response.setResponseTrim(LogMessages.trimmed(outcome));
         } else {
             throw new IllegalStateException("no operation has the outcome " + outcome.getClass());
         }

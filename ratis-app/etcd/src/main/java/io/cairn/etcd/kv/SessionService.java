@@ -12,6 +12,7 @@ import io.cairn.api.session.OpenSessionResponse;
 import io.cairn.api.session.SessionGrpc;
 import io.cairn.etcd.metrics.KvCounts;
 import io.cairn.etcd.rpc.Caller;
+import io.cairn.etcd.rpc.RequestIds;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.space.PhysicalCompaction;
 import io.cairn.log.Requester;
@@ -22,21 +23,12 @@ import io.cairn.statemachine.command.Command.SessionWrite;
 import io.cairn.statemachine.command.Command.UserCommand;
 import io.cairn.statemachine.command.Outcome;
 import io.grpc.BindableService;
-import io.grpc.Context;
-import io.grpc.Contexts;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** cairn.v1.Session: the writes of the KV service, applied once however often they are sent. Never blocks. */
 public final class SessionService implements SessionGrpc.AsyncService, BindableService {
@@ -100,6 +92,13 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
         keys.txn(request, call);
     }
 
+    /** For other services behind {@link RequestIds}: a write with a request id is applied once, like those of this one. */
+    public ServiceContext optionalSessions() {
+        return context.withProposals((command, requester) -> RequestIds.isPresent()
+                ? proposeOnce(command, requester)
+                : context.proposals().propose(command, requester));
+    }
+
     private CompletableFuture<Outcome> proposeOnce(Command command, Requester requester) {
         RequestId id = RequestIds.ofCall();
         Command once = command instanceof UserCommand user
@@ -124,39 +123,5 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
             throw APPLIED.asRuntimeException();
         }
         return outcome;
-    }
-
-    /** Reads a call's session and sequence number; see {@code session.proto}. */
-    static final class RequestIds implements ServerInterceptor {
-        private static final String NAME = "cairn-request-id";
-        private static final Metadata.Key<String> HEADER = Metadata.Key.of(NAME, Metadata.ASCII_STRING_MARSHALLER);
-        private static final Context.Key<String> OF_CALL = Context.keyWithDefault(NAME, "");
-        private static final Pattern FORMAT = Pattern.compile("([0-9]{1,9})-([0-9a-f]{1,16})/([0-9]{1,18})");
-
-        /** The session id as the client sees it. */
-        static String session(long slot, long nonce) {
-            return slot + "-" + Long.toHexString(nonce);
-        }
-
-        /** The request id of the call being handled on this thread. Throws the client-facing error if there is none. */
-        static RequestId ofCall() {
-            Matcher id = FORMAT.matcher(OF_CALL.get());
-            if (!id.matches()) {
-                throw Status.INVALID_ARGUMENT
-                        .withDescription("cairn: " + NAME + " must be SESSION/SEQUENCE")
-                        .asRuntimeException();
-            }
-            return new RequestId(
-                    Long.parseLong(id.group(1)),
-                    HexFormat.fromHexDigitsToLong(id.group(2)),
-                    Long.parseLong(id.group(3)));
-        }
-
-        @Override
-        public <Q, R> ServerCall.Listener<Q> interceptCall(
-                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-            return Contexts.interceptCall(
-                    Context.current().withValue(OF_CALL, headers.get(HEADER)), call, headers, next);
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.cairn.etcd.kv;
 import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
+import io.cairn.etcd.logs.LogMessages;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.statemachine.command.BatchCodec;
 import java.util.List;
@@ -54,6 +55,9 @@ final class TxnValidation {
                 case REQUEST_PUT -> KvValidation.check(op.getRequestPut());
                 case REQUEST_DELETE_RANGE -> KvValidation.check(op.getRequestDeleteRange());
                 case REQUEST_TXN -> checkOps(op.getRequestTxn(), budgetBelow, depth + 1);
+                case REQUEST_APPEND -> LogMessages.check(op.getRequestAppend());
+                case REQUEST_TRIM -> LogMessages.check(op.getRequestTrim());
+                case REQUEST_RETAIN -> LogMessages.check(op.getRequestRetain());
                 case REQUEST_NOT_SET -> EtcdError.KEY_NOT_FOUND;
             };
             if (error != null) {

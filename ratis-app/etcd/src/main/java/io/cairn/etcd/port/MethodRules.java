@@ -18,6 +18,7 @@ import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.election.ElectionGrpc;
 import io.cairn.api.etcd.lock.LockGrpc;
 import io.cairn.api.health.HealthGrpc;
+import io.cairn.api.log.LogGrpc;
 import io.cairn.api.session.SessionGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -44,7 +45,7 @@ final class MethodRules {
     }
 
     private static final Map<String, Rule> RULES = Stream.of(
-                    keys(), leases(), lockAndElection(), cluster(), maintenance(), auth(), own(), traffic())
+                    keys(), logs(), leases(), lockAndElection(), cluster(), maintenance(), auth(), own(), traffic())
             .flatMap(rules -> rules.entrySet().stream())
             .collect(Collectors.toUnmodifiableMap(rule -> rule.getKey().getFullMethodName(), Map.Entry::getValue));
 
@@ -78,6 +79,16 @@ final class MethodRules {
                 entry(SessionGrpc.getDeleteRangeMethod(), HANDLER),
                 entry(SessionGrpc.getTxnMethod(), HANDLER),
                 entry(WatchGrpc.getWatchMethod(), HANDLER));
+    }
+
+    private static Map<MethodDescriptor<?, ?>, Rule> logs() {
+        return Map.ofEntries(
+                entry(LogGrpc.getAppendMethod(), HANDLER),
+                entry(LogGrpc.getReadMethod(), HANDLER),
+                entry(LogGrpc.getTrimMethod(), HANDLER),
+                entry(LogGrpc.getRetainMethod(), HANDLER),
+                entry(LogGrpc.getInfoMethod(), HANDLER),
+                entry(LogGrpc.getListMethod(), HANDLER));
     }
 
     private static Map<MethodDescriptor<?, ?>, Rule> leases() {

@@ -1,5 +1,6 @@
 package io.cairn.etcd.port;
 
+import io.cairn.api.log.LogGrpc;
 import io.cairn.api.session.SessionGrpc;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.MaxStaleness;
@@ -36,6 +37,7 @@ final class RoleInterceptor implements ServerInterceptor {
     private static final Set<String> READS_OF_KEYS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/Txn");
 
     private static final String OWN_SERVICES = "cairn.";
+    private static final Set<String> OWN_DATA_SERVICES = Set.of(SessionGrpc.SERVICE_NAME, LogGrpc.SERVICE_NAME);
 
     /** Methods served before the peer has caught up. */
     private static final Set<String> SERVED_EARLY = Set.of("etcdserverpb.Maintenance/Status", "cairn.v1.Admin/Status");
@@ -111,7 +113,7 @@ final class RoleInterceptor implements ServerInterceptor {
 
     private static boolean isAdministration(MethodDescriptor<?, ?> called) {
         return called.getFullMethodName().startsWith(OWN_SERVICES)
-                && !SessionGrpc.SERVICE_NAME.equals(called.getServiceName());
+                && !OWN_DATA_SERVICES.contains(called.getServiceName());
     }
 
     /** More lenient for streams, because etcd clients treat a rejected watch as permanently ended. */

@@ -2,6 +2,7 @@ package io.cairn.etcd.rpc;
 
 import io.cairn.log.MemberControl.MemberChangeException;
 import io.cairn.log.UnavailableException;
+import io.cairn.statemachine.LogInfo;
 import io.cairn.statemachine.command.Outcome;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -86,6 +87,11 @@ public enum EtcdError {
     NOT_FINALIZED(
             "cairn: this needs a higher cluster version; upgrade all members, then run `cairn upgrade finalize`",
             Code.FAILED_PRECONDITION),
+    LOG_NAME(
+            "cairn: a log's name must have 1 to " + LogInfo.NAME_BYTES_MAX + " bytes and no control characters",
+            Code.INVALID_ARGUMENT),
+    NO_RECORDS("cairn: an append needs at least one record", Code.INVALID_ARGUMENT),
+    NEGATIVE("cairn: a position, limit or duration must not be negative", Code.INVALID_ARGUMENT),
     NO_STATE_MACHINE("cairn: the cluster has no state machine", Code.FAILED_PRECONDITION),
     /** Not an etcd error: the command failed identically on every peer and was rolled back. */
     INTERNAL(Code.UNKNOWN, "internal error, the request changed nothing; see the log of the server");
@@ -126,6 +132,20 @@ public enum EtcdError {
             trailers.put(NOT_SENT_TRAILER, "true");
         }
         return status.asRuntimeException(trailers);
+    }
+
+    /** A request named a position that does not match the end of its log. Clients parse the text; see {@code log.proto}. */
+    public static StatusRuntimeException wrongPosition(String log, long next) {
+        return Status.FAILED_PRECONDITION
+                .withDescription("cairn: wrong position; the next position of the log " + log + " is " + next)
+                .asRuntimeException();
+    }
+
+    /** A read began before the first position of its log. Clients parse the text; see {@code log.proto}. */
+    public static StatusRuntimeException trimmed(String log, long first) {
+        return Status.OUT_OF_RANGE
+                .withDescription("cairn: trimmed; the first position of the log " + log + " is " + first)
+                .asRuntimeException();
     }
 
     public static EtcdError of(Outcome.Reason reason) {

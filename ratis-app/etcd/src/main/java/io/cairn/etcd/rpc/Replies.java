@@ -196,6 +196,9 @@ public final class Replies {
         if (outcome instanceof Outcome.Rejected rejected) {
             throw EtcdError.of(rejected.reason()).exception();
         }
+        if (outcome instanceof Outcome.WrongPosition wrong) {
+            throw EtcdError.wrongPosition(wrong.log(), wrong.next());
+        }
         return outcome;
     }
 

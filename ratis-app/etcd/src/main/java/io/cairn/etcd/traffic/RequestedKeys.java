@@ -54,6 +54,9 @@ public record RequestedKeys(ByteString key, ByteString end) {
             case REQUEST_RANGE -> op.getRequestRange();
             case REQUEST_DELETE_RANGE -> op.getRequestDeleteRange();
             case REQUEST_TXN -> op.getRequestTxn();
+            case REQUEST_APPEND -> op.getRequestAppend();
+            case REQUEST_TRIM -> op.getRequestTrim();
+            case REQUEST_RETAIN -> op.getRequestRetain();
             case REQUEST_NOT_SET -> op;
         };
     }

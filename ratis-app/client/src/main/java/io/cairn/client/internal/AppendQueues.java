@@ -1,0 +1,233 @@
+package io.cairn.client.internal;
+
+import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.AppendResponse;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.common.Bytes;
+import io.grpc.Context;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Joins a client's appends into batches. Each log has one batch in flight, which keeps the order of calls. Thread-safe. */
+public final class AppendQueues {
+    /** A larger request takes an extra round trip, since it exceeds the peers' flow control window. */
+    static final int BATCH_BYTES_MAX = 256 << 10;
+
+    /** What a record counts beyond its length. Covers its framing, and bounds the number of tiny records. */
+    static final int RECORD_OVERHEAD = 64;
+
+    /** The queues hold this many batches in all: few enough that even a slow cluster takes them within the timeout. */
+    static final int BATCHES_MAX = 16;
+
+    /** Sends one batch, and retries it as far as that is safe. */
+    public interface Sender {
+        CompletableFuture<AppendResponse> send(AppendRequest batch, SessionPool.Series series, Deadline deadline);
+    }
+
+    /** @param expected 0 for any position */
+    private record Append(
+            long expected, List<Bytes> records, long bytes, Deadline deadline, CompletableFuture<Long> result) {}
+
+    private final Duration timeout;
+    private final Supplier<SessionPool.Series> newSeries;
+    private final Sender sender;
+
+    private final Lock lock = new ReentrantLock();
+    private final Condition space = lock.newCondition();
+
+    /** The logs with a batch in flight, or with one whose outcome is unknown. */
+    private final Map<String, LogQueue> queues = new HashMap<>();
+
+    private long queuedBytes;
+
+    /** Halved below each batch that the cluster finds too large. */
+    private long batchBytes = BATCH_BYTES_MAX;
+
+    public AppendQueues(Duration timeout, Supplier<SessionPool.Series> newSeries, Sender sender) {
+        this.timeout = timeout;
+        this.newSeries = newSeries;
+        this.sender = sender;
+    }
+
+    /** @param expected 0 for any position */
+    public static AppendRequest request(String log, long expected, List<Bytes> records) {
+        AppendRequest.Builder request = AppendRequest.newBuilder().setLog(log).setExpected(expected);
+        records.forEach(record -> request.addRecords(Wire.toWire(record)));
+        return request.build();
+    }
+
+    /**
+     * Queues an append, and blocks while there is no space for it. The result is the position of its first record.
+     *
+     * @param expected 0 for any position
+     */
+    public CompletableFuture<Long> add(String log, long expected, List<Bytes> records) {
+        if (records.isEmpty()) {
+            throw new IllegalArgumentException("an append needs at least one record");
+        }
+        long bytes = 0;
+        for (Bytes record : records) {
+            bytes += record.length() + RECORD_OVERHEAD;
+        }
+        Append append =
+                new Append(expected, List.copyOf(records), bytes, Deadline.after(timeout), new PendingCall<>(true));
+        try {
+            LogQueue idle = enqueue(log, append);
+            if (idle != null) {
+                idle.drain();
+            }
+        } catch (CairnException notQueued) {
+            append.result.completeExceptionally(notQueued);
+        }
+        return append.result;
+    }
+
+    /** Returns the log's queue if the caller has to drain it. */
+    private @Nullable LogQueue enqueue(String log, Append append) {
+        lock.lock();
+        try {
+            awaitSpace(append.deadline);
+            LogQueue queue = queues.computeIfAbsent(log, LogQueue::new);
+            queue.waiting.add(append);
+            queuedBytes += append.bytes;
+            boolean idle = !queue.draining;
+            queue.draining = true;
+            return idle ? queue : null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** A network thread must not wait: it may be the one that makes space. */
+    private void awaitSpace(Deadline deadline) {
+        try {
+            while (queuedBytes >= BATCHES_MAX * batchBytes) {
+                if (Thread.currentThread() instanceof FastThreadLocalThread
+                        || space.awaitNanos(deadline.left().toNanos()) <= 0) {
+                    throw CallQueue.overloaded();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CairnException(Kind.CANCELLED, Applied.NO, "interrupted while waiting", e);
+        }
+    }
+
+    private final class LogQueue {
+        private final String log;
+        private final SessionPool.Series series = newSeries.get();
+        private final Deque<Append> waiting = new ArrayDeque<>();
+        private boolean draining;
+
+        LogQueue(String log) {
+            this.log = log;
+        }
+
+        /** A loop, since batches that fail at once would otherwise recurse and overflow the stack. */
+        void drain() {
+            for (List<Append> batch = take(); !batch.isEmpty(); batch = take()) {
+                CompletableFuture<Void> done = send(batch);
+                if (!done.isDone()) {
+                    done.thenRun(this::drain);
+                    return;
+                }
+            }
+        }
+
+        /** Removes the next batch. If there is none, the queue becomes idle. */
+        private List<Append> take() {
+            lock.lock();
+            try {
+                List<Append> batch = new ArrayList<>();
+                long bytes = 0;
+                while (!waiting.isEmpty() && (batch.isEmpty() || joins(batch.get(0), bytes, waiting.element()))) {
+                    Append next = waiting.remove();
+                    queuedBytes -= next.bytes;
+                    if (!next.result.isDone()) {
+                        batch.add(next);
+                        bytes += next.bytes;
+                    }
+                }
+                space.signalAll();
+                draining = !batch.isEmpty();
+                if (!draining && !series.isInDoubt()) {
+                    queues.remove(log);
+                }
+                return batch;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** An append that may fail for a reason of its own travels alone: it expects a position, or is out of time. */
+        private boolean joins(Append first, long bytes, Append next) {
+            return first.expected == 0
+                    && next.expected == 0
+                    && bytes + next.bytes <= batchBytes
+                    && !CallQueue.isLate(first.deadline, timeout);
+        }
+
+        private CompletableFuture<Void> send(List<Append> batch) {
+            Append first = batch.get(0);
+            List<Bytes> records = new ArrayList<>();
+            batch.forEach(append -> records.addAll(append.records));
+            // A batch must not inherit the gRPC deadline or cancellation of whichever caller sends it.
+            Context previous = Context.ROOT.attach();
+            try {
+                return sender.send(request(log, first.expected, records), series, first.deadline)
+                        .handle((response, failure) -> {
+                            end(batch, response, Calls.cause(failure));
+                            return null;
+                        });
+            } finally {
+                Context.ROOT.detach(previous);
+            }
+        }
+
+        private void end(List<Append> batch, AppendResponse response, @Nullable Throwable failure) {
+            if (failure == null) {
+                long position = response.getPosition();
+                for (Append append : batch) {
+                    append.result.complete(position);
+                    position += append.records.size();
+                }
+            } else if (batch.size() > 1
+                    && failure instanceof CairnException known
+                    && known.kind() == Kind.TOO_LARGE
+                    && known.applied() == Applied.NO) {
+                split(batch);
+            } else {
+                batch.forEach(append -> append.result.completeExceptionally(failure));
+            }
+        }
+
+        /** Puts the appends back, to be sent in smaller batches. One that is too large by itself ends up alone. */
+        private void split(List<Append> batch) {
+            long bytes = batch.stream().mapToLong(Append::bytes).sum();
+            lock.lock();
+            try {
+                batchBytes = Math.min(batchBytes, bytes / 2);
+                queuedBytes += bytes;
+                for (int i = batch.size() - 1; i >= 0; i--) {
+                    waiting.addFirst(batch.get(i));
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+}
