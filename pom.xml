@@ -178,6 +178,12 @@
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
+        <artifactId>cairn-client</artifactId>
+        <version>${project.version}</version>
+        <classifier>unshaded</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
         <artifactId>cairn-tls</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -444,6 +450,112 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.8.0</version>
+        </plugin>
+        <!-- cairn-client and cairn-embedded carry their libraries under other names: see docs/decisions.md. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+          <executions>
+            <execution>
+              <!-- Only what is installed or deployed needs it: "package", which the scripts run, stays fast. -->
+              <phase>verify</phase>
+              <goals>
+                <goal>shade</goal>
+              </goals>
+            </execution>
+          </executions>
+          <configuration>
+            <artifactSet>
+              <excludes>
+                <!-- Shared with the program. -->
+                <exclude>io.cairn:cairn-common</exclude>
+                <exclude>io.dropwizard.metrics</exclude>
+                <exclude>org.jspecify</exclude>
+                <exclude>org.slf4j</exclude>
+                <!-- Not needed at run time. -->
+                <exclude>*:*annotations</exclude>
+                <exclude>com.google.code.findbugs</exclude>
+                <exclude>com.google.api.grpc</exclude>
+                <exclude>io.netty:netty-codec-compression</exclude>
+                <exclude>io.netty:netty-codec-socks</exclude>
+              </excludes>
+            </artifactSet>
+            <filters>
+              <filter>
+                <artifact>*:*</artifact>
+                <excludes>
+                  <exclude>**/*.proto</exclude>
+                  <exclude>module-info.class</exclude>
+                  <exclude>META-INF/*.*</exclude>
+                  <exclude>META-INF/LICENSE</exclude>
+                  <exclude>META-INF/NOTICE</exclude>
+                  <exclude>META-INF/maven/**/pom.xml</exclude>
+                  <exclude>META-INF/native-image/**</exclude>
+                  <exclude>META-INF/proguard/**</exclude>
+                  <exclude>META-INF/versions/**</exclude>
+                  <!-- Protocols that Cairn does not speak. -->
+                  <exclude>io/netty/handler/codec/http/multipart/**</exclude>
+                  <exclude>io/netty/handler/codec/http/websocketx/**</exclude>
+                  <exclude>io/netty/handler/codec/spdy/**</exclude>
+                  <!-- These would offer the copies to the program. -->
+                  <exclude>META-INF/services/java.security.Provider</exclude>
+                  <exclude>META-INF/services/reactor.*</exclude>
+                </excludes>
+              </filter>
+            </filters>
+            <relocations>
+              <relocation>
+                <pattern>io.cairn.api.</pattern>
+                <shadedPattern>io.cairn.shaded.io.cairn.api.</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>io.grpc.</pattern>
+                <shadedPattern>io.cairn.shaded.io.grpc.</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>io.netty.</pattern>
+                <shadedPattern>io.cairn.shaded.io.netty.</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>io.perfmark.</pattern>
+                <shadedPattern>io.cairn.shaded.io.perfmark.</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>com.google.</pattern>
+                <shadedPattern>io.cairn.shaded.com.google.</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>org.bouncycastle.</pattern>
+                <shadedPattern>io.cairn.shaded.org.bouncycastle.</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>org.jose4j.</pattern>
+                <shadedPattern>io.cairn.shaded.org.jose4j.</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>org.snakeyaml.</pattern>
+                <shadedPattern>io.cairn.shaded.org.snakeyaml.</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>at.favre.</pattern>
+                <shadedPattern>io.cairn.shaded.at.favre.</shadedPattern>
+              </relocation>
+              <!-- Netty derives the names of its native libraries from its package. -->
+              <relocation>
+                <pattern>META-INF/native/libnetty</pattern>
+                <shadedPattern>META-INF/native/libio_cairn_shaded_netty</shadedPattern>
+              </relocation>
+            </relocations>
+            <transformers>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
+              <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer" />
+              <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                <resource>META-INF/NOTICE</resource>
+                <file>${project.basedir}/../src/assembly/shaded-notice.txt</file>
+              </transformer>
+            </transformers>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -33,6 +33,7 @@
     <module>embedded</module>
     <module>junit</module>
     <module>spring</module>
+    <module>rocksdb</module>
     <module>bom</module>
     <module>testing/testkit</module>
     <module>testing/chaos</module>

@@ -4,7 +4,7 @@
 # and a minute of chaos. Installs Cairn's artifacts in the local Maven repository. CONTRIBUTING.md has a table.
 #   --quick   only static checks, build and unit tests: needs a JDK and Maven, but neither root nor the ports of a cluster
 #   --all     also the tests tagged "slow", a coverage report, the release artifacts, the container image, the chart on
-#             Kubernetes, backups in S3, migration from and to etcd, and a long chaos campaign (CHAOS_MINUTES, 45 by default)
+#             Kubernetes, other programs' class paths, backups in S3, migration from and to etcd, and a long chaos campaign (CHAOS_MINUTES, 45 by default)
 # CAIRN_ETCD_BIN, a directory with etcd and etcdctl, adds the tests that compare with etcd.
 # OLDER_ETCD, the directory that dev/test/older-etcd.sh prints, repeats those of migration with etcd 3.4 to 3.6.
 set -euo pipefail
@@ -105,6 +105,8 @@ if [[ $tier != --quick ]]; then
   if [[ $tier == --all ]]; then
     section "coverage"
     coverage_report
+    section "Cairn on the class paths of other programs"
+    "$DEV/test/class-paths.sh" --installed
     section "the release artifacts"
     "$DEV/test/release.sh"
     section "the chart on Kubernetes"

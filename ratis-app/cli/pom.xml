@@ -22,7 +22,13 @@
   <dependencies>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-api</artifactId>
+    </dependency>
+    <!-- The distribution has gRPC and Netty anyway. -->
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-client</artifactId>
+      <classifier>unshaded</classifier>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>

@@ -43,6 +43,11 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-statemachine</artifactId>
     </dependency>
+    <!-- Named here, because shading removes cairn-server and what it depends on from the published POM. -->
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-server</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
@@ -67,4 +72,52 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- Otherwise the shaded jar of the last build counts as up to date. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <artifactSet>
+            <excludes combine.children="append">
+              <!-- They stay dependencies. -->
+              <exclude>io.cairn:cairn-client</exclude>
+              <exclude>io.cairn:cairn-statemachine</exclude>
+              <exclude>org.apache.ratis</exclude>
+              <exclude>org.rocksdb</exclude>
+              <!-- cairn-client carries them. -->
+              <exclude>io.cairn:cairn-api</exclude>
+              <exclude>com.google.code.gson</exclude>
+              <exclude>com.google.guava</exclude>
+              <exclude>com.google.protobuf:protobuf-java</exclude>
+              <exclude>io.perfmark</exclude>
+              <exclude>io.grpc:grpc-api</exclude>
+              <exclude>io.grpc:grpc-context</exclude>
+              <exclude>io.grpc:grpc-core</exclude>
+              <exclude>io.grpc:grpc-netty</exclude>
+              <exclude>io.grpc:grpc-protobuf*</exclude>
+              <exclude>io.grpc:grpc-stub</exclude>
+              <exclude>io.grpc:grpc-util</exclude>
+              <exclude>io.netty:netty-buffer</exclude>
+              <exclude>io.netty:netty-codec*</exclude>
+              <exclude>io.netty:netty-common</exclude>
+              <exclude>io.netty:netty-handler*</exclude>
+              <exclude>io.netty:netty-resolver</exclude>
+              <exclude>io.netty:netty-transport</exclude>
+              <exclude>io.netty:netty-transport-native-unix-common</exclude>
+            </excludes>
+          </artifactSet>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -112,7 +112,7 @@ sources_are_newer() {
   local built=$CAIRN_DIST/.built
   [[ -e $built ]] || return 0
   [[ -n $(find "$CAIRN_HOME/pom.xml" "$CAIRN_HOME/statemachine" "$CAIRN_HOME/ratis-app" \
-    -name target -prune -o -path '*/src/test' -prune -o -type f -newer "$built" -print -quit) ]]
+    -name target -prune -o -path '*/src/test' -prune -o -type f ! -name dependency-reduced-pom.xml -newer "$built" -print -quit) ]]
 }
 
 # Builds a checkout if needed, but never replaces jars that a running peer is using.

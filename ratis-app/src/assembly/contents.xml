@@ -43,9 +43,19 @@
       <scope>runtime</scope>
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
+        <exclude>io.cairn:cairn-client</exclude>
         <exclude>software.amazon.awssdk:*</exclude>
         <exclude>org.reactivestreams:*</exclude>
       </excludes>
+    </dependencySet>
+    <!-- Without its classifier, so that it replaces the jar of an earlier build. -->
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <outputFileNameMapping>cairn-client-${project.version}.jar</outputFileNameMapping>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.cairn:cairn-client:jar:unshaded</include>
+      </includes>
     </dependencySet>
     <!-- Only scripts/cairn uses them, and only for s3:// addresses. -->
     <dependencySet>

@@ -22,7 +22,7 @@ version=${unpacked##*/cairn-}
 contains() { expect "$1" "$2" "$JAVA_HOME/bin/jar" --list --file "$1"; }
 
 step "every artifact of the BOM is published with sources and javadoc"
-artifacts=$(grep -oE 'cairn-[a-z-]+' repository/io/cairn/cairn-bom/*/*.pom | grep -vx cairn-bom)
+artifacts=$(grep -oE 'cairn-[a-z-]+' repository/io/cairn/cairn-bom/*/*.pom | grep -vxE 'cairn-(bom|rocksdb)')
 for artifact in $artifacts; do
   base=repository/io/cairn/$artifact/$version/$artifact-$version
   [[ -s $base.pom ]] || die "$base.pom is missing"
@@ -30,7 +30,16 @@ for artifact in $artifacts; do
   contains "$base-sources.jar" '\.java$'
   contains "$base-javadoc.jar" '/package-summary\.html$'
 done
+contains "repository/io/cairn/cairn-rocksdb/$version/cairn-rocksdb-$version-linux-x86_64.jar" '^librocksdbjni-linux64\.so$'
+contains "repository/io/cairn/cairn-rocksdb/$version/cairn-rocksdb-$version-linux-aarch_64.jar" '^librocksdbjni-linux-aarch64\.so$'
 [[ -s repository/io/cairn/cairn/$version/cairn-$version.pom ]] || die "the parent POM is missing"
+
+step "the client and embedded peers are published shaded"
+for artifact in cairn-client cairn-embedded; do
+  base=repository/io/cairn/$artifact/$version/$artifact-$version
+  contains "$base.jar" '^io/cairn/shaded/'
+  ! grep -E '^      <artifactId>cairn-(api|server)<' "$base.pom" || die "$base.pom depends on what its jar contains"
+done
 
 step "test tooling is not published"
 ! find repository "$unpacked/lib" | grep -E -- '-tests\.jar|cairn-(testkit|chaos|conformance)' || die "these are test tooling"
@@ -50,7 +59,7 @@ jars = {jar.name for jar in home.glob("lib/**/*.jar")}
 components = json.loads((home / "sbom.cdx.json").read_text())["components"]
 
 def jar_of(component):
-    classifier = re.search(r"classifier=([^&]+)", component["purl"])
+    classifier = re.search(r"classifier=(?!unshaded)([^&]+)", component["purl"])
     return "-".join([component["name"], component["version"], *(classifier.groups() if classifier else [])]) + ".jar"
 
 listed = {jar_of(component) for component in components}

@@ -2,6 +2,7 @@ package io.cairn.client;
 
 import com.codahale.metrics.MetricRegistry;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Records call timings in a Dropwizard Metrics registry, under names such as {@code cairn.client.calls.KV.Put.OK}. Pass
@@ -11,6 +12,6 @@ public record DropwizardObserver(MetricRegistry registry) implements CallObserve
     @Override
     public void ended(String method, String outcome, Duration took) {
         registry.timer(MetricRegistry.name("cairn.client.calls", method.replace('/', '.'), outcome))
-                .update(took);
+                .update(took.toNanos(), TimeUnit.NANOSECONDS);
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.etcd;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.CloseStack;
 import io.cairn.common.Version;
@@ -165,9 +166,9 @@ final class Services {
                 options.quotaBytes());
         ProcessGauges.register(registry);
         WatchPump watches = backend.watches();
-        registry.registerGauge("etcd_debugging_mvcc_watch_stream_total", () -> (long) watches.streams());
-        registry.registerGauge("etcd_debugging_mvcc_watcher_total", () -> (long) watches.watches());
-        registry.registerGauge("etcd_debugging_mvcc_slow_watcher_total", () -> (long) watches.slowWatches());
+        registry.<Gauge<?>>register("etcd_debugging_mvcc_watch_stream_total", () -> (long) watches.streams());
+        registry.<Gauge<?>>register("etcd_debugging_mvcc_watcher_total", () -> (long) watches.watches());
+        registry.<Gauge<?>>register("etcd_debugging_mvcc_slow_watcher_total", () -> (long) watches.slowWatches());
         registry.register("etcd_debugging_mvcc_events_total", new ComputedCounter(watches::events));
         BudgetGauges.register(registry, budgets);
     }

@@ -6,6 +6,7 @@ import io.cairn.statemachine.StateMachine;
 import java.lang.reflect.Constructor;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -13,8 +14,8 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Starts the cluster of a {@link CairnTest}; JUnit closes it with the context of its class. */
-final class CairnExtension implements BeforeAllCallback, ParameterResolver {
+/** Starts and closes the cluster of a {@link CairnTest}. */
+final class CairnExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(CairnExtension.class);
 
     private static @Nullable CairnCluster cluster(ExtensionContext context) {
@@ -30,6 +31,15 @@ final class CairnExtension implements BeforeAllCallback, ParameterResolver {
     public void beforeAll(ExtensionContext context) {
         if (cluster(context) == null) {
             store(context).put(CairnCluster.class, start(context.getRequiredTestClass()));
+        }
+    }
+
+    /** JUnit closes what is in its store only since 5.13. A nested class cannot remove the enclosing class's cluster. */
+    @Override
+    public void afterAll(ExtensionContext context) {
+        CairnCluster own = store(context).remove(CairnCluster.class, CairnCluster.class);
+        if (own != null) {
+            own.close();
         }
     }
 

@@ -23,6 +23,7 @@ import io.cairn.log.transport.EventLoops;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.RocksVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -69,6 +70,7 @@ public final class Peer implements AutoCloseable {
         PortCheck.require(config);
         CloseStack resources = new CloseStack();
         try {
+            RocksVersion.loaded().requireSupported();
             Peer peer = new Peer(config, machine, metrics, failStop, resources);
             peer.log.start();
             peer.startup.start();

@@ -7,6 +7,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Timer;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -14,6 +17,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.AccessibleObject;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -89,6 +93,20 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage("io.grpc..")
                 .because("peers have their own protocol")
+                .check(all);
+    }
+
+    /** Shading leaves these two to the program, and Hadoop brings SLF4J 1.7 and Dropwizard Metrics 3.2. */
+    @Test
+    void shouldKeepToOlderInterfacesOfSharedLibraries() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.slf4j.spi..")
+                .orShould()
+                .callMethod(MetricRegistry.class, "registerGauge", String.class, Gauge.class)
+                .orShould()
+                .callMethod(Timer.class, "update", Duration.class)
                 .check(all);
     }
 

@@ -26,9 +26,9 @@ class DocsTest {
     private static final Pattern DECLARED = Pattern.compile(
             "(?m)(?:\\b(?:class|interface|enum|record) (?=[A-Z])|^\\s*(?:service|rpc|message) |^package |^import [\\w.]*\\.)([\\w.]+)");
 
-    /** Names from etcd's Go code, java.lang, Ratis, Spring and Dropwizard Metrics. */
+    /** Names from etcd's Go code, java.lang, Ratis, Spring and Dropwizard Metrics, and those that shading makes. */
     private static final Pattern FOREIGN = Pattern.compile(
-            "Test[A-Z]\\w*|WithRequireLeader|PeerAutoTLS|InitialCorruptCheck|CompactHashCheck"
+            "io\\.cairn\\.shaded.*|Test[A-Z]\\w*|WithRequireLeader|PeerAutoTLS|InitialCorruptCheck|CompactHashCheck"
                     + "|VirtualMachineError|NullPointerException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl");
 
     private static final Pattern LINK = Pattern.compile("\\]\\((?![a-z]+:)([^)\\s]+)\\)");

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
@@ -39,6 +38,7 @@ final class Database {
      * @throws IOException when it is locked by another process, unreadable, or made by a newer build
      */
     static Database open(Path directory, StoreOptions options, boolean create) throws IOException {
+        RocksVersion.loaded().requireReadable(directory);
         boolean exists = requireKnownFamilies(directory);
         try (Tuning tuning = new Tuning(options, create && !exists)) {
             return open(directory, tuning);
@@ -100,7 +100,7 @@ final class Database {
         try (CompactRangeOptions options = new CompactRangeOptions()
                 // Otherwise this would block RocksDB's automatic compactions and eventually stall writes.
                 .setExclusiveManualCompaction(false)
-                .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)) {
+                .setBottommostLevelCompaction(RocksVersion.loaded().fullCompaction())) {
             for (ColumnFamilyHandle family : handles) {
                 rocks.compactRange(family, null, null, options);
             }

@@ -139,7 +139,7 @@ final class Generations {
         DurableFiles.sync(to);
     }
 
-    private static boolean isTable(Path file) {
+    static boolean isTable(Path file) {
         return file.toString().endsWith(".sst");
     }
 }

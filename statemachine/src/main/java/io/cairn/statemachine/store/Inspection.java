@@ -41,6 +41,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         if (!Files.isDirectory(files)) {
             throw new IOException(files + " is not a directory");
         }
+        RocksVersion.loaded().requireReadable(files);
         return read(files, List.of(Family.APPLICATION.label(), Family.META.label()), (rocks, meta) -> {
             StoredState state = MetaRows.state(rocks.get(meta, MetaRows.APPLIED));
             Membership membership = MetaRows.membership(rocks.get(meta, MetaRows.MEMBERSHIP));
@@ -55,6 +56,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      * @throws IOException they cannot be read
      */
     public static void verify(Path files) throws IOException {
+        RocksVersion.loaded().requireReadable(files);
         List<byte[]> all;
         try (Options options = new Options()) {
             all = RocksDB.listColumnFamilies(options, files.toString());

@@ -6,13 +6,13 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.command.Outcome;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** One call of the state machine. Tells the store's failures from the machine's, which may catch or wrap the former. */
 final class MachineCall {
@@ -49,9 +49,8 @@ final class MachineCall {
             checkJvm(thrown);
             checkStore(true);
             // The submitter gets the cause. An exception may be the fault of the command, but an error is a defect.
-            LOG.atLevel(thrown instanceof Error ? Level.ERROR : Level.DEBUG)
-                    .setCause(thrown)
-                    .log("the state machine threw; the command changes nothing");
+            BiConsumer<String, Throwable> log = thrown instanceof Error ? LOG::error : LOG::debug;
+            log.accept("the state machine threw; the command changes nothing", thrown);
             throw new AbortException(revision -> new Outcome.Failed(revision, thrown));
         } finally {
             ended = true;

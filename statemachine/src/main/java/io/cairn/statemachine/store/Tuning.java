@@ -83,7 +83,9 @@ final class Tuning implements AutoCloseable {
                 .setArenaBlockSize(ARENA_BLOCK_BYTES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
         // Indexes and filters stay with their open tables: in the cache, scans would evict them.
-        BlockBasedTableConfig table = new BlockBasedTableConfig().setBlockCache(cache);
+        BlockBasedTableConfig table = new BlockBasedTableConfig()
+                .setBlockCache(cache)
+                .setFormatVersion(RocksVersion.loaded().tableFormat());
         if (options.partitionsIndexes()) {
             table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
         }

@@ -1,5 +1,6 @@
 package io.cairn.etcd.metrics;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.etcd.budget.Budget;
 import io.cairn.etcd.budget.PortBudgets;
@@ -14,8 +15,8 @@ public final class BudgetGauges {
     public static void register(MetricRegistry registry, PortBudgets port) {
         for (Budget budget : port.all()) {
             String[] labels = {"port", port.port(), "budget", budget.name()};
-            registry.registerGauge(MetricName.of("cairn_budget_used_bytes", labels), budget::used);
-            registry.registerGauge(MetricName.of("cairn_budget_limit_bytes", labels), budget::limit);
+            registry.<Gauge<?>>register(MetricName.of("cairn_budget_used_bytes", labels), budget::used);
+            registry.<Gauge<?>>register(MetricName.of("cairn_budget_limit_bytes", labels), budget::limit);
             registry.register(
                     MetricName.of("cairn_budget_shortages_total", labels), new ComputedCounter(budget::shortages));
         }

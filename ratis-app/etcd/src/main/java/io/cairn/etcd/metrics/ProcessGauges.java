@@ -1,5 +1,6 @@
 package io.cairn.etcd.metrics;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.cairn.log.metrics.MetricName;
@@ -20,13 +21,14 @@ public final class ProcessGauges {
     private ProcessGauges() {}
 
     public static void register(MetricRegistry registry) {
-        registry.registerGauge("process_resident_memory_bytes", ProcessGauges::residentBytes);
+        registry.<Gauge<?>>register("process_resident_memory_bytes", ProcessGauges::residentBytes);
         double start = ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS_PER_SECOND;
-        registry.registerGauge("process_start_time_seconds", () -> start);
+        registry.<Gauge<?>>register("process_start_time_seconds", () -> start);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-            registry.registerGauge("process_cpu_seconds_total", () -> system.getProcessCpuTime() / NANOS_PER_SECOND);
-            registry.registerGauge("process_open_fds", system::getOpenFileDescriptorCount);
-            registry.registerGauge("process_max_fds", system::getMaxFileDescriptorCount);
+            registry.<Gauge<?>>register(
+                    "process_cpu_seconds_total", () -> system.getProcessCpuTime() / NANOS_PER_SECOND);
+            registry.<Gauge<?>>register("process_open_fds", system::getOpenFileDescriptorCount);
+            registry.<Gauge<?>>register("process_max_fds", system::getMaxFileDescriptorCount);
         }
         addJvm(registry);
     }
@@ -34,22 +36,22 @@ public final class ProcessGauges {
     private static void addJvm(MetricRegistry registry) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         String used = "jvm_memory_used_bytes";
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
                 MetricName.of(used, "area", "heap"),
                 () -> memory.getHeapMemoryUsage().getUsed());
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
                 MetricName.of(used, "area", "nonheap"),
                 () -> memory.getNonHeapMemoryUsage().getUsed());
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
                 MetricName.of("jvm_memory_max_bytes", "area", "heap"),
                 () -> memory.getHeapMemoryUsage().getMax());
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
                 "jvm_threads_current", () -> ManagementFactory.getThreadMXBean().getThreadCount());
         for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
             String count = MetricName.of("jvm_gc_collection_seconds_count", "gc", gc.getName());
             String seconds = MetricName.of("jvm_gc_collection_seconds_sum", "gc", gc.getName());
-            registry.registerGauge(count, gc::getCollectionCount);
-            registry.registerGauge(seconds, () -> gc.getCollectionTime() / MILLIS_PER_SECOND);
+            registry.<Gauge<?>>register(count, gc::getCollectionCount);
+            registry.<Gauge<?>>register(seconds, () -> gc.getCollectionTime() / MILLIS_PER_SECOND);
         }
     }
 

@@ -5,6 +5,7 @@ import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.Identity.Phase;
 import io.cairn.log.disk.OwnerOnly;
 import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.store.UnsupportedRocksDbException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -247,6 +248,9 @@ public final class DataDirectory implements AutoCloseable {
 
     /** The exception for an I/O error while the directory was opened. */
     StartRefusedException unreadable(Exception cause) {
+        if (cause instanceof UnsupportedRocksDbException) {
+            return new StartRefusedException("cannot start: " + cause.getMessage(), cause);
+        }
         return cause instanceof AccessDeniedException denied
                 ? unusable(path, denied)
                 : new StartRefusedException(

@@ -1,0 +1,25 @@
+import io.cairn.client.CairnClient;
+import io.cairn.client.concurrency.HeldLock;
+import io.cairn.client.concurrency.Locks;
+import java.util.UUID;
+
+/** Uses the client before and after the program's own libraries: ClientProbe HOST ENDPOINT */
+final class ClientProbe {
+    public static void main(String[] args) {
+        Host.exitAfter(() -> {
+            try (CairnClient client = CairnClient.connect(args[1])) {
+                use(client);
+                Host.named(args[0]).run(args[1]);
+                use(client);
+            }
+        });
+    }
+
+    static void use(CairnClient client) throws Exception {
+        String value = UUID.randomUUID().toString();
+        try (HeldLock lock = Locks.of(client).acquire("lock")) {
+            client.kv().put("key", value);
+        }
+        Host.check(value, client.kv().get("key").orElseThrow().value().text());
+    }
+}

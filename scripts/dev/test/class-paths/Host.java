@@ -1,0 +1,33 @@
+import java.util.Objects;
+
+/** A program's use of its own libraries, which Cairn must not break. */
+interface Host {
+    /** @param endpoint of a running peer */
+    void run(String endpoint) throws Exception;
+
+    static Host named(String name) throws ReflectiveOperationException {
+        return (Host) Class.forName(name).getDeclaredConstructor().newInstance();
+    }
+
+    static void check(Object expected, Object actual) {
+        if (!Objects.equals(expected, actual)) {
+            throw new AssertionError("expected " + expected + ", but got " + actual);
+        }
+    }
+
+    interface Probe {
+        void run() throws Exception;
+    }
+
+    /** Ends the JVM either way, since some libraries leave threads behind. */
+    static void exitAfter(Probe probe) {
+        try {
+            probe.run();
+            System.exit(0);
+        } catch (Throwable failure) {
+            System.err.print("FAILED: ");
+            failure.printStackTrace();
+            System.exit(1);
+        }
+    }
+}

@@ -1,0 +1,21 @@
+import io.cairn.embedded.CairnCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Runs a peer, writes its endpoint to one file, and ends when another exists: Server ENDPOINT_FILE STOP_FILE */
+final class Server {
+    public static void main(String[] args) throws Exception {
+        try (CairnCluster cluster = CairnCluster.start(1)) {
+            // Enough to purge the start of the log, so that a peer that joins needs a snapshot.
+            for (int i = 0; i < 40; i++) {
+                cluster.client().kv().put("large/" + i, "x".repeat(1 << 20));
+            }
+            cluster.client().snapshots().create(cluster.endpoints().get(0), Duration.ofMinutes(1));
+            Files.writeString(Path.of(args[0]), cluster.endpoints().get(0));
+            while (Files.notExists(Path.of(args[1]))) {
+                Thread.sleep(100);
+            }
+        }
+    }
+}
