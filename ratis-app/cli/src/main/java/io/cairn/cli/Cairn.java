@@ -16,10 +16,10 @@ import io.cairn.cli.kv.LockCommand;
 import io.cairn.cli.kv.PutCommand;
 import io.cairn.cli.kv.TxnCommand;
 import io.cairn.cli.kv.WatchCommand;
+import io.cairn.cli.logs.LogCommand;
 import io.cairn.cli.maintenance.AlarmCommand;
 import io.cairn.cli.maintenance.DefragCommand;
 import io.cairn.cli.maintenance.HashCommand;
-import io.cairn.cli.maintenance.LogCommand;
 import io.cairn.cli.maintenance.SnapshotCommand;
 import io.cairn.cli.members.LeaderCommand;
 import io.cairn.cli.members.MemberCommand;
@@ -75,6 +75,7 @@ import picocli.CommandLine.TypeConversionException;
         versionProvider = Cairn.VersionCommand.class,
         scope = CommandLine.ScopeType.INHERIT,
         subcommands = {
+            LogCommand.class,
             PutCommand.class,
             GetCommand.class,
             DelCommand.class,
@@ -104,7 +105,6 @@ import picocli.CommandLine.TypeConversionException;
             ImportCommand.class,
             MigrateCommand.class,
             RecoverCommand.class,
-            LogCommand.class,
             HashCommand.class,
             BenchCommand.class,
             Cairn.VersionCommand.class,

@@ -29,7 +29,11 @@ record ErrorHandler(Console console) implements IParameterExceptionHandler, IExe
         }
         if (failure instanceof CairnException call) {
             console.error("Error: " + CliException.describe(call));
-            return ExitCode.ERROR;
+            return switch (call.kind()) {
+                case WRONG_POSITION -> ExitCode.WRONG_POSITION;
+                case TRIMMED -> ExitCode.TRIMMED;
+                default -> ExitCode.ERROR;
+            };
         }
         console.error("Error: " + failure);
         failure.printStackTrace(console.err());

@@ -318,9 +318,7 @@ public final class Kv {
         public CompletableFuture<TxnResult> commit(Txn txn) {
             return txn.readsOnly()
                     ? Calls.mapped(keys.read(KVGrpc.getTxnMethod(), txn.request()), TxnResult::of)
-                    : Calls.mapped(
-                            keys.write(KVGrpc.getTxnMethod(), SessionGrpc.getTxnMethod(), txn.request()),
-                            TxnResult::of);
+                    : Calls.mapped(keys.write(txn), TxnResult::of);
         }
 
         /** See {@link Kv#compact(long)}. */

@@ -3,6 +3,8 @@ package io.cairn.client;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
+import io.cairn.api.etcd.TxnResponse;
+import io.cairn.api.session.SessionGrpc;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.CallQueue;
@@ -69,6 +71,25 @@ final class KvCalls {
         return writes.submit(deadline -> new Write<>(plain, inSession, request, null, deadline).start());
     }
 
+    CompletableFuture<TxnResponse> write(Txn txn) {
+        PendingCall<TxnResponse> result = new PendingCall<>(true);
+        result.after(
+                write(KVGrpc.getTxnMethod(), SessionGrpc.getTxnMethod(), txn.request()),
+                (response, failure) -> result.end(response, explained(failure, txn)));
+        return result;
+    }
+
+    /** A server rejects an operation that it does not know with a misleading text. */
+    private static @Nullable Throwable explained(@Nullable Throwable failure, Txn txn) {
+        if (failure instanceof CairnException known
+                && "etcdserver: key not found".equals(known.getMessage())
+                && txn.needsCairn()) {
+            String message = "the server has neither logs nor state machines: it is etcd or an older Cairn";
+            return new CairnException(Kind.UNIMPLEMENTED, known.applied(), message, known);
+        }
+        return failure;
+    }
+
     /** Sends a write through an RPC that takes a request id but does not require one. */
     <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> method, Q request) {
         return write(method, method, request);
@@ -106,12 +127,17 @@ final class KvCalls {
         }
 
         CompletableFuture<A> start() {
-            if (exactlyOnce && sessions.isSupported()) {
+            if (exactlyOnce && (impliesSessions() || sessions.isSupported())) {
                 sendIn(series == null ? sessions.take(deadline) : series.take(deadline));
             } else {
                 sendPlain();
             }
             return result;
+        }
+
+        /** A cluster that has such an RPC has sessions, and one that lacks it may have them too. */
+        private boolean impliesSessions() {
+            return plain == inSession;
         }
 
         private void sendPlain() {
@@ -141,8 +167,7 @@ final class KvCalls {
                         } else {
                             series.release(session, failure);
                         }
-                        // A server that lacks an RPC of both kinds may still have sessions.
-                        if (failure == null || plain == inSession) {
+                        if (failure == null || impliesSessions()) {
                             result.end(response, failure);
                         } else {
                             failed(failure);

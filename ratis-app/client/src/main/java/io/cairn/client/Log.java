@@ -144,12 +144,12 @@ public final class Log {
 
     /** Appends one record and returns its position. */
     public long append(String record) {
-        return Calls.await(async.append(record));
+        return append(Bytes.utf8(record));
     }
 
     /** Appends one record and returns its position. */
     public long append(Bytes record) {
-        return Calls.await(async.append(record));
+        return append(List.of(record));
     }
 
     /**
@@ -159,7 +159,7 @@ public final class Log {
      * @throws IllegalArgumentException if there are no records
      */
     public long append(List<Bytes> records) {
-        return Calls.await(async.append(records));
+        return Calls.await(calls.append(name, 0, records, true));
     }
 
     /**
@@ -236,12 +236,12 @@ public final class Log {
 
         /** See {@link Log#append(List)}. */
         public CompletableFuture<Long> append(List<Bytes> records) {
-            return calls.append(name, 0, records);
+            return calls.append(name, 0, records, false);
         }
 
         /** See {@link Log#appendAt}. */
         public CompletableFuture<Long> appendAt(long position, List<Bytes> records) {
-            return calls.append(name, checkPosition(position), records);
+            return calls.append(name, checkPosition(position), records, false);
         }
 
         /** See {@link Log#trim}. */

@@ -34,9 +34,9 @@ final class LogCalls {
                 (request, series, deadline) -> keys.write(LogGrpc.getAppendMethod(), request, series, deadline));
     }
 
-    /** @param expected 0 for any position */
-    CompletableFuture<Long> append(String log, long expected, List<Bytes> records) {
-        return appends.add(log, expected, records);
+    /** See {@link AppendQueues#add}. */
+    CompletableFuture<Long> append(String log, long expected, List<Bytes> records, boolean blocking) {
+        return appends.add(log, expected, records, blocking);
     }
 
     CompletableFuture<ReadResponse> read(String log, long from, long limit) {

@@ -2,6 +2,8 @@ package io.cairn.client;
 
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A transaction: runs one list of operations if all conditions hold, otherwise another, atomically and in one revision.
@@ -47,6 +49,20 @@ public final class Txn {
 
     TxnRequest request() {
         return request;
+    }
+
+    /** Whether etcd would reject it with "key not found" for an operation that it lacks, and Cairn never would. */
+    boolean needsCairn() {
+        return contains(request, op -> op.getRequestCase().getNumber() > RequestOp.REQUEST_TXN_FIELD_NUMBER)
+                && !contains(
+                        request,
+                        op -> op.getRequestPut().getIgnoreValue()
+                                || op.getRequestPut().getIgnoreLease());
+    }
+
+    private static boolean contains(TxnRequest txn, Predicate<RequestOp> matches) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .anyMatch(op -> op.hasRequestTxn() ? contains(op.getRequestTxn(), matches) : matches.test(op));
     }
 
     boolean readsOnly() {

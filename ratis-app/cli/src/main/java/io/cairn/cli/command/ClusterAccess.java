@@ -36,10 +36,14 @@ public record ClusterAccess(
     }
 
     CairnClient connect(Duration commandTimeout, Duration dialTimeout) {
+        // A session per run would double the log entries and evict applications' sessions.
+        return connect(commandTimeout, dialTimeout, false);
+    }
+
+    CairnClient connect(Duration commandTimeout, Duration dialTimeout, boolean exactlyOnce) {
         try {
-            // A session per run would double the log entries and evict applications' sessions.
             CairnClient.Builder builder = CairnClient.builder(endpoints)
-                    .exactlyOnce(false)
+                    .exactlyOnce(exactlyOnce)
                     .requestTimeout(commandTimeout)
                     .connectTimeout(dialTimeout);
             UserPassword credentials = credentials();

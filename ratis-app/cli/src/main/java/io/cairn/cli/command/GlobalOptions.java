@@ -140,6 +140,11 @@ public final class GlobalOptions {
         return access.connect(commandTimeout(), Objects.requireNonNullElse(dialTimeout, DIAL_TIMEOUT));
     }
 
+    /** Connects for writes that the user could not safely repeat: they are retried in a session. */
+    public CairnClient connectExactlyOnce() {
+        return access().connect(commandTimeout(), Objects.requireNonNullElse(dialTimeout, DIAL_TIMEOUT), true);
+    }
+
     /** Connects with longer default timeouts, for unattended commands. */
     public CairnClient connectUnattended() {
         return access().connect(

@@ -90,8 +90,8 @@ public final class SnapshotCommand extends CommandGroup {
                     ByteSize.format(snapshot.bytes()),
                     GoDuration.format(taken.took()),
                     GoDuration.format(taken.maxApplyDelay()),
-                    LogCommand.extent(taken.logBefore()),
-                    LogCommand.extent(taken.logAfter()));
+                    ExplainCommand.extent(taken.logBefore()),
+                    ExplainCommand.extent(taken.logAfter()));
             gapLines.add(peer.label() + ": gaps between applies: " + gaps(taken.applyGaps()));
             list.add(json(peer, snapshot)
                     .put("took_micros", TimeUnit.MICROSECONDS.convert(taken.took()))
@@ -101,8 +101,8 @@ public final class SnapshotCommand extends CommandGroup {
                             taken.applyGaps().stream()
                                     .map(SnapshotCommand::json)
                                     .toList())
-                    .put("log_before", LogCommand.json(taken.logBefore()))
-                    .put("log_after", LogCommand.json(taken.logAfter())));
+                    .put("log_before", ExplainCommand.json(taken.logBefore()))
+                    .put("log_after", ExplainCommand.json(taken.logAfter())));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.cairn.cli.text;
 
-/** Exit codes of the process, the same as etcdctl's. */
+/** Exit codes of the process, the same as etcdctl's where it has one. */
 public final class ExitCode {
     public static final int OK = 0;
     public static final int ERROR = 1;
@@ -8,6 +8,8 @@ public final class ExitCode {
     public static final int INVALID_INPUT = 3;
     public static final int BAD_FEATURE = 4;
     public static final int INTERRUPTED = 5;
+    public static final int WRONG_POSITION = 10;
+    public static final int TRIMMED = 11;
     public static final int BAD_ARGS = 128;
 
     private ExitCode() {}

@@ -56,7 +56,8 @@ public record KvText(Console console, boolean hex) {
         console.bytes(shown(kv.value()));
     }
 
-    private byte[] shown(Bytes bytes) {
+    /** The bytes as they are printed. */
+    public byte[] shown(Bytes bytes) {
         byte[] raw = bytes.toByteArray();
         return hex ? HexFormat.of().withPrefix("\\x").formatHex(raw).getBytes(StandardCharsets.US_ASCII) : raw;
     }

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -33,14 +34,22 @@ public final class AppendQueues {
     /** The queues hold this many batches in all: few enough that even a slow cluster takes them within the timeout. */
     static final int BATCHES_MAX = 16;
 
+    /** The longest wait for threads that are about to append again; see {@link LogQueue#gather}. */
+    static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
+
     /** Sends one batch, and retries it as far as that is safe. */
     public interface Sender {
         CompletableFuture<AppendResponse> send(AppendRequest batch, SessionPool.Series series, Deadline deadline);
     }
 
-    /** @param expected 0 for any position */
+    /** See {@link #add}. */
     private record Append(
-            long expected, List<Bytes> records, long bytes, Deadline deadline, CompletableFuture<Long> result) {}
+            long expected,
+            List<Bytes> records,
+            long bytes,
+            boolean blocking,
+            Deadline deadline,
+            CompletableFuture<Long> result) {}
 
     private final Duration timeout;
     private final Supplier<SessionPool.Series> newSeries;
@@ -74,8 +83,9 @@ public final class AppendQueues {
      * Queues an append, and blocks while there is no space for it. The result is the position of its first record.
      *
      * @param expected 0 for any position
+     * @param blocking whether the calling thread will wait for the result
      */
-    public CompletableFuture<Long> add(String log, long expected, List<Bytes> records) {
+    public CompletableFuture<Long> add(String log, long expected, List<Bytes> records, boolean blocking) {
         if (records.isEmpty()) {
             throw new IllegalArgumentException("an append needs at least one record");
         }
@@ -83,30 +93,23 @@ public final class AppendQueues {
         for (Bytes record : records) {
             bytes += record.length() + RECORD_OVERHEAD;
         }
-        Append append =
-                new Append(expected, List.copyOf(records), bytes, Deadline.after(timeout), new PendingCall<>(true));
+        Append append = new Append(
+                expected, List.copyOf(records), bytes, blocking, Deadline.after(timeout), new PendingCall<>(true));
         try {
-            LogQueue idle = enqueue(log, append);
-            if (idle != null) {
-                idle.drain();
-            }
+            enqueue(log, append).run();
         } catch (CairnException notQueued) {
             append.result.completeExceptionally(notQueued);
         }
         return append.result;
     }
 
-    /** Returns the log's queue if the caller has to drain it. */
-    private @Nullable LogQueue enqueue(String log, Append append) {
+    /** Returns what the caller has to do outside the lock. */
+    private Runnable enqueue(String log, Append append) {
         lock.lock();
         try {
             awaitSpace(append.deadline);
-            LogQueue queue = queues.computeIfAbsent(log, LogQueue::new);
-            queue.waiting.add(append);
             queuedBytes += append.bytes;
-            boolean idle = !queue.draining;
-            queue.draining = true;
-            return idle ? queue : null;
+            return queues.computeIfAbsent(log, LogQueue::new).add(append);
         } finally {
             lock.unlock();
         }
@@ -133,18 +136,53 @@ public final class AppendQueues {
         private final Deque<Append> waiting = new ArrayDeque<>();
         private boolean draining;
 
+        /** The threads that the last batch has woken and that have not appended again. */
+        private int awaited;
+
+        private CompletableFuture<Void> gathered = CompletableFuture.completedFuture(null);
+
         LogQueue(String log) {
             this.log = log;
         }
 
+        /** Call with the lock held, and run the result without it. */
+        Runnable add(Append append) {
+            waiting.add(append);
+            if (!draining) {
+                draining = true;
+                return this::drain;
+            }
+            CompletableFuture<Void> all = gathered;
+            return append.blocking && awaited > 0 && --awaited == 0 ? () -> all.complete(null) : () -> {};
+        }
+
         /** A loop, since batches that fail at once would otherwise recurse and overflow the stack. */
-        void drain() {
+        private void drain() {
             for (List<Append> batch = take(); !batch.isEmpty(); batch = take()) {
                 CompletableFuture<Void> done = send(batch);
                 if (!done.isDone()) {
                     done.thenRun(this::drain);
                     return;
                 }
+            }
+        }
+
+        /**
+         * Completes when the threads of a batch have appended again, or after half its round trip. Without this wait, threads
+         * that append in a loop would stay split into two groups that take turns. Call before they are woken.
+         */
+        private CompletableFuture<Void> gather(List<Append> batch, long tookNanos) {
+            lock.lock();
+            try {
+                awaited = (int) batch.stream().filter(Append::blocking).count();
+                if (awaited == 0 || awaited + waiting.size() == 1) {
+                    return CompletableFuture.completedFuture(null);
+                }
+                gathered = new CompletableFuture<>();
+                return gathered.completeOnTimeout(
+                        null, Math.min(tookNanos / 2, GATHER_NANOS_MAX), TimeUnit.NANOSECONDS);
+            } finally {
+                lock.unlock();
             }
         }
 
@@ -188,11 +226,15 @@ public final class AppendQueues {
             // A batch must not inherit the gRPC deadline or cancellation of whichever caller sends it.
             Context previous = Context.ROOT.attach();
             try {
+                long since = System.nanoTime();
                 return sender.send(request(log, first.expected, records), series, first.deadline)
                         .handle((response, failure) -> {
+                            CompletableFuture<Void> ready =
+                                    gather(failure == null ? batch : List.of(), System.nanoTime() - since);
                             end(batch, response, Calls.cause(failure));
-                            return null;
-                        });
+                            return ready;
+                        })
+                        .thenCompose(ready -> ready);
             } finally {
                 Context.ROOT.detach(previous);
             }

@@ -140,6 +140,11 @@ public final class Failover<Q, A> {
         reachedOne |= attempt.sent();
         String endpoint = connections.endpoints().get(position).text();
         CairnException failure = Errors.of(Calls.lost(status), attempt.sent(), effect != Effect.NONE, endpoint);
+        if (failure.kind() == CairnException.Kind.NO_SPACE
+                && method.getFullMethodName().startsWith("cairn.")) {
+            // Only etcd applies the write that crosses the quota.
+            failure = Errors.with(failure, Applied.NO);
+        }
         boolean settled = effect == Effect.ONCE && Errors.isRemembered(failure.kind());
         inDoubt = !settled && (inDoubt || failure.applied() == Applied.UNKNOWN);
         if (failure.isTransient()) {

@@ -2,6 +2,7 @@ package io.cairn.etcd.port;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.log.LogGrpc;
 import io.cairn.etcd.kv.SessionService;
 import io.cairn.log.metrics.BucketTimer;
 import io.cairn.log.metrics.MetricName;
@@ -65,7 +66,8 @@ final class CallCounts extends ServerStreamTracer.Factory {
         };
         Counter started = registry.counter(MetricName.of("grpc_server_started_total", labels));
         BucketTimer handling = BucketTimer.forCalls();
-        if (method.getMethodDescriptor().getType() == MethodType.UNARY) {
+        if (method.getMethodDescriptor().getType() == MethodType.UNARY
+                && !full.equals(LogGrpc.getReadMethod().getFullMethodName())) {
             registry.register(MetricName.of("grpc_server_handling_seconds", labels), handling);
         }
         return new Method(labels, started, handling);
@@ -97,7 +99,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
 
     private final class Method {
         private final Counter started;
-        /** Exported for unary methods only: a stream's duration is up to its client. */
+        /** Not exported for streams and for the reads of logs, whose duration is up to their clients. */
         private final BucketTimer handling;
 
         private final Counter[] handled = new Counter[Status.Code.values().length];

@@ -2,6 +2,8 @@ package io.cairn.etcd.port;
 
 import com.google.protobuf.MessageLite;
 import io.cairn.api.etcd.AuthGrpc;
+import io.cairn.api.log.LogGrpc;
+import io.cairn.api.log.ReadRequest;
 import io.cairn.etcd.budget.Spool;
 import io.cairn.etcd.traffic.RequestedKeys;
 import io.cairn.etcd.traffic.Sample;
@@ -30,6 +32,9 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private volatile int receivedBytes;
     private volatile int sentBytes;
 
+    /** Its duration is not reported, like that of a stream: it says nothing about the peer. */
+    private volatile boolean longPoll;
+
     SampledCall(ServerCall<Q, R> call, Sender sender, TrafficMonitor traffic) {
         super(call);
         this.sender = sender;
@@ -57,6 +62,7 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (getMethodDescriptor().getType().clientSendsOneMessage()) {
             keys = RequestedKeys.of(request);
             receivedBytes = size(request);
+            longPoll = request instanceof ReadRequest read && read.getWaitMs() > 0;
         }
         if (stream && traffic.isRecorded()) {
             message(Sample.Kind.STREAM_REQUEST, RequestedKeys.of(request), size(request), 0);
@@ -85,14 +91,16 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private void end(Status.Code code) {
         if (!stream && ended.compareAndSet(false, true)) {
-            long nanos = System.nanoTime() - since;
+            long nanos = longPoll ? 0 : System.nanoTime() - since;
             traffic.add(
                     new Sample(Sample.Kind.CALL, method(), sender, keys, code.name(), receivedBytes, sentBytes, nanos));
         }
     }
 
     private String method() {
-        return String.valueOf(getMethodDescriptor().getBareMethodName());
+        // "Read" or "List" alone would not say of what.
+        String subject = LogGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName()) ? "Log" : "";
+        return subject + getMethodDescriptor().getBareMethodName();
     }
 
     private int size(Object message) {

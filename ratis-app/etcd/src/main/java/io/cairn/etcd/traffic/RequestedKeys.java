@@ -8,6 +8,11 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchRequest;
+import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.InfoRequest;
+import io.cairn.api.log.ReadRequest;
+import io.cairn.api.log.RetainRequest;
+import io.cairn.api.log.TrimRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +28,7 @@ public record RequestedKeys(ByteString key, ByteString end) {
     private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    /** All keys and ranges in a KV or Watch request; empty for any other message. */
+    /** All keys and ranges in a KV, Watch or Log request; empty for any other message. */
     public static List<RequestedKeys> of(Object request) {
         List<RequestedKeys> keys = new ArrayList<>();
         collect(request, keys);
@@ -40,12 +45,27 @@ public record RequestedKeys(ByteString key, ByteString end) {
         } else if (request instanceof WatchRequest watch && watch.hasCreateRequest()) {
             WatchCreateRequest create = watch.getCreateRequest();
             keys.add(new RequestedKeys(create.getKey(), create.getRangeEnd()));
+        } else if (request instanceof AppendRequest append) {
+            keys.add(log(append.getLogBytes()));
+        } else if (request instanceof ReadRequest read) {
+            keys.add(log(read.getLogBytes()));
+        } else if (request instanceof TrimRequest trim) {
+            keys.add(log(trim.getLogBytes()));
+        } else if (request instanceof RetainRequest retain) {
+            keys.add(log(retain.getLogBytes()));
+        } else if (request instanceof InfoRequest info) {
+            keys.add(log(info.getLogBytes()));
         } else if (request instanceof TxnRequest txn) {
             txn.getCompareList()
                     .forEach(compare -> keys.add(new RequestedKeys(compare.getKey(), compare.getRangeEnd())));
             txn.getSuccessList().forEach(op -> collect(request(op), keys));
             txn.getFailureList().forEach(op -> collect(request(op), keys));
         }
+    }
+
+    /** A log counts as the key of its name, as it does for permissions. */
+    private static RequestedKeys log(ByteString name) {
+        return new RequestedKeys(name, ByteString.EMPTY);
     }
 
     private static Object request(RequestOp op) {

@@ -33,6 +33,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.UserAddOptions;
+import io.cairn.api.log.AppendRequest;
 import io.cairn.log.LeaderTransfer;
 import io.cairn.log.MemberControl.MemberChangeException;
 import io.cairn.log.MemberControl.MemberChangeException.Reason;
@@ -90,7 +91,7 @@ class ErrorTableTest {
     }
 
     static Stream<Row> rows() {
-        return Stream.of(keys(), leases(), usersAndRoles(), authentication(), members(), maintenance(), peer())
+        return Stream.of(keys(), logs(), leases(), usersAndRoles(), authentication(), members(), maintenance(), peer())
                 .flatMap(List::stream);
     }
 
@@ -121,6 +122,26 @@ class ErrorTableTest {
                     t.range(range().setRevision(1));
                 }),
                 row("OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision", t -> t.compact(9)));
+    }
+
+    private static List<Row> logs() {
+        return List.of(
+                row(
+                        "INVALID_ARGUMENT cairn: a log's name must have 1 to 255 bytes and no control characters",
+                        t -> t.run.server.logs().append(AppendRequest.getDefaultInstance())),
+                row(
+                        "INVALID_ARGUMENT cairn: an append needs at least one record",
+                        t -> t.run.server
+                                .logs()
+                                .append(AppendRequest.newBuilder().setLog("l").build())),
+                row(
+                        "INVALID_ARGUMENT cairn: a position, limit or duration must not be negative",
+                        t -> t.run.server
+                                .logs()
+                                .append(AppendRequest.newBuilder()
+                                        .setLog("l")
+                                        .setExpected(-1)
+                                        .build())));
     }
 
     private static List<Row> leases() {

@@ -16,6 +16,7 @@ import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.election.ElectionGrpc;
 import io.cairn.api.etcd.lock.LockGrpc;
 import io.cairn.api.health.HealthGrpc;
+import io.cairn.api.log.LogGrpc;
 import io.cairn.log.UnavailableException;
 import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
@@ -60,6 +61,7 @@ class EveryMethodTest {
                         MaintenanceGrpc.getServiceDescriptor(),
                         AuthGrpc.getServiceDescriptor(),
                         LockGrpc.getServiceDescriptor(),
+                        LogGrpc.getServiceDescriptor(),
                         ElectionGrpc.getServiceDescriptor(),
                         HealthGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream());

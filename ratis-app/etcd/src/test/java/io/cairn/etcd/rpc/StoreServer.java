@@ -35,6 +35,7 @@ public final class StoreServer implements AutoCloseable {
         this.server = server;
         store = Store.open(directory, StoreOptions.DEFAULTS);
         store.listen(server.pump);
+        store.listenToAppends(server.arrivals);
         Participant self = new Participant(FakePeer.MEMBER, "127.0.0.1:2380", true);
         store.applyConfiguration(new Position(1, ++index), new Configuration(List.of(self), List.of()));
         server.peer.onPropose = command -> CompletableFuture.completedFuture(apply(command));
@@ -42,7 +43,7 @@ public final class StoreServer implements AutoCloseable {
         server.peer.tokenKey = store::tokenKey;
     }
 
-    synchronized Outcome apply(Command command) {
+    public synchronized Outcome apply(Command command) {
         index++;
         Batch batch = new Batch(FakePeer.MEMBER, 1, 1, index, List.of(command));
         BatchResult applied = store.apply(new Position(1, index), batch);

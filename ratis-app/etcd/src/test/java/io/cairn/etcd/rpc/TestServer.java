@@ -9,6 +9,7 @@ import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.LeaseGrpc;
 import io.cairn.api.etcd.MaintenanceGrpc;
+import io.cairn.api.log.LogGrpc;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.etcd.admin.AdminService;
 import io.cairn.etcd.auth.AuthService;
@@ -25,6 +26,8 @@ import io.cairn.etcd.http.ClientPort;
 import io.cairn.etcd.http.HttpEndpoints;
 import io.cairn.etcd.kv.KvService;
 import io.cairn.etcd.lease.LeaseService;
+import io.cairn.etcd.logs.Arrivals;
+import io.cairn.etcd.logs.LogService;
 import io.cairn.etcd.maintenance.AuthorizedMembers;
 import io.cairn.etcd.maintenance.ClusterService;
 import io.cairn.etcd.maintenance.HealthService;
@@ -74,6 +77,7 @@ public final class TestServer implements AutoCloseable {
     public final Queue<Throwable> stops = new ConcurrentLinkedQueue<>();
     public final ManagedChannel channel;
     public final WatchPump pump;
+    public final Arrivals arrivals = new Arrivals();
     private final Workers workers = new Workers();
     private final Passwords passwords = new Passwords(4);
     public final MaintenanceService maintenanceService;
@@ -121,6 +125,7 @@ public final class TestServer implements AutoCloseable {
         AuthorizedMembers members = new AuthorizedMembers(context, peer);
         List<BindableService> services = List.of(
                 new KvService(context, peer, new KvCounts(registry)),
+                new LogService(context, arrivals),
                 new LeaseService(context, peer, budgets.renewals()),
                 new LockService(context, peer, pump),
                 new ElectionService(context, peer, pump),
@@ -207,6 +212,10 @@ public final class TestServer implements AutoCloseable {
 
     public KVGrpc.KVBlockingStub kv() {
         return KVGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public LogGrpc.LogBlockingStub logs() {
+        return LogGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
     public LeaseGrpc.LeaseBlockingStub lease() {

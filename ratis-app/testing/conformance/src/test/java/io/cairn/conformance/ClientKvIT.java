@@ -63,6 +63,22 @@ class ClientKvIT {
 
     @ParameterizedTest
     @MethodSource("both")
+    void shouldAppendToCairnAndChangeNothingInEtcd(String server) {
+        try (CairnClient client = client(server).build()) {
+            Txn txn = Txn.when().then(Op.put("appended", "1"), Op.txn(Txn.when().then(Op.append("l", "a"))));
+            if (server.equals("etcd")) {
+                assertRefused(Kind.UNIMPLEMENTED, () -> client.kv().commit(txn));
+                assertRefused(Kind.UNIMPLEMENTED, () -> client.log("l").append("b"));
+                assertEquals(Optional.empty(), client.kv().get("appended"));
+            } else {
+                client.kv().commit(txn);
+                assertEquals(2, client.log("l").append("b"));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("both")
     void shouldScanPagesOfOneRevision(String server) {
         try (CairnClient client = client(server).build()) {
             TypedKv<Long> numbers = client.kv().typed(Codec.LONG);

@@ -1,0 +1,99 @@
+package io.cairn.cli.logs;
+
+import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.ExitCode;
+import io.cairn.cli.text.Json;
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.client.Log;
+import io.cairn.common.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Sends one batch at a time and stops at the first failure, so that the log gets a prefix of the input. */
+@Command(name = "append", description = "Appends records to a log, and prints the position of each")
+final class AppendCommand extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "the log")
+    private String name = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "RECORD",
+            description = "appended all or none; default: each line of standard input")
+    private List<String> records = new ArrayList<>();
+
+    /** Advances with each batch, so that no other writer gets between two of them. */
+    @Option(
+            names = "--expect",
+            paramLabel = "POSITION",
+            description = "fail unless the first record gets this position and the others follow it")
+    private @Nullable Long expected;
+
+    @Option(names = "--raw", description = "append all of standard input as one record")
+    private boolean raw;
+
+    @Override
+    protected void check() {
+        rejectTableFormat();
+        if (expected != null && expected < 1) {
+            throw CliException.badArguments("--expect must be at least 1");
+        }
+        if (raw && !records.isEmpty()) {
+            throw CliException.badArguments("--raw takes its record from standard input");
+        }
+    }
+
+    @Override
+    protected CairnClient connect() {
+        return globals().connectExactlyOnce();
+    }
+
+    @Override
+    protected int run(CairnClient client) throws IOException {
+        Log log = client.log(name);
+        InputRecords input = new InputRecords(console().in());
+        if (raw) {
+            append(log, List.of(input.whole()));
+        } else if (!records.isEmpty()) {
+            append(log, records.stream().map(Bytes::utf8).toList());
+        } else {
+            for (List<Bytes> lines = input.nextLines(); !lines.isEmpty(); lines = input.nextLines()) {
+                appendInParts(log, lines);
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    /** The cluster's limit for a request may be lower than a batch. */
+    private void appendInParts(Log log, List<Bytes> lines) {
+        try {
+            append(log, lines);
+        } catch (CairnException e) {
+            if (lines.size() == 1 || e.kind() != Kind.TOO_LARGE || e.applied() != Applied.NO) {
+                throw e;
+            }
+            appendInParts(log, lines.subList(0, lines.size() / 2));
+            appendInParts(log, lines.subList(lines.size() / 2, lines.size()));
+        }
+    }
+
+    private void append(Log log, List<Bytes> batch) {
+        long first = expected == null ? log.append(batch) : log.appendAt(expected, batch);
+        long next = first + batch.size();
+        if (expected != null) {
+            expected = next;
+        }
+        LongStream.range(first, next)
+                .forEach(position -> output(new Json().put("position", position), Long.toString(position)));
+        console().deliver();
+    }
+}

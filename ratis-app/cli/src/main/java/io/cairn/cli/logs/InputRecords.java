@@ -1,0 +1,76 @@
+package io.cairn.cli.logs;
+
+import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.ExitCode;
+import io.cairn.common.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads records from a stream, as bytes of any encoding. Not thread-safe. */
+final class InputRecords {
+    /** No peer can be configured to take a larger request. */
+    static final int RECORD_BYTES_MAX = 10 << 20;
+
+    /** Also the size of a batch: large enough to hide the round trip, small enough for the peers if all lines are empty. */
+    private static final int READ_BYTES = 32 << 10;
+
+    private final InputStream in;
+    private final byte[] buffer = new byte[READ_BYTES];
+    private final ByteArrayOutputStream record = new ByteArrayOutputStream();
+    private boolean ended;
+
+    InputRecords(InputStream in) {
+        this.in = in;
+    }
+
+    /** The rest of the stream. */
+    Bytes whole() throws IOException {
+        for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+            add(0, length);
+        }
+        return take();
+    }
+
+    /** The lines that have arrived, without their line feeds. Waits for at least one; empty at the end of the stream. */
+    List<Bytes> nextLines() throws IOException {
+        List<Bytes> lines = new ArrayList<>();
+        while (lines.isEmpty() && !ended) {
+            int length = in.read(buffer);
+            ended = length < 0;
+            if (!ended) {
+                split(length, lines);
+            } else if (record.size() > 0) {
+                lines.add(take());
+            }
+        }
+        return lines;
+    }
+
+    private void split(int length, List<Bytes> lines) {
+        int start = 0;
+        for (int i = 0; i < length; i++) {
+            if (buffer[i] == '\n') {
+                add(start, i);
+                lines.add(take());
+                start = i + 1;
+            }
+        }
+        add(start, length);
+    }
+
+    private void add(int from, int to) {
+        if (record.size() + to - from > RECORD_BYTES_MAX) {
+            throw new CliException(ExitCode.INVALID_INPUT, "a record of the input is longer than 10 MiB");
+        }
+        record.write(buffer, from, to - from);
+    }
+
+    private Bytes take() {
+        Bytes taken = Bytes.unsafeWrap(record.toByteArray());
+        record.reset();
+        return taken;
+    }
+}

@@ -1,0 +1,73 @@
+package io.cairn.cli.maintenance;
+
+import io.cairn.cli.command.PeerQueryCommand;
+import io.cairn.cli.command.Peers.Peer;
+import io.cairn.cli.text.ByteSize;
+import io.cairn.cli.text.Json;
+import io.cairn.cli.text.Table;
+import io.cairn.client.CairnClient;
+import io.cairn.client.admin.LogExtent;
+import io.cairn.client.admin.Status.LogExplanation;
+import io.cairn.client.admin.Status.LogPart;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "explain",
+        description =
+                "Explains why the connected peer keeps each part of its Raft log, which is not one of the named logs")
+public final class ExplainCommand extends PeerQueryCommand<LogExplanation> {
+    ExplainCommand() {
+        super("name", "entries", "size", "held by", "why");
+    }
+
+    @Override
+    protected Function<String, CompletableFuture<LogExplanation>> call(CairnClient client) {
+        return client.status().async()::explainLog;
+    }
+
+    @Override
+    protected void add(Peer peer, LogExplanation explanation, Table rows, List<Json> objects) {
+        explanation.parts().forEach(part -> addRow(rows, peer, part));
+        objects.add(json(peer, explanation));
+    }
+
+    private static void addRow(Table table, Peer peer, LogPart part) {
+        table.row(
+                peer.label(),
+                entries(part.extent()),
+                ByteSize.format(part.extent().bytes()),
+                part.heldBy(),
+                part.reason());
+    }
+
+    private static Json json(Peer peer, LogExplanation explanation) {
+        List<Json> parts = explanation.parts().stream()
+                .map(part -> json(part.extent()).put("held_by", part.heldBy()).put("why", part.reason()))
+                .toList();
+        return new Json()
+                .put("name", peer.name())
+                .put("endpoint", peer.endpoint())
+                .put("max_bytes", explanation.maxBytes())
+                .put("parts", parts);
+    }
+
+    /** For example {@code 12-400 (8.4 MB)}; only the size if there are no entries. */
+    static String extent(LogExtent extent) {
+        String size = ByteSize.format(extent.bytes());
+        return extent.lastIndex() < extent.firstIndex() ? "empty (" + size + ")" : entries(extent) + " (" + size + ")";
+    }
+
+    private static String entries(LogExtent extent) {
+        return extent.firstIndex() + "-" + extent.lastIndex();
+    }
+
+    static Json json(LogExtent extent) {
+        return new Json()
+                .put("first_index", extent.firstIndex())
+                .put("last_index", extent.lastIndex())
+                .put("bytes", extent.bytes());
+    }
+}

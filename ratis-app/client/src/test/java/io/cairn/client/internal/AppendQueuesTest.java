@@ -1,0 +1,195 @@
+package io.cairn.client.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.AppendResponse;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.common.Bytes;
+import io.cairn.testkit.Await;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class AppendQueuesTest {
+    private record Sent(AppendRequest request, Deadline deadline, CompletableFuture<AppendResponse> response) {
+        List<String> records() {
+            return request.getRecordsList().stream()
+                    .map(ByteString::toStringUtf8)
+                    .toList();
+        }
+    }
+
+    private final Queue<Sent> sent = new ConcurrentLinkedQueue<>();
+    private AppendQueues queues = queues(Await.LONG);
+
+    private AppendQueues queues(Duration timeout) {
+        return queues(timeout, (request, series, deadline) -> {
+            Sent batch = new Sent(request, deadline, new CompletableFuture<>());
+            sent.add(batch);
+            return batch.response;
+        });
+    }
+
+    private static AppendQueues queues(Duration timeout, AppendQueues.Sender sender) {
+        return new AppendQueues(timeout, () -> new SessionPool(null).new Series(), sender);
+    }
+
+    private CompletableFuture<Long> append(String... records) {
+        return queues.add("l", 0, Stream.of(records).map(Bytes::utf8).toList(), false);
+    }
+
+    /** Acknowledges the batch in flight, and returns its records. */
+    private List<String> acknowledge(long position) {
+        Sent batch = sent.remove();
+        assertEquals(0, sent.size(), "further batches in flight");
+        batch.response.complete(
+                AppendResponse.newBuilder().setPosition(position).build());
+        return batch.records();
+    }
+
+    private void fail(Kind kind, Applied applied) {
+        sent.remove().response.completeExceptionally(new CairnException(kind, applied, "scripted", null));
+    }
+
+    private static String failure(CompletableFuture<Long> append) {
+        CairnException failure = assertThrows(CairnException.class, () -> Calls.await(append));
+        return failure.kind() + " " + failure.applied();
+    }
+
+    @Test
+    void shouldJoinWhatQueuedUpAndKeepConditionalAppendsApart() {
+        List<CompletableFuture<Long>> appends = List.of(
+                append("a"),
+                append("b", "c"),
+                append("d"),
+                queues.add("l", 30, List.of(Bytes.utf8("e")), false),
+                append("f"));
+        append("cancelled").cancel(true);
+
+        assertEquals(List.of("a"), acknowledge(10));
+        assertEquals(List.of("b", "c", "d"), acknowledge(20));
+        assertEquals(30, sent.element().request.getExpected());
+        assertEquals(List.of("e"), acknowledge(30));
+        assertEquals(List.of("f"), acknowledge(40));
+        assertEquals(
+                List.of(10L, 20L, 22L, 30L, 40L),
+                appends.stream().map(CompletableFuture::join).toList());
+        assertEquals(0, sent.size());
+    }
+
+    @Test
+    void shouldNotMakeOneLogWaitForAnother() {
+        append("a");
+        queues.add("other", 0, List.of(Bytes.EMPTY), false);
+
+        assertEquals(2, sent.size());
+    }
+
+    @Test
+    void shouldSendTheRestAfterAnUnknownOutcome() {
+        CompletableFuture<Long> lost = append("a");
+        append("b");
+
+        fail(Kind.TIMEOUT, Applied.UNKNOWN);
+
+        assertEquals("TIMEOUT UNKNOWN", failure(lost));
+        assertEquals(List.of("b"), acknowledge(1));
+    }
+
+    @Test
+    void shouldNeverResendABatchThatMayHaveBeenApplied() {
+        append("a");
+        CompletableFuture<Long> inDoubt = append("b");
+        append("c");
+        acknowledge(1);
+
+        fail(Kind.TOO_LARGE, Applied.UNKNOWN);
+
+        assertEquals(0, sent.size());
+        assertEquals("TOO_LARGE UNKNOWN", failure(inDoubt));
+    }
+
+    @Test
+    void shouldBlockWhileTheQueueIsFullButNeverANetworkThread() throws Exception {
+        String batch = "x".repeat(AppendQueues.BATCH_BYTES_MAX - AppendQueues.RECORD_OVERHEAD);
+        IntStream.rangeClosed(0, AppendQueues.BATCHES_MAX).forEach(i -> append(batch));
+        FutureTask<String> onNetworkThread = new FutureTask<>(() -> failure(append("a")));
+        new FastThreadLocalThread(onNetworkThread).start();
+        assertEquals("OVERLOADED NO", onNetworkThread.get(30, TimeUnit.SECONDS));
+
+        FutureTask<CompletableFuture<Long>> blocked = new FutureTask<>(() -> append("b"));
+        Thread caller = new Thread(blocked);
+        caller.start();
+        Await.until("back-pressure", () -> caller.getState() == Thread.State.TIMED_WAITING);
+        acknowledge(1);
+
+        assertFalse(Await.result(blocked).isDone());
+    }
+
+    @Test
+    void shouldGiveUpOnSpaceAtTheDeadline() {
+        queues = queues(Duration.ofMillis(50));
+        append("a");
+        append("x".repeat(AppendQueues.BATCHES_MAX * AppendQueues.BATCH_BYTES_MAX));
+
+        assertEquals("OVERLOADED NO", failure(append("b")));
+    }
+
+    @Test
+    void shouldNotLetAnAppendThatIsOutOfTimeFailAFreshOne() {
+        queues = queues(Duration.ofMillis(50));
+        append("a");
+        append("late");
+        Deadline late = Deadline.after(Duration.ofMillis(50));
+        Await.until("its deadline", () -> late.left().isZero());
+        append("fresh");
+        acknowledge(1);
+
+        assertEquals(List.of("late"), sent.element().records());
+    }
+
+    @Test
+    void shouldFailALongQueueWithoutRecursion() {
+        CompletableFuture<AppendResponse> first = new CompletableFuture<>();
+        CairnException closed = Errors.closed(null);
+        queues = queues(Await.LONG, (request, series, deadline) -> first);
+        CompletableFuture<Long> last = null;
+        for (int i = 1; i < 20_000; i++) {
+            last = queues.add("l", i, List.of(Bytes.EMPTY), false);
+        }
+
+        first.completeExceptionally(closed);
+
+        assertTrue(last.isCompletedExceptionally());
+    }
+
+    @Test
+    void shouldHoldABatchForAThreadThatWasJustWokenButNotForEver() {
+        List<Bytes> record = List.of(Bytes.utf8("r"));
+        queues.add("l", 0, record, true);
+        queues.add("l", 0, record, true);
+        Deadline roundTrip = Deadline.after(Duration.ofNanos(2 * AppendQueues.GATHER_NANOS_MAX));
+        Await.until("a round trip", () -> roundTrip.left().isZero());
+
+        Deadline held = Deadline.after(Duration.ofNanos(AppendQueues.GATHER_NANOS_MAX));
+        acknowledge(1);
+
+        assertTrue(sent.isEmpty() || held.left().isZero(), "sent without waiting");
+        Await.until("the next batch", () -> sent.size() == 1);
+    }
+}
