@@ -21,6 +21,7 @@ import io.cairn.cli.maintenance.AlarmCommand;
 import io.cairn.cli.maintenance.DefragCommand;
 import io.cairn.cli.maintenance.HashCommand;
 import io.cairn.cli.maintenance.SnapshotCommand;
+import io.cairn.cli.maintenance.UpgradeCommand;
 import io.cairn.cli.members.LeaderCommand;
 import io.cairn.cli.members.MemberCommand;
 import io.cairn.cli.migrate.MigrateCommand;
@@ -100,6 +101,7 @@ import picocli.CommandLine.TypeConversionException;
             RequestsCommand.class,
             HistoryCommand.class,
             LeaderCommand.class,
+            UpgradeCommand.class,
             SnapshotCommand.class,
             BackupCommand.class,
             ImportCommand.class,

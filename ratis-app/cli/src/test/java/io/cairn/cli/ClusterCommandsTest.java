@@ -54,6 +54,27 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void shouldGuideThroughAnUpgrade() {
+        cluster.upgrade(1);
+        assertTrue(at(0, "doctor").out().contains("(cluster version 1)=[n2, n3]"));
+        CommandLineRun early = at(2, "upgrade", "finalize");
+        assertEquals(1, early.exitCode());
+        assertTrue(early.err().contains("which run a build of cluster version 1: n2, n3"), early.err());
+        cluster.upgrade(3);
+        assertTrue(at(0, "status").out().contains(" 1 -> 2 "));
+        assertTrue(
+                at(0, "doctor").out().contains("the upgrade is not finalized: the cluster runs at cluster version 1"));
+    }
+
+    @Test
+    void shouldReportAWrongClock() {
+        cluster.skewClock(Duration.ofSeconds(1));
+        assertFalse(at(0, "doctor").out().contains("clock"));
+        cluster.skewClock(Duration.ofMinutes(-5));
+        assertTrue(at(0, "doctor").out().contains("n1 has a clock that is 5m0s behind the cluster's time"));
+    }
+
+    @Test
     void shouldShowAllMembersWhenOneEndpointIsGiven() {
         CommandLineRun run = at(0, "status");
         assertEquals(0, run.exitCode(), run.err());
@@ -74,6 +95,7 @@ class ClusterCommandsTest {
                         "AGE",
                         "LOG",
                         "DISK",
+                        "VERSION",
                         "TOLERATES",
                         "READY",
                         "TRANSFER"),
@@ -97,6 +119,7 @@ class ClusterCommandsTest {
                         "MB",
                         "free,",
                         "refusing",
+                        "1",
                         "1",
                         "true",
                         "sending",

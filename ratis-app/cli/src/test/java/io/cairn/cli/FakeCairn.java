@@ -24,6 +24,7 @@ import io.cairn.api.admin.Role;
 import io.cairn.api.admin.Snapshot;
 import io.cairn.api.admin.Standing;
 import io.cairn.api.admin.Transfer;
+import io.cairn.api.admin.VersionSet;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.HashKVRequest;
 import io.cairn.api.etcd.HashKVResponse;
@@ -69,6 +70,8 @@ final class FakeCairn implements AutoCloseable {
     private volatile boolean listsMembers = true;
     private volatile boolean atOneEntry;
     private volatile long clusterId;
+    private volatile int upgraded;
+    private volatile long skewMillis;
     private volatile NoteBackupRequest backups = NoteBackupRequest.getDefaultInstance();
 
     FakeCairn(long[] revisions, int... hashes) throws IOException {
@@ -111,6 +114,16 @@ final class FakeCairn implements AutoCloseable {
                 .setGoodMs(System.currentTimeMillis() - age.toMillis())
                 .setIntervalMs(interval.toMillis())
                 .build();
+    }
+
+    /** The first peers run a build of cluster version 2; the others, and the cluster, are at version 1. */
+    void upgrade(int peers) {
+        upgraded = peers;
+    }
+
+    /** Of n1. */
+    void skewClock(Duration ahead) {
+        skewMillis = ahead.toMillis();
     }
 
     void loseLeader() {
@@ -200,6 +213,8 @@ final class FakeCairn implements AutoCloseable {
                             .setLogBytes(8_388_608)
                             .setToleratedFailures(leader ? 1 : -1)
                             .setReady(true)
+                            .setSupportedVersions(VersionSet.newBuilder().setCluster(peer < upgraded ? 2 : 0))
+                            .setClockSkewMs(peer == 0 ? skewMillis : 0)
                             .setDisk(Disk.newBuilder()
                                     .setFreeBytes(30_000_000)
                                     .setTotalBytes(4_000_000_000L)

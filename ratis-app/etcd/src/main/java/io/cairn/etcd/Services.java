@@ -15,7 +15,6 @@ import io.cairn.etcd.concurrency.ElectionService;
 import io.cairn.etcd.concurrency.LockService;
 import io.cairn.etcd.kv.KvService;
 import io.cairn.etcd.kv.SessionService;
-import io.cairn.etcd.kv.SessionSupport;
 import io.cairn.etcd.lease.LeaseService;
 import io.cairn.etcd.lease.LeaseTimes;
 import io.cairn.etcd.logs.Arrivals;
@@ -54,7 +53,6 @@ import io.cairn.log.ReplicatedLog;
 import io.cairn.log.WriteTrace;
 import io.cairn.log.metrics.ComputedCounter;
 import io.cairn.log.metrics.SlowRequests;
-import io.cairn.log.peer.PeerNetwork;
 import io.cairn.statemachine.store.BatchResult;
 import io.grpc.BindableService;
 import java.io.IOException;
@@ -101,6 +99,7 @@ final class Services {
                 backups,
                 backend.housekeeping().size(),
                 members,
+                log.upgrades(),
                 reachability(host.log(), resources));
         registerGauges(host.metrics());
 
@@ -121,10 +120,7 @@ final class Services {
         ReplicatedLog log = backend.log();
         Housekeeping space = backend.housekeeping();
         LeaseTimes leases = backend.leases().times();
-        PeerNetwork network = log.replica().network();
-        SessionSupport sessions =
-                new SessionSupport(network.ownId(), network.configuration(), network.calls(), log.store()::hasSessions);
-        SessionService session = new SessionService(context, sessions, space.compaction(), counts);
+        SessionService session = new SessionService(context, space.compaction(), counts);
         return List.of(
                 new KvService(context, space.compaction(), counts),
                 session,

@@ -1,5 +1,6 @@
 package io.cairn.log;
 
+import io.cairn.statemachine.Versions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the newest snapshot; null if there is none
  * @param toleratedFailures how many more voters may fail; -1 unless this peer is the leader
  * @param notReady why clients should use another peer, as a clause such as "knows no leader"; empty if it is ready
+ * @param active as far as this peer has applied the log
+ * @param supported the highest that this peer can run
+ * @param clockSkewMillis how far this peer's clock is ahead of the cluster's time; 0 if that is not known
  */
 public record LogStatus(
         SnapshotControl.LogExtent log,
@@ -20,7 +24,10 @@ public record LogStatus(
         int toleratedFailures,
         String notReady,
         DiskSpace disk,
-        List<TransferStatus> transfers) {
+        List<TransferStatus> transfers,
+        Versions active,
+        Versions supported,
+        long clockSkewMillis) {
     public LogStatus {
         transfers = List.copyOf(transfers);
     }

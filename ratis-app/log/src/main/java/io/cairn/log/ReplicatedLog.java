@@ -21,6 +21,8 @@ public interface ReplicatedLog extends Proposals, Reads {
 
     LeaderTransfer leadership();
 
+    UpgradeControl upgrades();
+
     /** This peer's role and progress, and its connections to the others. */
     Replica replica();
 

@@ -37,11 +37,6 @@ final class Sessions {
         this.budget = budget;
     }
 
-    /** Whether a session was ever opened. */
-    static boolean areUsed(RowTable state) {
-        return state.row(NEXT) != null;
-    }
-
     /** @param user empty if unauthenticated */
     Outcome open(OpenSession open, String user) {
         byte[] next = state.meta().row(NEXT);

@@ -276,13 +276,6 @@ public final class Store implements ReplicatedState, AutoCloseable {
         }
     }
 
-    /** Whether a client session was ever opened, by the newest published state. Costs one lookup. */
-    public boolean hasSessions() {
-        try (PinnedView view = pinned()) {
-            return Sessions.areUsed(view.rows().meta());
-        }
-    }
-
     /** The {@link EntryLimit} that each member has published, in bytes by member id. Costs one lookup. */
     public Map<Long, Long> entryLimits() {
         try (PinnedView view = pinned()) {

@@ -1,7 +1,6 @@
 package io.cairn.statemachine.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,9 +49,7 @@ class SessionsTest {
     @BeforeEach
     void open() throws IOException {
         fixture = new Fixture(directory.resolve("store"));
-        assertFalse(fixture.store.hasSessions());
         assertEquals(new Outcome.SessionOpened(1, 0), fixture.applyOne(new OpenSession(NONCE)));
-        assertTrue(fixture.store.hasSessions());
     }
 
     @AfterEach

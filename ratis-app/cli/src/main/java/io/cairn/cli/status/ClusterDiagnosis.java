@@ -54,6 +54,9 @@ record ClusterDiagnosis(
     /** Allows time for one failed backup to be retried. */
     private static final int MISSED_BACKUPS = 2;
 
+    /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
+
     private static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
 
     /**
@@ -179,6 +182,7 @@ record ClusterDiagnosis(
         for (int i = 0; i < peers.size(); i++) {
             if (statuses.get(i) instanceof Response.Success<PeerStatus> given) {
                 running(given.value(), hasLeader(), findings);
+                clock(given.value(), findings);
                 quota(peers.get(i), stores.get(peers.get(i)), findings);
             } else {
                 findings.add(missing(peers.get(i), statuses.get(i).error()));
@@ -329,6 +333,18 @@ record ClusterDiagnosis(
         }
     }
 
+    private static void clock(PeerStatus status, List<Finding> findings) {
+        Duration skew = status.clockSkew();
+        if (skew.abs().compareTo(CLOCK_SKEW_MAX) > 0) {
+            findings.add(new Finding(
+                    status.name(),
+                    "has a clock that is " + seconds(skew.abs()) + (skew.isNegative() ? " behind" : " ahead of")
+                            + " the cluster's time",
+                    "synchronize the clocks of all members. The cluster's time is what a majority of the voters' clocks have"
+                            + " reached, and never goes back"));
+        }
+    }
+
     private static void quota(Peer peer, @Nullable EtcdStatus store, List<Finding> findings) {
         if (store != null && store.dbSizeQuota() > 0 && store.dbSizeInUse() > WARN_FRACTION * store.dbSizeQuota()) {
             findings.add(new Finding(
@@ -380,11 +396,24 @@ record ClusterDiagnosis(
     private void versions(List<Finding> findings) {
         TreeMap<String, List<String>> names = reportedStatuses().stream()
                 .collect(Collectors.groupingBy(
-                        PeerStatus::cairnVersion,
+                        status -> status.cairnVersion() + " (" + status.supportedVersions() + ")",
                         TreeMap::new,
                         Collectors.mapping(PeerStatus::name, Collectors.toList())));
         if (names.size() > 1) {
             findings.add(new Finding("", "not all members run the same version: " + names, "finish the upgrade"));
+            return;
+        }
+        // A member that lags may not have applied the upgrade yet.
+        List<PeerStatus> all = reportedStatuses();
+        if (all.size() == peers.size()
+                && hasLeader()
+                && all.stream().allMatch(status -> status.supportedVersions().exceeds(status.activeVersions()))) {
+            findings.add(new Finding(
+                    "",
+                    "the upgrade is not finalized: the cluster runs at "
+                            + all.get(0).activeVersions() + ", its members can run "
+                            + all.get(0).supportedVersions(),
+                    "once you no longer want to go back: `cairn upgrade finalize`"));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
+import io.cairn.cli.text.VersionText;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.PeerStatus.Disk;
@@ -86,6 +87,7 @@ public final class StatusCommand extends ClientCommand {
         "age",
         "log",
         "disk",
+        "version",
         "tolerates",
         "ready",
         "transfer"
@@ -108,6 +110,7 @@ public final class StatusCommand extends ClientCommand {
             status.snapshotAge().map(StatusCommand::age).orElse(""),
             ByteSize.format(status.log().bytes()),
             disk(status.disk()),
+            VersionText.cell(status.activeVersions(), status.supportedVersions()),
             status.toleratedFailures().isPresent() ? status.toleratedFailures().getAsInt() : "",
             status.ready(),
             transfers(status.transfers())
@@ -158,6 +161,9 @@ public final class StatusCommand extends ClientCommand {
                 .put("backup_interval_ms", status.backupInterval().toMillis())
                 .put("cairn_version", status.cairnVersion())
                 .put("etcd_version", status.etcdVersion())
+                .put("active_versions", VersionText.json(status.activeVersions()))
+                .put("supported_versions", VersionText.json(status.supportedVersions()))
+                .put("clock_skew_ms", status.clockSkew().toMillis())
                 .put(
                         "transfers",
                         status.transfers().stream().map(StatusCommand::json).toList());

@@ -1,5 +1,8 @@
 package io.cairn.client.admin;
 
+import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.FinalizeUpgradeRequest;
+import io.cairn.api.admin.FinalizeUpgradeResponse;
 import io.cairn.api.etcd.AlarmMember;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmRequest.AlarmAction;
@@ -15,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Alarms and defragmentation. Blocks and fails like {@link io.cairn.client.Kv}. */
+/** Alarms, defragmentation and upgrades. Blocks and fails like {@link io.cairn.client.Kv}. */
 public final class Maintenance {
     private final Async async;
 
@@ -53,6 +56,23 @@ public final class Maintenance {
         }
     }
 
+    /**
+     * What finalizing an upgrade has changed, or would change.
+     *
+     * @param after equal to {@code before} if there is nothing to raise
+     * @param obstacles a sentence for each member that is in the way
+     */
+    public record Upgrade(VersionInfo before, VersionInfo after, List<String> obstacles) {
+        public Upgrade {
+            obstacles = List.copyOf(obstacles);
+        }
+
+        static Upgrade of(FinalizeUpgradeResponse wire) {
+            return new Upgrade(
+                    VersionInfo.of(wire.getBefore()), VersionInfo.of(wire.getAfter()), wire.getObstaclesList());
+        }
+    }
+
     /** The same calls, returning futures. */
     public Async async() {
         return async;
@@ -71,6 +91,20 @@ public final class Maintenance {
     /** Returns the disk space of deleted data to the file system, on the peer at {@code endpoint} only. */
     public Header defragment(String endpoint, Duration timeout) {
         return Calls.await(async.defragment(endpoint, timeout));
+    }
+
+    /** Tells what {@link #finalizeUpgrade} would do, and which members are in the way. */
+    public Upgrade planUpgrade() {
+        return Calls.await(async.planUpgrade());
+    }
+
+    /**
+     * Raises the cluster version and the state machine's version to what all members can run. Older builds and older
+     * versions of the machine cannot come back afterwards. Safe to repeat. Fails with {@code FAILED_PRECONDITION} if a
+     * member is in the way, and with {@code UNIMPLEMENTED} if the peer that is asked runs a build of cluster version 1.
+     */
+    public Upgrade finalizeUpgrade() {
+        return Calls.await(async.finalizeUpgrade());
     }
 
     /**
@@ -113,6 +147,19 @@ public final class Maintenance {
                     .setAlarm(alarm.getAlarm())
                     .build();
             return calls.write(MaintenanceGrpc.getAlarmMethod(), request, AlarmList::of);
+        }
+
+        /** See {@link Maintenance#planUpgrade()}. */
+        public CompletableFuture<Upgrade> planUpgrade() {
+            FinalizeUpgradeRequest request =
+                    FinalizeUpgradeRequest.newBuilder().setPlan(true).build();
+            return calls.read(AdminGrpc.getFinalizeUpgradeMethod(), request, Upgrade::of);
+        }
+
+        /** See {@link Maintenance#finalizeUpgrade()}. */
+        public CompletableFuture<Upgrade> finalizeUpgrade() {
+            return calls.write(
+                    AdminGrpc.getFinalizeUpgradeMethod(), FinalizeUpgradeRequest.getDefaultInstance(), Upgrade::of);
         }
 
         /** See {@link Maintenance#defragment(String, Duration)}. */

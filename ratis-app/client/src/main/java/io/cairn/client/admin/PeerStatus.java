@@ -29,6 +29,9 @@ import java.util.OptionalInt;
  * @param backupAge age of the newest good scheduled backup known to this peer; empty if there is none
  * @param backupInterval time between scheduled backups; zero if there is no schedule
  * @param transfers snapshots that it is sending or receiving
+ * @param activeVersions that the cluster runs at, as far as this peer has applied the log
+ * @param supportedVersions the highest that it can run
+ * @param clockSkew how far its clock is ahead of the cluster's time; negative if it is behind, zero if that is not known
  */
 public record PeerStatus(
         String name,
@@ -56,7 +59,10 @@ public record PeerStatus(
         Disk disk,
         Optional<Duration> backupAge,
         Duration backupInterval,
-        List<Transfer> transfers) {
+        List<Transfer> transfers,
+        VersionInfo activeVersions,
+        VersionInfo supportedVersions,
+        Duration clockSkew) {
     public PeerStatus {
         transfers = List.copyOf(transfers);
     }
@@ -149,7 +155,10 @@ public record PeerStatus(
                 Disk.of(wire.getDisk()),
                 duration(wire.getBackupAgeMs()),
                 Duration.ofMillis(wire.getBackupIntervalMs()),
-                wire.getTransfersList().stream().map(Transfer::of).toList());
+                wire.getTransfersList().stream().map(Transfer::of).toList(),
+                VersionInfo.of(wire.getActiveVersions()),
+                VersionInfo.of(wire.getSupportedVersions()),
+                Duration.ofMillis(wire.getClockSkewMs()));
     }
 
     private static Role role(io.cairn.api.admin.Role wire) {

@@ -3,6 +3,7 @@ package io.cairn.etcd.admin;
 import io.cairn.api.admin.CreateSnapshotResponse;
 import io.cairn.api.admin.Disk;
 import io.cairn.api.admin.ExplainLogResponse;
+import io.cairn.api.admin.FinalizeUpgradeResponse;
 import io.cairn.api.admin.GapCount;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsResponse;
@@ -11,11 +12,14 @@ import io.cairn.api.admin.LogPart;
 import io.cairn.api.admin.Snapshot;
 import io.cairn.api.admin.Standing;
 import io.cairn.api.admin.Transfer;
+import io.cairn.api.admin.VersionSet;
 import io.cairn.log.ApplyGaps;
 import io.cairn.log.DiskSpace;
 import io.cairn.log.MemberControl.MemberProgress;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.TransferStatus;
+import io.cairn.log.UpgradeControl;
+import io.cairn.statemachine.Versions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +27,23 @@ import java.util.Locale;
 /** Converts a peer's status to cairn.v1.Admin messages. */
 public final class AdminMessages {
     private AdminMessages() {}
+
+    static VersionSet versions(Versions versions) {
+        VersionSet.Builder wire = VersionSet.newBuilder().setCluster(versions.cluster());
+        Versions.Machine machine = versions.machine();
+        if (machine != null) {
+            wire.setMachineName(machine.name()).setMachineVersion(machine.version());
+        }
+        return wire.build();
+    }
+
+    static FinalizeUpgradeResponse upgrade(UpgradeControl.Plan plan) {
+        return FinalizeUpgradeResponse.newBuilder()
+                .setBefore(versions(plan.active()))
+                .setAfter(versions(plan.target()))
+                .addAllObstacles(plan.obstacles())
+                .build();
+    }
 
     public static Disk disk(DiskSpace disk) {
         return Disk.newBuilder()

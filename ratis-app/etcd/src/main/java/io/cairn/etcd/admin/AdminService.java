@@ -7,6 +7,8 @@ import io.cairn.api.admin.CreateSnapshotRequest;
 import io.cairn.api.admin.CreateSnapshotResponse;
 import io.cairn.api.admin.ExplainLogRequest;
 import io.cairn.api.admin.ExplainLogResponse;
+import io.cairn.api.admin.FinalizeUpgradeRequest;
+import io.cairn.api.admin.FinalizeUpgradeResponse;
 import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsRequest;
@@ -22,6 +24,7 @@ import io.cairn.api.admin.ReplaceMemberResponse;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.common.Version;
+import io.cairn.etcd.rpc.Audit;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdVersion;
 import io.cairn.etcd.rpc.PeerInfo;
@@ -34,9 +37,12 @@ import io.cairn.log.MemberControl;
 import io.cairn.log.MemberControl.MemberChange;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
+import io.cairn.log.UpgradeControl;
 import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
+import io.cairn.statemachine.command.RequiredPermission;
 import io.cairn.statemachine.store.View;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +60,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private final SnapshotControl snapshots;
     private final StoreSize size;
     private final MemberControl members;
+    private final UpgradeControl upgrades;
     private final Supplier<CompletableFuture<ProbePeersResponse>> probes;
 
     private final Replies replies;
@@ -65,12 +72,14 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             BackupSource backups,
             StoreSize size,
             MemberControl members,
+            UpgradeControl upgrades,
             Supplier<CompletableFuture<ProbePeersResponse>> probes) {
         this.context = context;
         this.peer = context.peer();
         this.snapshots = snapshots;
         this.size = size;
         this.members = members;
+        this.upgrades = upgrades;
         this.probes = probes;
         this.replies = context.replies();
         this.backups = new BackupSender(backups, () -> peer.status().getName(), replies);
@@ -136,6 +145,34 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
                         .propose(new RecordBackup(note), Caller.ofCall().requester()),
                 call,
                 outcome -> NoteBackupResponse.getDefaultInstance());
+    }
+
+    /** The permission is not checked at apply time, and local state may lack recent changes of users. */
+    @Override
+    public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> call) {
+        Caller caller = Caller.ofCall();
+        Audit audit = Audit.ofCall();
+        CompletableFuture<UpgradeControl.Plan> done = replies.query(
+                        context.reads().linearizable(), view -> {
+                            caller.check(view, RequiredPermission.ADMIN);
+                            return request.getPlan();
+                        })
+                .thenCompose(planOnly -> planOnly ? upgrades.plan() : finalizeUpgrade(audit));
+        replies.later(done, call, AdminMessages::upgrade);
+    }
+
+    private CompletableFuture<UpgradeControl.Plan> finalizeUpgrade(Audit audit) {
+        return upgrades.finalizeUpgrade().thenApply(plan -> {
+            if (!plan.obstacles().isEmpty()) {
+                throw Status.FAILED_PRECONDITION
+                        .withDescription("cairn: nothing was finalized: " + String.join(". ", plan.obstacles()))
+                        .asRuntimeException();
+            }
+            if (plan.isReady()) {
+                audit.changed("the active versions: " + plan.target());
+            }
+            return plan;
+        });
     }
 
     @Override

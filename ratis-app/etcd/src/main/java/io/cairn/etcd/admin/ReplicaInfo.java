@@ -72,6 +72,9 @@ public record ReplicaInfo(Replica replica, LogOptions options, BooleanSupplier s
                 .setToleratedFailures(status.toleratedFailures())
                 .setReady(reason.isEmpty())
                 .setReason(reason)
+                .setActiveVersions(AdminMessages.versions(status.active()))
+                .setSupportedVersions(AdminMessages.versions(status.supported()))
+                .setClockSkewMs(status.clockSkewMillis())
                 .setDisk(AdminMessages.disk(status.disk()))
                 .addAllTransfers(
                         status.transfers().stream().map(AdminMessages::transfer).toList())

@@ -32,22 +32,17 @@ import java.util.concurrent.CompletableFuture;
 
 /** cairn.v1.Session: the writes of the KV service, applied once however often they are sent. Never blocks. */
 public final class SessionService implements SessionGrpc.AsyncService, BindableService {
-    private static final Status UNSUPPORTED =
-            Status.UNIMPLEMENTED.withDescription("cairn: not every member has confirmed that it supports sessions");
     private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");
     private static final Status APPLIED =
             Status.ALREADY_EXISTS.withDescription("cairn: the write was applied, but its answer was lost");
 
     private final ServiceContext context;
-    private final SessionSupport support;
     private final KvService keys;
 
     private final SecureRandom random = new SecureRandom();
 
-    public SessionService(
-            ServiceContext context, SessionSupport support, PhysicalCompaction compaction, KvCounts counts) {
+    public SessionService(ServiceContext context, PhysicalCompaction compaction, KvCounts counts) {
         this.context = context;
-        this.support = support;
         this.keys = new KvService(context.withProposals(this::proposeOnce), compaction, counts);
     }
 
@@ -67,7 +62,7 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
     public void open(OpenSessionRequest request, StreamObserver<OpenSessionResponse> call) {
         Caller caller = Caller.ofCall();
         long nonce = random.nextLong();
-        CompletableFuture<Outcome> opened = caller.propose(this::proposeIfSupported, new OpenSession(nonce));
+        CompletableFuture<Outcome> opened = caller.propose(context.proposals(), new OpenSession(nonce));
         context.replies()
                 .write(
                         opened,
@@ -104,15 +99,7 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
         Command once = command instanceof UserCommand user
                 ? new UserCommand(user.by(), new SessionWrite(id, user.command()))
                 : new SessionWrite(id, command);
-        return proposeIfSupported(once, requester).thenApply(SessionService::orThrow);
-    }
-
-    /** Also guards writes: one with a forged id, or an id from another cluster, must not reach an older peer. */
-    private CompletableFuture<Outcome> proposeIfSupported(Command command, Requester requester) {
-        return support.confirm()
-                .thenCompose(confirmed -> confirmed
-                        ? context.proposals().propose(command, requester)
-                        : CompletableFuture.failedFuture(UNSUPPORTED.asRuntimeException()));
+        return context.proposals().propose(once, requester).thenApply(SessionService::orThrow);
     }
 
     private static Outcome orThrow(Outcome outcome) {

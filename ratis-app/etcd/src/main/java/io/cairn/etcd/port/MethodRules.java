@@ -176,6 +176,7 @@ final class MethodRules {
                 entry(AdminGrpc.getProbePeersMethod(), USER),
                 entry(AdminGrpc.getCreateSnapshotMethod(), ADMIN),
                 entry(AdminGrpc.getReplaceMemberMethod(), ADMIN),
+                entry(AdminGrpc.getFinalizeUpgradeMethod(), ADMIN),
                 entry(AdminGrpc.getSaveBackupMethod(), ADMIN),
                 entry(AdminGrpc.getNoteBackupMethod(), ADMIN));
     }

@@ -40,7 +40,10 @@ import io.cairn.etcd.watch.WatchPump;
 import io.cairn.etcd.watch.WatchService;
 import io.cairn.log.MemoryPlan;
 import io.cairn.log.metrics.SlowRequests;
+import io.cairn.log.peer.MemberFeatures;
+import io.cairn.log.proto.FeaturesResponse;
 import io.cairn.log.transport.EventLoops;
+import io.cairn.log.version.Finalizer;
 import io.cairn.tls.endpoint.LiveCredentials;
 import io.cairn.tls.endpoint.TlsEndpoint;
 import io.cairn.tls.endpoint.TlsProtocols;
@@ -57,6 +60,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -140,6 +144,11 @@ public final class TestServer implements AutoCloseable {
                         peer,
                         peer,
                         members,
+                        new Finalizer(
+                                peer::linearizable,
+                                () -> CompletableFuture.completedFuture(new MemberFeatures.Responses(
+                                        List.of(), Map.of(FakePeer.MEMBER, FeaturesResponse.getDefaultInstance()))),
+                                peer),
                         () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance())));
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try {

@@ -11,6 +11,7 @@ import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.raft.MemberChanges;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Invitation;
@@ -61,6 +62,7 @@ public final class JoinService implements PeerService.Call {
         if (request.getSender() != join.getMe().getId()) {
             throw new PeerRefusalException(Refusal.Reason.INVALID, "a peer can only join for itself");
         }
+        requireVersion(join);
         if (join.getStep() == JoinRequest.Step.CLAIM) {
             return claim(join);
         }
@@ -83,6 +85,18 @@ public final class JoinService implements PeerService.Call {
             return CompletableFuture.completedFuture(accepted(learner));
         }
         return change.reconfigure(now, next).thenApply(done -> accepted(learner));
+    }
+
+    private void requireVersion(JoinRequest join) {
+        int supported = Math.max(ClusterVersion.INITIAL, join.getClusterVersion());
+        int active = store.versions().cluster();
+        if (supported < active) {
+            // A reason at which joiners of all builds give up and show the message.
+            throw new PeerRefusalException(
+                    Refusal.Reason.NOT_FOUND,
+                    "the cluster is at version " + active + ", and this build runs only up to cluster version "
+                            + supported + "; start this peer with the build of the other members");
+        }
     }
 
     private PeerResponse.Builder accepted(boolean learner) {

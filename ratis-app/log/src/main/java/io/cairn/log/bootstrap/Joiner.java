@@ -11,6 +11,7 @@ import io.cairn.log.proto.JoinResponse;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.ratis.RatisServer;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.CrashPoint;
@@ -89,6 +90,7 @@ record Joiner(
         JoinRequest join = JoinRequest.newBuilder()
                 .setMe(self)
                 .setStep(step)
+                .setClusterVersion(ClusterVersion.LATEST)
                 .setClaim(directory.identity().claim())
                 .build();
         long nextLog = clock.nanoTime();

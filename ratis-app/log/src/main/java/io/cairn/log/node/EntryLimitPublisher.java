@@ -2,8 +2,6 @@ package io.cairn.log.node;
 
 import io.cairn.log.Proposals;
 import io.cairn.log.Requester;
-import io.cairn.log.peer.MemberFeatures;
-import io.cairn.log.proto.FeaturesResponse;
 import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import java.time.Duration;
 import java.util.Map;
@@ -13,14 +11,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Publishes this peer's {@link io.cairn.statemachine.store.EntryLimit}. A peer of an earlier build would stop at that
- * command, so the cluster's first one waits until all members are upgraded.
+ * Publishes this peer's {@link io.cairn.statemachine.store.EntryLimit}.
  *
  * @param published the limits in the store, by member id
  */
-record EntryLimitPublisher(
-        PublishEntryLimit own, Supplier<Map<Long, Long>> published, MemberFeatures features, Proposals proposals) {
-    /** Longer than the calls and proposals take to fail by themselves. */
+record EntryLimitPublisher(PublishEntryLimit own, Supplier<Map<Long, Long>> published, Proposals proposals) {
+    /** Longer than a proposal takes to fail by itself. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
@@ -35,7 +31,7 @@ record EntryLimitPublisher(
     /** Makes one attempt, if any is needed, and returns whether the store has this peer's limit. */
     boolean tryPublish() throws InterruptedException {
         try {
-            if (!isPublished() && isUpgraded()) {
+            if (!isPublished()) {
                 proposals.propose(own, Requester.CLUSTER).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (ExecutionException | TimeoutException noLeader) {
@@ -46,12 +42,5 @@ record EntryLimitPublisher(
 
     private boolean isPublished() {
         return published.get().getOrDefault(own.member(), 0L) == own.bytes();
-    }
-
-    private boolean isUpgraded() throws InterruptedException, ExecutionException, TimeoutException {
-        return !published.get().isEmpty()
-                || features.query()
-                        .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                        .allHave(FeaturesResponse::getEntryLimits);
     }
 }

@@ -10,19 +10,30 @@ import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.raft.AppliedIndex;
 import io.cairn.log.ratis.RatisLog;
 import io.cairn.log.read.ReadIndex;
+import io.cairn.log.time.ClusterClock;
 import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
  * Gathers this peer's state from the parts of its node.
  *
+ * @param supported the highest versions that this peer can run
  * @param waitingFor what bootstrap waits for; empty once it is done
  */
-record LocalReplica(Core core, Storage storage, ReadIndex readIndex, Lag lag, Supplier<String> waitingFor)
+record LocalReplica(
+        Core core,
+        Storage storage,
+        ReadIndex readIndex,
+        Lag lag,
+        ClusterClock clock,
+        Versions supported,
+        Supplier<String> waitingFor)
         implements Replica {
     /** Maximum number of committed but unapplied entries for a peer to count as ready. */
     private static final long READY_LAG_MAX = 1000;
@@ -101,7 +112,19 @@ record LocalReplica(Core core, Storage storage, ReadIndex readIndex, Lag lag, Su
                 toleratedFailures(),
                 notReady(),
                 storage.disk().space(),
-                storage.snapshots().transfers());
+                storage.snapshots().transfers(),
+                core.store().versions(),
+                supported,
+                clockSkewMillis());
+    }
+
+    /** The log's time counts too, since it stands still until clocks that were set back have caught up. */
+    private long clockSkewMillis() {
+        OptionalLong agreed = clock.millis();
+        return agreed.isEmpty()
+                ? 0
+                : core.clock().currentTimeMillis()
+                        - Math.max(agreed.getAsLong(), core.store().timeMillis());
     }
 
     private long firstIndex() {

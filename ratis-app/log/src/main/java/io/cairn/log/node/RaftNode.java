@@ -18,6 +18,7 @@ import io.cairn.log.ReplicatedLog;
 import io.cairn.log.Requester;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.StartRefusedException;
+import io.cairn.log.UpgradeControl;
 import io.cairn.log.WriteTrace;
 import io.cairn.log.apply.Applier;
 import io.cairn.log.bootstrap.Bootstrap;
@@ -52,6 +53,7 @@ import io.cairn.log.time.ClockStamps;
 import io.cairn.log.time.ClusterClock;
 import io.cairn.log.time.Ticker;
 import io.cairn.log.transport.EventLoops;
+import io.cairn.log.version.Finalizer;
 import io.cairn.log.version.FirstVersion;
 import io.cairn.log.version.VersionGate;
 import io.cairn.statemachine.TokenKey;
@@ -150,7 +152,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
         members = memberCalls();
         bootstrap = bootstrap();
-        replica = new LocalReplica(core, storage, readIndex, lag, bootstrap::waitingFor);
+        replica = new LocalReplica(core, storage, readIndex, lag, clock, features.supported(), bootstrap::waitingFor);
     }
 
     private Proposer proposer(Lag lag, SlowRequests slow) {
@@ -331,7 +333,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private EntryLimitPublisher entryLimit() {
         PublishEntryLimit own =
                 new PublishEntryLimit(core.id(), core.options().memory().entryBytes());
-        return new EntryLimitPublisher(own, core.store()::entryLimits, features, proposer);
+        return new EntryLimitPublisher(own, core.store()::entryLimits, proposer);
     }
 
     @Override
@@ -372,6 +374,11 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     @Override
     public LeaderTransfer leadership() {
         return new LeaderMoves(core.id(), core.log(), core.clock(), SharedScheduler.newScheduler());
+    }
+
+    @Override
+    public UpgradeControl upgrades() {
+        return new Finalizer(reads::linearizable, features::query, proposer);
     }
 
     @Override

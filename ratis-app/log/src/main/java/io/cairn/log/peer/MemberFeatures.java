@@ -7,6 +7,7 @@ import io.cairn.log.proto.PeerResponse;
 import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Versions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds out which commands the members can apply, so that the log gets none that would stop one of them. Thread-safe. */
 public final class MemberFeatures implements PeerService.Call {
@@ -57,6 +59,18 @@ public final class MemberFeatures implements PeerService.Call {
                                     .count()
                     > voters.size();
         }
+    }
+
+    /** The highest versions that this peer can run. */
+    public Versions supported() {
+        return new Versions(ClusterVersion.LATEST, machine(own), false);
+    }
+
+    /** Returns null if the member has no state machine, or does not name it. */
+    public static Versions.@Nullable Machine machine(FeaturesResponse features) {
+        return features.getMachineVersion() == 0
+                ? null
+                : new Versions.Machine(features.getMachineName(), features.getMachineVersion());
     }
 
     /** Queries all members. Never fails. */

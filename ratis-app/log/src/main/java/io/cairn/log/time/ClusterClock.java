@@ -12,7 +12,6 @@ import io.cairn.log.proto.PeerResponse;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -107,33 +106,38 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
 
     private synchronized void record(long member, long millis) {
         Configuration configuration = members.get();
+        samples.put(member, new Sample(millis, clock.nanoTime()));
+        samples.keySet().removeIf(id -> !configuration.includes(id));
         List<Long> voters = configuration.current().stream()
                 .filter(Participant::voter)
                 .map(Participant::id)
                 .toList();
-        Sample sample = new Sample(millis, clock.nanoTime());
-        if (member == ownId && voters.equals(List.of(ownId)) && hasJumped(sample)) {
+        Sample next = reachedByMajority(voters);
+        if (next != null && voters.equals(List.of(ownId)) && isJump(next)) {
             throttle.log(
                     LOG::warn,
-                    "ignoring a jump of this machine's clock to " + Instant.ofEpochMilli(millis)
-                            + "; if that time is right, restart this peer");
-            return;
+                    "ignoring a jump of this machine's clock, of more than " + SOLE_JUMP_MAX.toDays()
+                            + " days; if the new time is right, restart this peer");
+        } else {
+            agreed = next;
         }
-        samples.put(member, sample);
-        samples.keySet().removeIf(id -> !configuration.includes(id));
-        agreed = voters.stream()
+    }
+
+    private @Nullable Sample reachedByMajority(List<Long> voters) {
+        long now = clock.nanoTime();
+        return voters.stream()
                 .filter(samples::containsKey)
                 .map(samples::get)
-                .sorted(Comparator.comparingLong((Sample one) -> one.millisAt(sample.nanos()))
+                .sorted(Comparator.comparingLong((Sample one) -> one.millisAt(now))
                         .reversed())
                 .skip(voters.size() / 2)
                 .findFirst()
                 .orElse(null);
     }
 
-    private boolean hasJumped(Sample own) {
+    private boolean isJump(Sample next) {
         Sample last = agreed;
-        return last != null && own.millis() - last.millisAt(own.nanos()) > SOLE_JUMP_MAX.toMillis();
+        return last != null && next.millis() - last.millisAt(next.nanos()) > SOLE_JUMP_MAX.toMillis();
     }
 
     @Override

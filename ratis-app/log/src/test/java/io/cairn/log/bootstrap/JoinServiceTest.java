@@ -15,6 +15,7 @@ import io.cairn.log.proto.JoinRequest.Step;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.raft.ScriptedLog;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.command.Batch;
@@ -105,6 +106,17 @@ class JoinServiceTest {
                 .reason();
         assertEquals(List.of(), log.reconfigured);
         return reason;
+    }
+
+    @Test
+    void shouldTurnAwayABuildBelowTheClusterVersion() {
+        apply(new Command.Upgrade(ClusterVersion.LOGS, null), Requester.CLUSTER);
+        PeerRequest older = request("n3", NEW, "h:3", Step.LISTEN);
+        assertEquals(Refusal.Reason.NOT_FOUND, refusal(older));
+        service.handle(older.toBuilder()
+                .setJoin(older.getJoin().toBuilder().setClusterVersion(ClusterVersion.LOGS))
+                .build());
+        assertEquals(1, log.reconfigured.size());
     }
 
     private void changedTo(Participant... members) {

@@ -31,6 +31,9 @@ final class Checker {
     /** The writes in the order of their execution. */
     private final List<Execution> executions = new ArrayList<>();
 
+    /** The time of each entry with batches, by its position's index. */
+    private final Map<Long, Long> times = new HashMap<>();
+
     private final Set<Long> rejected = new HashSet<>();
 
     private record Execution(long write, long firstMicros) {}
@@ -95,6 +98,15 @@ final class Checker {
                 Invariant.WRITES_APPLY_ONCE,
                 () -> "p" + peer + " applies write " + write + " at revision " + revision + ", after " + first);
         checkNoEffectIfRejected(write);
+    }
+
+    /** The simulated clocks are right, so an entry's time is that of its making, which precedes its first apply. */
+    void timed(int peer, Position position, long millis) {
+        long first = times.computeIfAbsent(position.index(), index -> millis);
+        world.check(
+                millis == first && millis > 0 && millis <= world.time.currentTimeMillis(),
+                Invariant.COMMITTED_ENTRIES_NEVER_CHANGE,
+                () -> "p" + peer + " applies " + position + " at the time " + millis + "; the first peer had " + first);
     }
 
     void acknowledged(long write, long revision) {

@@ -61,6 +61,7 @@ final class MemoryState implements ReplicatedState {
         if (covers(position)) {
             return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }
+        peer.checker.timed(peer.id, position, timeMillis);
         List<BatchResult> results = new ArrayList<>();
         for (Batch batch : batches) {
             results.add(apply(position, batch));

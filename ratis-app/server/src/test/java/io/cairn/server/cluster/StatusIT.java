@@ -21,6 +21,7 @@ import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.etcd.rpc.WatchClient;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -113,6 +114,7 @@ class StatusIT {
     void shouldReportEveryFieldOnALeaderAFollowerAndALearner() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
+        assertEquals(ClusterVersion.LATEST, leader.status().getActiveVersions().getCluster());
         PeerProcess follower = cluster.others(leader).get(0);
         PeerProcess learner = cluster.joiner(directory);
         leader.client()

@@ -1,0 +1,103 @@
+package io.cairn.log.version;
+
+import static io.cairn.log.peer.MemberFeatures.machine;
+
+import io.cairn.log.UpgradeControl.Plan;
+import io.cairn.log.peer.MemberFeatures.Responses;
+import io.cairn.log.proto.FeaturesResponse;
+import io.cairn.statemachine.ClusterVersion;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Member;
+import io.cairn.statemachine.Versions;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the versions that an upgrade would activate, and the members that cannot run them.
+ *
+ * @param listed the members in the replicated state, including those that have not joined yet
+ */
+record UpgradePlanner(Versions active, List<Member> listed, Responses responses) {
+    Plan plan() {
+        FeaturesResponse newest = newestMachine();
+        Versions target = active.raisedTo(highestClusterVersion(), machine(newest));
+        if (target.cluster() == active.cluster() && Objects.equals(target.machine(), active.machine())) {
+            return new Plan(active, active, List.of());
+        }
+        List<String> obstacles = Stream.concat(
+                        listed.stream().map(Member::id),
+                        responses.members().stream().map(Participant::id))
+                .distinct()
+                .flatMap(id -> Stream.ofNullable(obstacle(id, target, newest)).map(clause -> name(id) + " " + clause))
+                .sorted()
+                .toList();
+        return new Plan(active, target, obstacles);
+    }
+
+    private int highestClusterVersion() {
+        return responses.received().values().stream()
+                .mapToInt(UpgradePlanner::clusterVersion)
+                .max()
+                .orElseThrow();
+    }
+
+    private static int clusterVersion(FeaturesResponse features) {
+        return Math.max(ClusterVersion.INITIAL, features.getClusterVersion());
+    }
+
+    /** Among equal versions, the machine that most members have, so that the odd one out is blamed. */
+    private FeaturesResponse newestMachine() {
+        Collection<FeaturesResponse> all = responses.received().values();
+        return Collections.max(
+                all,
+                Comparator.comparingInt(FeaturesResponse::getMachineVersion)
+                        .thenComparingLong(one -> all.stream()
+                                .filter(other -> haveSameMachine(one, other))
+                                .count()));
+    }
+
+    /** Returns null if the member is not in the way. */
+    private @Nullable String obstacle(long id, Versions target, FeaturesResponse newest) {
+        FeaturesResponse theirs = responses.received().get(id);
+        if (theirs == null) {
+            return responses.members().stream().anyMatch(member -> member.id() == id)
+                    ? "does not respond; start it, or remove it"
+                    : "has not joined yet; start it, or remove it";
+        }
+        if (clusterVersion(theirs) < target.cluster()) {
+            return "runs a build of cluster version " + clusterVersion(theirs) + "; upgrade it";
+        }
+        return Objects.equals(target.machine(), active.machine()) || haveSameMachine(theirs, newest)
+                ? null
+                : "runs " + describeMachine(theirs) + "; give it " + describeMachine(newest);
+    }
+
+    /** A machine of an embedding program has no checksum. */
+    private static boolean haveSameMachine(FeaturesResponse one, FeaturesResponse other) {
+        String first = one.getMachineChecksum();
+        String second = other.getMachineChecksum();
+        return Objects.equals(machine(one), machine(other))
+                && (first.equals(second) || first.isEmpty() || second.isEmpty());
+    }
+
+    private static String describeMachine(FeaturesResponse features) {
+        String checksum = features.getMachineChecksum();
+        return machine(features) == null
+                ? "no state machine"
+                : features.getMachineName() + " version " + features.getMachineVersion()
+                        + (checksum.isEmpty() ? "" : " (SHA-256 " + checksum + ")");
+    }
+
+    private String name(long id) {
+        return listed.stream()
+                .filter(member -> member.id() == id && !member.name().isEmpty())
+                .map(Member::name)
+                .findFirst()
+                .orElse("member " + Long.toHexString(id));
+    }
+}

@@ -1,0 +1,208 @@
+#!/usr/bin/env bash
+# Rolls a cluster from the build of the previous cluster version to this one, back, and forwards again, while a client of
+# the previous build writes; then finalizes. Follows docs/operations.md#upgrades. Needs the ports 2379 to 2381 on loopback
+# addresses, a built checkout, and the git history.
+#   PREVIOUS_BUILD  a built checkout of the previous cluster version; by default one is built in target/
+set -euo pipefail
+# shellcheck source=../../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=expect.sh
+source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+
+# The last commit whose highest cluster version is FROM.
+readonly PREVIOUS_COMMIT=dcf7f1c4 FROM=1 TO=2
+readonly PROGRAMS=$CAIRN_HOME/scripts/dev/test/upgrade
+readonly MEMBERS=n1=http://127.0.1.1:2380,n2=http://127.0.1.2:2380,n3=http://127.0.1.3:2380
+readonly START_SECONDS=180
+export CAIRN_ENDPOINTS=127.0.1.1:2379,127.0.1.2:2379,127.0.1.3:2379
+unset CAIRN_CACERT CAIRN_CERT CAIRN_KEY CAIRN_USER
+
+declare -A pid home=([old]=${PREVIOUS_BUILD:-$CAIRN_HOME/target/previous-$PREVIOUS_COMMIT} [new]=$CAIRN_HOME)
+require_build
+find_java javac
+readonly JAVA=("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 "-Dlogback.configurationFile=$CAIRN_HOME/conf/logback.xml")
+
+if [[ -z ${PREVIOUS_BUILD:-} && ! -e ${home[old]}/built ]]; then
+  step "building $PREVIOUS_COMMIT"
+  mkdir -p "${home[old]}"
+  git -C "$CAIRN_HOME" archive "$PREVIOUS_COMMIT" | tar -x -C "${home[old]}" || die "this needs the commit $PREVIOUS_COMMIT; is the clone shallow?"
+  (cd "${home[old]}" && mvn -B -q -Dmaven.test.skip -DskipPackages -pl '!ratis-app/spring,!ratis-app/testing/conformance' package && touch built)
+fi
+
+work=$(realpath "$(mktemp -d)")
+cd "$work"
+
+clean_up() {
+  local code=$?
+  ((code == 0)) || { warn "failed; the last lines of each log:"; tail -n 20 ./*.log >&2 || true; }
+  signal=KILL stop "${!pid[@]}"
+  rm -rf "$work"
+  exit "$code"
+}
+trap clean_up EXIT
+
+cairn() { "${home[${build:-new}]}/scripts/cairn" --command-timeout=30s --dial-timeout=30s "$@"; }
+
+class_path() { say "${home[$1]}/ratis-app/embedded/target/classes:${home[$1]}/ratis-app/target/cairn/lib/*"; }
+
+# start BUILD NAME: as a process of its own, or in a program if embedded is set.
+start() {
+  local host=http://127.0.1.${2#n}
+  local settings=("initial-cluster=${members:-$MEMBERS}" "listen-client-urls=$host:2379" "advertise-client-urls=$host:2379"
+    "listen-peer-urls=$host:2380" "initial-advertise-peer-urls=$host:2380" "listen-metrics-urls=$host:2381")
+  rm -f "$2.log"
+  if [[ -n ${embedded:-} ]]; then
+    "${JAVA[@]}" -cp "classes:$(class_path "$1")" CountingPeer "$2" "$root/$2" "${settings[@]}" >"$2.log" 2>&1 &
+  else
+    "${home[$1]}/scripts/start-peer.sh" --name="$2" --data-dir="$root/$2" "${settings[@]/#/--}" >"$2.log" 2>&1 &
+  fi
+  pid[$2]=$!
+}
+
+# serving NAME...
+serving() {
+  local name deadline=$((SECONDS + START_SECONDS)) sign='serves clients on'
+  [[ -z ${embedded:-} ]] || sign='^counted [0-9]'
+  for name in "$@"; do
+    until grep -qs "$sign" "$name.log"; do
+      kill -0 "${pid[$name]}" || die "$name has ended"
+      ((SECONDS < deadline)) || die "$name does not serve clients after $START_SECONDS s"
+      sleep 0.5
+    done
+  done
+}
+
+# found BUILD: a cluster in root.
+found() {
+  local name
+  for name in n1 n2 n3; do start "$1" $name; done
+  serving n1 n2 n3
+}
+
+stop() {
+  local name
+  for name in "$@"; do
+    kill -"${signal:-TERM}" "${pid[$name]}" || true
+    wait "${pid[$name]}" || true
+    unset "pid[$name]"
+  done 2>/dev/null
+}
+
+# restart BUILD NAME...: one at a time.
+restart() {
+  local name
+  for name in "${@:2}"; do
+    ! grep 'counted nothing' "$name.log" || die "a command of $name failed"
+    stop "$name"
+    start "$1" "$name"
+    serving "$name"
+  done
+}
+
+# True once no log begins with the first entry.
+are_purged() {
+  cairn snapshot create --cluster >/dev/null
+  [[ $(cairn status -w json | grep -oE '"log_start_index":([2-9]|[0-9]{2,})' | wc -l) == 3 ]]
+}
+
+# replace BUILD: n1 loses its disk, and gets a snapshot from the other two.
+replace() {
+  eventually are_purged
+  stop n1
+  rm -r "$root/n1"
+  start "$1" n1
+  serving n1
+  grep -q 'installed the snapshot' n1.log || die "n1 needed no snapshot"
+}
+
+# refused NAME PATTERN: the previous build does not run on that data directory, and says why.
+refused() {
+  start old "$1"
+  eventually has_ended "$1"
+  ! wait "${pid[$1]}" || die "the previous build ended without an error"
+  unset "pid[$1]"
+  grep -E -- "$2" "$1.log" | tail -n 1 || die "the previous build should print $2"
+}
+
+has_ended() { ! kill -0 "${pid[$1]}" 2>/dev/null; }
+
+is_healthy() { cairn doctor 2>&1 | grep '^no problems found' >/dev/null; }
+
+step "the previous build founds a cluster, and its client begins to write"
+root=$work/peers
+found old
+"${JAVA[@]}" -cp "$(class_path old)" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
+pid[load]=$!
+
+step "forwards; the first peer gets a snapshot of the previous build"
+replace new
+cairn leader transfer n1 >/dev/null
+expect_failure "a plan" "n3 runs a build of cluster version $FROM" cairn --endpoints=127.0.1.1:2379 upgrade finalize --plan
+expect_failure "an early finalize" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.1:2379 upgrade finalize
+expect_failure "a finalize at the previous build" "cluster version $FROM: n2, n3" cairn --endpoints=127.0.1.2:2379 upgrade finalize
+restart new n2 n3
+expect_failure "doctor" 'the upgrade is not finalized' cairn doctor
+expect "a plan" "^All members are ready" cairn upgrade finalize --plan
+expect_failure "a newer command" 'cairn upgrade finalize' cairn log append orders early
+cairn backup save backups >/dev/null
+
+step "back; the first peer gets a snapshot of this build, and the second crashes"
+replace old
+signal=KILL restart old n2
+restart old n3
+build=old expect "the previous build's comparison" . cairn hash
+
+step "forwards again, and finalize"
+restart new n1 n2 n3
+expect "finalize" "^Finalized the upgrade from cluster version $FROM to cluster version $TO" cairn upgrade finalize
+expect "a second finalize" '^Nothing to finalize' cairn upgrade finalize
+cairn log append orders first >/dev/null
+expect "the log" 'first' cairn log read orders
+
+step "the previous build is refused: after a crash, on its own data, and as a new member"
+signal=KILL stop n1
+refused n1 "UnknownCommandException: entry version|this build knows up to $FROM"
+start new n1
+serving n1
+stop n1
+refused n1 "has format $TO, this build knows up to $FROM"
+rm -r "$root/n1"
+refused n1 "cannot join: the cluster is at version $TO"
+start new n1
+serving n1
+
+touch stop-load
+wait "${pid[load]}" || die "the client saw an error"
+unset 'pid[load]'
+cat load.log
+eventually is_healthy
+stop n1 n2 n3
+
+step "a backup from before the finalize stays at version $FROM, so the previous build can run it"
+root=$work/restored
+members=${MEMBERS%%,*}
+cairn backup restore backups --name=n1 --data-dir="$root/n1" --initial-cluster="$members" >/dev/null
+start new n1
+serving n1
+expect "status" " $FROM -> $TO " cairn status
+restart old n1
+stop n1
+unset members
+
+step "a state machine of the previous build keeps its data"
+root=$work/embedded
+embedded=yes
+"$JAVA_HOME/bin/javac" -proc:none -d classes -cp "$(class_path old)" "$PROGRAMS/CountingPeer.java"
+found old
+restart new n1
+restart old n1
+restart new n1 n2 n3
+before=$(cairn get count --print-value-only)
+expect "finalize" "to cluster version $TO and CountingPeer version 1" cairn upgrade finalize
+restart new n1
+after=$(sed -n '/^counted /{s///p;q}' n1.log)
+((before > 0 && after > before)) || die "the count was $before, and is $after"
+(($(cairn get count --print-value-only) >= after)) || die "the machine's key is no longer among the shared keys"
+! grep 'counted nothing' n?.log || die "a command failed"
+
+say "passed: upgrades"
