@@ -80,7 +80,7 @@ check_token() {
   expect "a JWT of the other system" '^hello$' "${anybody[@]}" --auth-jwt-token="$token" get /app/greeting --print-value-only
 }
 
-step "a Cairn with keys, a lease, a compaction and users"
+step "a Cairn with keys, a log, a lease, a compaction and users"
 "$SCRIPTS/cairn" cert ca --dir="$CAIRN_DATA/jwt" >/dev/null
 export ETCD_AUTH_TOKEN=jwt,sign-method=ES256,priv-key=$CAIRN_DATA/jwt/ca.key,pub-key=$CAIRN_DATA/jwt/ca.pem,ttl=1h
 "$SCRIPTS/start-cluster.sh" 1 >/dev/null
@@ -99,6 +99,7 @@ lease=$("${anybody[@]}" lease grant 6000 | cut -d' ' -f2)
   printf '\n\n'
 } | "${anybody[@]}" txn >/dev/null
 "${anybody[@]}" compact 20 >/dev/null
+"$SCRIPTS/cairn" log append orders first second >/dev/null
 "${anybody[@]}" user add root:secret >/dev/null
 "${anybody[@]}" user grant-role root root >/dev/null
 "${anybody[@]}" user add alice:secret >/dev/null
@@ -126,6 +127,7 @@ check_token
 token=$(log_in)
 same "etcd" "$served" "$(served_hash)"
 as_root put after-etcd yes >/dev/null
+as_root defrag >/dev/null
 
 step "and a Cairn of three from that one's snapshot"
 as_root snapshot save "$CAIRN_DATA/etcd.db" >/dev/null
@@ -140,6 +142,8 @@ check_contents
 check_token
 unset ETCD_AUTH_TOKEN
 expect "what was written to etcd" '^yes$' as_root get after-etcd --print-value-only
+expect "the log, which etcd has kept" 'second' "$SCRIPTS/cairn" --user=root:secret log read orders
+expect "its hash" 'LOGS AND MACHINE' "$SCRIPTS/cairn" --user=root:secret hash -w table
 expect_failure "a second cluster in the same place" 'there is a cluster' "$SCRIPTS/start-cluster.sh" --from-etcd "$CAIRN_DATA/etcd.db"
 
 step "the same with TLS, from the data directory"

@@ -98,6 +98,21 @@ async function findsAKeyWithTheKeyboard(page) {
   await says(page, "pre", "<b>hello</b>");
 }
 
+async function readsTheEndOfALog(chrome) {
+  const page = await open(chrome, address("n2"));
+  await says(page, "#logs-figure", "114 records");
+  await page.locator("nav a[href='#logs']").click();
+  await says(page, "#logs-found", "The first 100 logs");
+  assert.equal((await call("log/list", { limit: 3 })).logs.length, 3);
+  await page.locator("input[name=start]").fill("/app/");
+  await page.keyboard.press("Enter");
+  await says(page, "#logs-found", /^1 log$/);
+  await page.locator("#log-list summary").click();
+  await says(page, "#log-list pre", /^3 .*<b>3<\/b>[^]*<b>12<\/b>$/);
+  assert.deepEqual(page.complaints, []);
+  await page.close();
+}
+
 /** The metrics port, two above the client port, is another origin, and its own page says where the keys are. */
 async function cannotWriteFromAnotherOrigin(chrome) {
   const metrics = `http://127.0.0.1:${Number(ports.get("n1")) + 2}/`;
@@ -138,7 +153,10 @@ async function seesOnlyWhatAliceMay(chrome, name) {
   await page.locator("input[name=prefix]").fill("/other/");
   await page.keyboard.press("Enter");
   await says(page, "#keys-notice", "You may not read all of these keys");
+  await page.locator("nav a[href='#logs']").click();
+  await says(page, "#logs-found", /^1 log$/);
   await page.locator("#log-out").click();
+  assert.equal(await page.locator("#log-list li").count(), 0);
   await says(page, "#login", "Log in to see the keys");
   assert.equal(await page.locator("#key-list li").count(), 0);
   await page.close();
@@ -158,6 +176,11 @@ try {
 
   step("keys, without a mouse");
   await findsAKeyWithTheKeyboard(first);
+
+  step("logs");
+  await call("log/append", { log: "/app/events", records: Array.from({ length: 12 }, (_, i) => base64(`<b>${i + 1}</b>`)) });
+  await Promise.all(Array.from({ length: 102 }, (_, i) => call("log/append", { log: `/other/${i}`, records: [""] })));
+  await readsTheEndOfALog(chrome);
 
   step("a hundred pages cost the peers as much as one, and a hidden page costs nothing");
   await sendsNothingWhileHidden(first, () => pollFromAHundredPages(address(leader)));

@@ -7,6 +7,8 @@ import io.cairn.api.admin.Disk;
 import io.cairn.api.admin.ExplainLogRequest;
 import io.cairn.api.admin.ExplainLogResponse;
 import io.cairn.api.admin.GapCount;
+import io.cairn.api.admin.HashApplicationRequest;
+import io.cairn.api.admin.HashApplicationResponse;
 import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsRequest;
@@ -64,6 +66,10 @@ final class FakeCairn implements AutoCloseable {
     private final List<String> leadersMade = Collections.synchronizedList(new ArrayList<>());
     private final long[] revisions;
     private final int[] hashes;
+
+    /** By peer; empty for a build that does not know the call. */
+    volatile List<Integer> applicationHashes = List.of();
+
     private volatile boolean withUnstarted;
     private volatile boolean led = true;
     private volatile boolean moved;
@@ -235,6 +241,20 @@ final class FakeCairn implements AutoCloseable {
                         .setId(FIRST_ID + i)
                         .setAddress(name(i) + ":2380")
                         .setError(moved || servers.get(i).isShutdown() ? "Connection refused" : ""));
+            }
+            response(reply, found.build());
+        }
+
+        @Override
+        public void hashApplication(HashApplicationRequest request, StreamObserver<HashApplicationResponse> reply) {
+            if (applicationHashes.isEmpty()) {
+                super.hashApplication(request, reply);
+                return;
+            }
+            HashApplicationResponse.Builder found =
+                    HashApplicationResponse.newBuilder().setIndex(40);
+            for (int i = 0; i < applicationHashes.size(); i++) {
+                found.putHashes(FIRST_ID + i, applicationHashes.get(i));
             }
             response(reply, found.build());
         }

@@ -1,6 +1,7 @@
 package io.cairn.etcd;
 
 import io.cairn.common.CloseStack;
+import io.cairn.etcd.corruption.ApplicationHashes;
 import io.cairn.etcd.corruption.CorruptionCheck;
 import io.cairn.etcd.corruption.HashService;
 import io.cairn.etcd.lease.PeerLeases;
@@ -18,6 +19,7 @@ record Backend(
         WatchPump watches,
         Housekeeping housekeeping,
         HashService hashes,
+        ApplicationHashes applicationHashes,
         CorruptionCheck corruption) {
     /** @param resources receives everything that has to be closed */
     static Backend open(ReplicatedLog log, EtcdOptions options, EtcdServer.Host host, CloseStack resources) {
@@ -38,9 +40,17 @@ record Backend(
                 failStop));
         HashService hashes = resources.push(new HashService(log::local, replica.appliedIndex(), failStop));
         replica.network().service().serve(CallCase.HISTORY_HASH, hashes);
+        ApplicationHashes applicationHashes =
+                resources.push(new ApplicationHashes(log.store(), replica.network(), failStop));
         CorruptionCheck corruption = resources.push(new CorruptionCheck(
-                options.corruptionChecks(), log::local, replica.network(), replica.raft()::leadsReady, log, failStop));
-        return new Backend(log, leases, watches, housekeeping, hashes, corruption);
+                options.corruptionChecks(),
+                log::local,
+                applicationHashes,
+                replica.network(),
+                replica.raft()::leadsReady,
+                log,
+                failStop));
+        return new Backend(log, leases, watches, housekeeping, hashes, applicationHashes, corruption);
     }
 
     /** Call once the peer has joined its cluster. */
@@ -51,6 +61,6 @@ record Backend(
 
     /** Ends the work that calls in progress do not need. */
     void stop() {
-        CloseStack.inOrder(housekeeping::stop, corruption, hashes);
+        CloseStack.inOrder(housekeeping::stop, corruption, hashes, applicationHashes);
     }
 }

@@ -100,7 +100,8 @@ final class Services {
                 backend.housekeeping().size(),
                 members,
                 log.upgrades(),
-                reachability(host.log(), resources));
+                reachability(host.log(), resources),
+                backend.applicationHashes()::collect);
         registerGauges(host.metrics());
 
         Passwords passwords =

@@ -5,6 +5,9 @@ public interface DiskHeadroom {
     /** Whether this peer and so many others are low on space that the store must not grow. */
     boolean rejectsWrites();
 
+    /** Whether this peer reports a shortage, or worse. */
+    boolean isLow();
+
     /** Whether this many bytes are free. */
     boolean hasFree(long bytes);
 }

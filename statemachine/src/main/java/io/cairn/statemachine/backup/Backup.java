@@ -87,6 +87,8 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
     public void checkState(Path copy) throws IOException {
         try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
                 View view = store.view()) {
+            // The hash reads only the keys, and a table may have been damaged before its checksum was taken.
+            store.verify();
             compare((View.HashResult.Hash) view.hash(0));
         } catch (FaultException e) {
             throw new CorruptSnapshotException(Snapshot.FILES, "do not open: " + e.getMessage(), e);

@@ -11,6 +11,8 @@ import java.util.Arrays;
  * revision, and etcd's API cannot reach them.
  */
 enum ApplicationRows {
+    /** A single row; see {@link ApplicationUsage}. */
+    USAGE('a'),
     /** By the name of a log; see {@link LogHead}. */
     LOG_HEAD('h'),
     /** By the name of a log and a position; see {@link Chunk}. */
@@ -39,6 +41,10 @@ enum ApplicationRows {
             key.put(part.unsafeArray());
         }
         return Bytes.unsafeWrap(key.array());
+    }
+
+    boolean includes(Bytes key) {
+        return key.unsafeArray()[0] == prefix;
     }
 
     /** Eight bytes that sort like the number, which must not be negative. */

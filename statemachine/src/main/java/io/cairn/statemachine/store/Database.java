@@ -95,14 +95,14 @@ final class Database {
         }
     }
 
-    /** Rewrites all files to drop deleted data, concurrently with reads and writes. */
-    void compact() {
+    /** Rewrites the files of these families to drop deleted data, concurrently with reads and writes. */
+    void compact(Set<Family> families) {
         try (CompactRangeOptions options = new CompactRangeOptions()
                 // Otherwise this would block RocksDB's automatic compactions and eventually stall writes.
                 .setExclusiveManualCompaction(false)
                 .setBottommostLevelCompaction(RocksVersion.loaded().fullCompaction())) {
-            for (ColumnFamilyHandle family : handles) {
-                rocks.compactRange(family, null, null, options);
+            for (Family family : families) {
+                rocks.compactRange(handle(family), null, null, options);
             }
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);

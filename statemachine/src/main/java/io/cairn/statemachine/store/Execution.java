@@ -359,12 +359,20 @@ final class Execution {
             return Query.run(state, range, this::take);
         }
         if (operation instanceof Operation.LogWrite write) {
-            return logs.write(write);
+            return write(write);
         }
         if (operation instanceof Operation.Submit submit) {
             return submit(submit);
         }
         throw new FaultException("unsupported command or operation: " + operation.getClass());
+    }
+
+    /** A retention may be set without space, since that frees some, but it must not create a log then. */
+    private Outcome write(Operation.LogWrite write) {
+        if (write instanceof Operation.Retain && membership.alarmed(Alarm.Type.NOSPACE) && !logs.exists(write.log())) {
+            throw new RejectionException(Reason.NO_SPACE);
+        }
+        return logs.write(write);
     }
 
     private Outcome submit(Operation.Submit submit) {

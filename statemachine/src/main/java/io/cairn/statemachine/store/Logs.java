@@ -51,6 +51,10 @@ final class Logs {
         return expiries;
     }
 
+    boolean exists(String name) {
+        return table.row(LogHead.key(name)) != null;
+    }
+
     /** @throws AbortException for a wrong position */
     Outcome write(LogWrite write) {
         LogHead log = LogHead.load(table, write.log());

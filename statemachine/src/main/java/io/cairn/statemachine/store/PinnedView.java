@@ -102,6 +102,21 @@ final class PinnedView implements View {
     }
 
     @Override
+    public int applicationHash() {
+        return StateHash.ofApplication(rows());
+    }
+
+    @Override
+    public ApplicationUsage usage() {
+        return ApplicationUsage.read(rows().application());
+    }
+
+    @Override
+    public ApplicationExport exportApplication() {
+        return new ApplicationExport(rows(), metadata);
+    }
+
+    @Override
     public HistoryCursor history() {
         return new HistoryCursor(rows());
     }

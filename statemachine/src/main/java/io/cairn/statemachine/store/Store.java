@@ -34,7 +34,17 @@ import org.slf4j.LoggerFactory;
  * throws a {@link io.cairn.statemachine.FaultException}, the process must stop.
  */
 public final class Store implements ReplicatedState, AutoCloseable {
-    private static final Set<Family> WRITTEN_BY_CLIENTS = EnumSet.complementOf(EnumSet.of(Family.LATEST));
+    private static final Set<Family> ALL = EnumSet.allOf(Family.class);
+    private static final Set<Family> APPLICATION = EnumSet.of(Family.APPLICATION);
+
+    /** The families whose tables count against the quota. */
+    private static final Set<Family> QUOTA_TABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE, Family.META);
+
+    /** Without the meta family: each entry overwrites the same few rows, and a flush drops the old ones. */
+    private static final Set<Family> QUOTA_MEMTABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE);
+
+    private static final String TABLE_BYTES = "rocksdb.live-sst-files-size";
+    private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
 
     private static final Logger LOG = LoggerFactory.getLogger(Store.class);
 
@@ -52,6 +62,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
     private @Nullable StateMachine application;
     private volatile @Nullable Published published;
     private volatile @Nullable PublishListener listener;
+    private volatile Runnable positionListener = () -> {};
     private volatile AppendListener appendListener = logs -> {};
 
     private Store(StoreOptions options, long entryBytesMax, Generations generations, Database database)
@@ -130,8 +141,8 @@ public final class Store implements ReplicatedState, AutoCloseable {
         if (covers(position)) {
             return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }
-        Overlay overlay =
-                new Overlay(new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision()));
+        Rows stored = new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision());
+        Overlay overlay = new Overlay(stored);
         EntryLimit limit = EntryLimit.of(overlay.meta(), metadata.membership().configuration(), entryBytesMax);
         StoreMetadata entry = metadata.at(position, timeMillis);
         Execution execution = new Execution(overlay, entry, access, limit, application);
@@ -150,6 +161,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
         }
         boolean accessChanged = access != execution.access();
         access = execution.access();
+        ApplicationUsage.update(overlay.application(), stored.application());
         write(
                 overlay,
                 entry.withRevisions(overlay.revision(), overlay.compactedRevision())
@@ -189,6 +201,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
         Published now = published;
         if (now != null && position.index() > now.metadata().position().index()) {
             published = new Published(now.pin(), now.metadata().at(position), now.access());
+            positionListener.run();
         }
     }
 
@@ -198,6 +211,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
         if (last != null) {
             last.pin().release();
             notifyListener(last, next);
+            positionListener.run();
         }
     }
 
@@ -221,6 +235,14 @@ public final class Store implements ReplicatedState, AutoCloseable {
     /** Sets the listener for new records, replacing any previous one. */
     public void listenToAppends(AppendListener listener) {
         this.appendListener = listener;
+    }
+
+    /**
+     * Sets the listener for every published position, replacing any previous one. It is called like a
+     * {@link PublishListener}, so a {@link #view} that it takes is of that position.
+     */
+    public void listenToPositions(Runnable listener) {
+        this.positionListener = listener;
     }
 
     /** The newest published state, to be closed by the caller. */
@@ -405,27 +427,42 @@ public final class Store implements ReplicatedState, AutoCloseable {
     }
 
     /**
-     * Bytes of uncompacted client data, on disk and in memtables; does no I/O. Excludes the second copy of current
-     * values, which only speeds up reads, so that a quota holds as much data as in etcd.
+     * What counts against the quota: the uncompacted keys, on disk and in memtables, and the live {@link #usage}. Excludes
+     * the second copy of current values, which only speeds up reads, so that a quota holds as much data as in etcd. Quick.
      */
     public long bytes() {
-        return size("rocksdb.live-sst-files-size", WRITTEN_BY_CLIENTS);
+        return quotaBytes(TABLE_BYTES);
     }
 
     /** Estimated size excluding deleted data; at most {@link #bytes}. */
     public long bytesInUse() {
-        return Math.min(bytes(), size("rocksdb.estimate-live-data-size", WRITTEN_BY_CLIENTS));
+        return Math.min(bytes(), quotaBytes("rocksdb.estimate-live-data-size"));
     }
 
-    /** As {@link #bytes}, but with all copies. */
+    private long quotaBytes(String tableProperty) {
+        return sum(tableProperty, QUOTA_TABLES) + sum(MEMTABLE_BYTES, QUOTA_MEMTABLES) + usage().bytes();
+    }
+
+    /** All tables and memtables, with all copies and whatever is dead. */
     public long bytesOnDisk() {
-        return size("rocksdb.live-sst-files-size", EnumSet.allOf(Family.class));
+        return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL);
     }
 
-    private long size(String property, Set<Family> families) {
+    /** What the logs and the state machine hold in the newest published state. Costs one lookup. */
+    public ApplicationUsage usage() {
         try (PinnedView view = pinned()) {
-            return view.database().sum(property, families)
-                    + view.database().sum("rocksdb.cur-size-all-mem-tables", families);
+            return view.usage();
+        }
+    }
+
+    /** The size of the tables that hold the {@link #usage}, including what is trimmed or overwritten. */
+    public long applicationTableBytes() {
+        return sum(TABLE_BYTES, APPLICATION);
+    }
+
+    private long sum(String property, Set<Family> families) {
+        try (PinnedView view = pinned()) {
+            return view.database().sum(property, families);
         } catch (RocksDBException e) {
             throw RocksFailures.reading(e);
         }
@@ -446,8 +483,17 @@ public final class Store implements ReplicatedState, AutoCloseable {
 
     /** Reclaims the space of deleted data by rewriting all files. May run concurrently with any other method. */
     public void defragment() {
+        compact(ALL);
+    }
+
+    /** Like {@link #defragment}, but only for the tables of the logs and the state machine. */
+    public void defragmentApplication() {
+        compact(APPLICATION);
+    }
+
+    private void compact(Set<Family> families) {
         try (PinnedView view = pinned()) {
-            view.database().compact();
+            view.database().compact(families);
         }
     }
 

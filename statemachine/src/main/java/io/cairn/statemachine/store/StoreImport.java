@@ -1,6 +1,7 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
@@ -42,6 +43,8 @@ public final class StoreImport implements AutoCloseable {
     private final Rows rows;
     private final TableOverlay auth;
     private final Set<Long> leases = new HashSet<>();
+    private StoreMetadata metadata = StoreMetadata.EMPTY;
+    private boolean hasApplicationHeader;
     private long revision = StoreMetadata.EMPTY.revision();
 
     private StoreImport(Path files, Database database) {
@@ -89,6 +92,21 @@ public final class StoreImport implements AutoCloseable {
         }
     }
 
+    /**
+     * Adds the next item of an {@link ApplicationExport}. Propagates the exceptions of {@link ByteReader} if it is malformed.
+     *
+     * @throws IOException if a newer build wrote it
+     */
+    public void application(byte[] item) throws IOException {
+        ByteReader in = new ByteReader(item);
+        if (hasApplicationHeader) {
+            put(Family.APPLICATION, in.readBytes().unsafeArray(), in.readBytes().unsafeArray());
+        } else {
+            metadata = ApplicationExport.readHeader(in);
+            hasApplicationHeader = true;
+        }
+    }
+
     /** Leaves out the lease of a migration that was in progress in the old cluster. */
     public void lease(long id, long ttlSeconds) {
         if (id != Lease.MIGRATION.id()) {
@@ -132,7 +150,7 @@ public final class StoreImport implements AutoCloseable {
         attachLeases();
         auth.changes().forEach((key, row) -> row.ifPresent(value -> put(Family.META, key.unsafeArray(), value)));
         long last = Math.max(revision, compactedRevision);
-        StoreMetadata all = StoreMetadata.EMPTY.at(POSITION).withRevisions(last, compactedRevision);
+        StoreMetadata all = metadata.at(POSITION).withRevisions(last, compactedRevision);
         try {
             MetaRows.writeFormat(batch, database.handle(Family.META));
             MetaRows.write(batch, database.handle(Family.META), StoreMetadata.EMPTY, all);

@@ -113,6 +113,11 @@ final class Timers {
         table.put(key, ApplicationRows.sortable(millis).unsafeArray());
     }
 
+    /** Whether this is the one row that stands for a timer. */
+    static boolean isIdKey(Bytes key) {
+        return key.unsafeArray()[1] == 'i';
+    }
+
     private Bytes idKey(Bytes id) {
         return kind.key(Bytes.utf8("i"), id);
     }

@@ -87,6 +87,15 @@ public interface View extends AutoCloseable {
     /** CRC-32C over all replicated state, equal on peers that are at the same entry. Reads everything. */
     int stateHash();
 
+    /** CRC-32C over the logs, the timers and the state machine's own keys, which {@link #hash} omits. Reads them all. */
+    int applicationHash();
+
+    /** Costs one lookup. */
+    ApplicationUsage usage();
+
+    /** The caller must close it before the view. */
+    ApplicationExport exportApplication();
+
     /** A cursor over all retained changes. The caller must close it before the view. */
     HistoryCursor history();
 

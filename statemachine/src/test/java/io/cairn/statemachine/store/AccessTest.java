@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.Permission.Type;
 import io.cairn.statemachine.Principal;
+import io.cairn.statemachine.Retention;
 import io.cairn.statemachine.TokenKey;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.AuthCommand.AddRole;
 import io.cairn.statemachine.command.AuthCommand.AddUser;
 import io.cairn.statemachine.command.AuthCommand.ChangePassword;
@@ -44,6 +47,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,6 +149,43 @@ class AccessTest {
         assertEquals(Reason.NO_USER, reason(new DisableAuth()));
         assertEquals(Reason.NO_USER, reason(new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, false), true)));
         assertNull(reason(txn()), "as in etcd, one who wants nothing may have it");
+    }
+
+    @Test
+    void shouldRequireWritePermissionOnTheNameOfALog() {
+        fixture.upgraded().apply(new GrantPermission("e", new Permission(Type.READ, F, Bytes.EMPTY)), ENABLE);
+
+        for (Function<String, Operation.LogWrite> write : List.<Function<String, Operation.LogWrite>>of(
+                log -> Fixture.append(log, 0, "x"),
+                log -> new Operation.Trim(log, 1),
+                log -> new Operation.Retain(log, Retention.NONE))) {
+            assertNull(by(EVE, (Command) write.apply("events")));
+            assertNull(by(EVE, (Command) write.apply("w")));
+            assertDeniedInEveryForm(write.apply("f"));
+        }
+        assertEquals(1, fixture.log("f").next());
+    }
+
+    @Test
+    void shouldRequireWritePermissionOnTheKeyOfTheMachine() {
+        fixture.store.use((command, transaction) -> command);
+        fixture.upgraded().apply(new Command.Upgrade(ClusterVersion.LATEST, new Versions.Machine("Echo", 1)), ENABLE);
+        Operation.Submit submit = new Operation.Submit(E);
+        Bytes key = Operation.Submit.PERMISSION_KEY;
+
+        by(ROOT, new GrantPermission("e", new Permission(Type.READ, key, Bytes.EMPTY)));
+        assertDeniedInEveryForm(submit);
+        by(ROOT, new GrantPermission("e", new Permission(Type.WRITE, key, Bytes.EMPTY)));
+        assertNull(by(EVE, submit));
+    }
+
+    private void assertDeniedInEveryForm(Operation operation) {
+        Txn untakenBranch = new Txn(List.of(), List.of(), List.of(txn(operation)));
+        Command once = new Command.SessionWrite(new Command.RequestId(0, 7, 1), (Command) operation);
+        for (Command command : List.of((Command) operation, untakenBranch, once)) {
+            assertEquals(Reason.PERMISSION_DENIED, by(EVE, command), command.toString());
+            assertEquals(Reason.NO_USER, reason(command), command.toString());
+        }
     }
 
     @Test

@@ -90,6 +90,7 @@ class LogsTest {
         fixture.apply(Fixture.append("a", 0, "1", "2"), new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true));
 
         assertEquals(new Outcome.Rejected(1, Reason.NO_SPACE), fixture.applyOne(Fixture.append("a", 0, "3")));
+        assertEquals(new Outcome.Rejected(1, Reason.NO_SPACE), fixture.applyOne(new Retain("b", Retention.NONE)));
         fixture.apply(new Trim("a", 2), new Retain("a", new Retention(0, 0, 5000)));
         assertEquals(2, fixture.log("a").first());
         assertEquals(6000, fixture.store.nextDueMillis());

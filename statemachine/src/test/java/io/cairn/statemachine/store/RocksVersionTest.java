@@ -8,6 +8,7 @@ import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.FlushOptions;
@@ -60,7 +61,7 @@ class RocksVersionTest {
         assertRefuses(OF_FLINK_2, "has table format 7");
 
         Database database = Database.open(directory, StoreOptions.DEFAULTS, false);
-        database.compact();
+        database.compact(EnumSet.allOf(Family.class));
         database.release();
 
         assertTrue(DurableFiles.list(directory).stream().anyMatch(Generations::isTable));

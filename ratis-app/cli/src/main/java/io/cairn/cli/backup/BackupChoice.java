@@ -30,7 +30,7 @@ final class BackupChoice {
         if (backups.isEmpty()) {
             throw new IOException("there is no backup in " + location);
         }
-        StoredBackup newest = backups.get(backups.size() - 1);
+        StoredBackup newest = mostAdvancedLike(backups.get(backups.size() - 1));
         if (newest.problem().isPresent()) {
             throw new IOException("the newest backup, " + newest.name() + ", is corrupt ("
                     + newest.problem().get() + ")"
@@ -41,6 +41,19 @@ final class BackupChoice {
                     + alternatives(". Specify a backup; the newest of each cluster:"));
         }
         return newest;
+    }
+
+    /** Logs and the state machine change without a new revision. Times depend on a clock, so the log's index decides. */
+    private StoredBackup mostAdvancedLike(StoredBackup last) {
+        return backups.stream()
+                .filter(other ->
+                        revision(other) == revision(last) && other.clusterId().equals(last.clusterId()))
+                .reduce((best, later) -> index(best) > index(later) ? best : later)
+                .orElse(last);
+    }
+
+    private static long index(StoredBackup backup) {
+        return backup.manifest().map(BackupManifest::index).orElse(0L);
     }
 
     private static boolean supersedes(StoredBackup newest, StoredBackup other) {

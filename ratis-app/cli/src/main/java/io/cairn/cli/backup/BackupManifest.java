@@ -5,8 +5,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** What a backup consists of, and which cluster it is of. */
-record BackupManifest(long clusterId, Instant created, List<DataFile> files) {
+/**
+ * What a backup consists of, and which cluster it is of.
+ *
+ * @param index of an entry that it includes
+ */
+record BackupManifest(long clusterId, long index, Instant created, List<DataFile> files) {
     private static final String FORMAT = "1";
 
     /** Empty unless the text is a complete manifest in a known format: unlisted files would be mistaken for unused. */
@@ -20,7 +24,10 @@ record BackupManifest(long clusterId, Instant created, List<DataFile> files) {
         return text.value("cluster")
                 .filter(id -> complete && id.matches("[0-9a-f]{16}"))
                 .map(id -> new BackupManifest(
-                        HexFormat.fromHexDigitsToLong(id), text.time("created").orElse(Instant.EPOCH), files));
+                        HexFormat.fromHexDigitsToLong(id),
+                        text.number("index").orElse(0L),
+                        text.time("created").orElse(Instant.EPOCH),
+                        files));
     }
 
     static Optional<BackupManifest> decode(byte[] bytes) {

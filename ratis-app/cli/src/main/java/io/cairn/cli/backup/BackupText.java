@@ -55,10 +55,13 @@ record BackupText(List<String> lines) {
         return values(key).stream().findFirst();
     }
 
+    /** Empty unless the value is a number without a sign. */
+    Optional<Long> number(String key) {
+        return value(key).filter(digits -> digits.matches("\\d{1,18}")).map(Long::parseLong);
+    }
+
     /** A value in milliseconds since 1970. */
     Optional<Instant> time(String key) {
-        return value(key)
-                .filter(millis -> millis.matches("\\d{1,18}"))
-                .map(millis -> Instant.ofEpochMilli(Long.parseLong(millis)));
+        return number(key).map(Instant::ofEpochMilli);
     }
 }

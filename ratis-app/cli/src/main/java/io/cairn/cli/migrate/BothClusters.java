@@ -1,5 +1,6 @@
 package io.cairn.cli.migrate;
 
+import io.cairn.cli.command.Peers;
 import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
@@ -45,6 +46,13 @@ record BothClusters(CairnClient source, CairnClient target, Retry retry) {
     /** The target's current revision, from a linearizable read. */
     long targetRevision() throws InterruptedException {
         return revision(target);
+    }
+
+    /** Whether the source has logs or data of a state machine. etcd does not know the call. */
+    boolean sourceHasApplicationData() {
+        return Peers.query(source.endpoints(), source.status().async()::peer).stream()
+                .anyMatch(response ->
+                        response.either(status -> !status.application().isEmpty(), error -> false));
     }
 
     /** Whether the target can be read at the revision before this one. */

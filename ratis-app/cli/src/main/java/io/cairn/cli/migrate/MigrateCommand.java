@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
             "This cluster must have been restored from a snapshot of the old one with --bump-revision=0"
                     + " --no-mark-compacted. Exits once writes to the old cluster have stopped and both hold the"
                     + " same data; clients can then switch.",
+            "Copies keys and leases, not logs or the state machine's own data.",
             "Safe to interrupt and rerun. No other client may write to the new cluster until it exits."
         })
 public final class MigrateCommand extends ClientCommand {
@@ -107,22 +108,31 @@ public final class MigrateCommand extends ClientCommand {
                         .error("users or roles of the old cluster were changed after the snapshot; repeat those"
                                 + " changes in the new cluster");
             }
+            if (outcome.keysOnly()) {
+                console()
+                        .error("only keys were copied: what was written to logs, and what the state machine changed in"
+                                + " its own keys and timers, is missing from the snapshot on. To move those, stop the"
+                                + " writers, then use cairn backup save and cairn backup restore");
+            }
             output(
                     () -> new Json()
                             .put("revision", outcome.revision())
                             .put("followed", outcome.followed())
                             .put("leases", outcome.leases())
-                            .put("users_changed", outcome.usersChanged()),
+                            .put("users_changed", outcome.usersChanged())
+                            .put("keys_only", outcome.keysOnly()),
                     () -> show(outcome));
             console().deliver();
         }
 
         private void show(Outcome outcome) {
             console()
-                    .line("both clusters hold the same data at revision " + outcome.revision() + " ("
-                            + outcome.followed() + " revisions copied, " + outcome.leases() + " leases)");
+                    .line("both clusters hold the same " + (outcome.keysOnly() ? "keys" : "data") + " at revision "
+                            + outcome.revision() + " (" + outcome.followed() + " revisions copied, " + outcome.leases()
+                            + " leases)");
             console()
-                    .line("nothing was written to the old one for " + GoDuration.format(quiet)
+                    .line((outcome.keysOnly() ? "no key" : "nothing") + " was written to the old one for "
+                            + GoDuration.format(quiet)
                             + "; point its clients to the new one now"
                             + (outcome.leases() == 0 || holdLeases.isZero()
                                     ? ""

@@ -44,8 +44,9 @@ record Migration(BothClusters clusters, Duration quiet, Duration holdLeases, Lis
      * @param followed number of revisions copied
      * @param leases number of leases in both clusters
      * @param usersChanged whether users or roles changed in the old cluster after the snapshot; these are not copied
+     * @param keysOnly whether the old cluster also has logs or data of a state machine, whose changes are not copied
      */
-    record Outcome(long revision, long followed, int leases, boolean usersChanged) {}
+    record Outcome(long revision, long followed, int leases, boolean usersChanged, boolean keysOnly) {}
 
     /**
      * Follows the old cluster. Tolerates outages of either cluster for up to ten minutes.
@@ -70,7 +71,12 @@ record Migration(BothClusters clusters, Duration quiet, Duration holdLeases, Lis
                 throw failure.kind() == Kind.COMPACTED ? historyCompacted(replay.revision()) : failure;
             }
             leases.resumeExpiry();
-            listener.done(new Outcome(replay.revision(), replay.revision() - first, leases.size(), usersChanged()));
+            listener.done(new Outcome(
+                    replay.revision(),
+                    replay.revision() - first,
+                    leases.size(),
+                    usersChanged(),
+                    clusters.sourceHasApplicationData()));
             if (leases.size() > 0) {
                 TimeUnit.NANOSECONDS.sleep(holdLeases.toNanos());
             }

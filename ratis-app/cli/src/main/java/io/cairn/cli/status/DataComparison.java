@@ -7,6 +7,7 @@ import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.Status.KvHash;
+import io.cairn.client.admin.Status.MemberHashes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -15,14 +16,15 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Compares the members' key histories by hash, at the newest revision that all of them have.
+ * Compares the members' key histories by hash, at the newest revision that all of them have; and if those are equal, their
+ * logs and state machines.
  *
  * @param groups names of members, grouped by equal data
  * @param notCompared for each member that was left out, why
  */
 record DataComparison(Collection<List<String>> groups, List<String> notCompared) {
     /**
-     * Each call has the client's timeout, and there are at most two rounds.
+     * Each call has the client's timeout, and there are at most three rounds.
      */
     static DataComparison of(CairnClient client, Map<Peer, PeerStatus> members) {
         if (members.size() < 2) {
@@ -37,7 +39,29 @@ record DataComparison(Collection<List<String>> groups, List<String> notCompared)
         // Such members may have no revision in common that could be hashed.
         return byRevisions.size() > 1 && restAtOneEntry(client, members)
                 ? new DataComparison(byRevisions, List.of())
-                : byHash(client, members);
+                : byHash(client, members).withApplication(client, members);
+    }
+
+    private DataComparison withApplication(CairnClient client, Map<Peer, PeerStatus> members) {
+        List<Peer> alike = members.keySet().stream()
+                .filter(peer -> equal().contains(peer.name()))
+                .toList();
+        if (alike.isEmpty()) {
+            return this;
+        }
+        Response<MemberHashes> collected =
+                Peers.applicationHashes(client, alike.get(0).endpoint());
+        Map<Long, List<String>> byHash = new LinkedHashMap<>();
+        List<String> leftOut = new ArrayList<>(notCompared);
+        for (Peer peer : alike) {
+            Response<Long> hash = Peers.hashOf(peer.id(), collected).orElse(new Response.Success<>(0L));
+            if (hash instanceof Response.Success<Long> given) {
+                byHash.computeIfAbsent(given.value(), same -> new ArrayList<>()).add(peer.name());
+            } else {
+                leftOut.add(peer.name() + ": " + hash.error());
+            }
+        }
+        return new DataComparison(byHash.values(), leftOut);
     }
 
     /** A status is not an atomic reading, so only a second, equal one shows that its fields belong together. */

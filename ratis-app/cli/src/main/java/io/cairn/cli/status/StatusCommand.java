@@ -153,6 +153,7 @@ public final class StatusCommand extends ClientCommand {
         return json.put("ready", status.ready())
                 .putUnlessEmpty("reason", status.reason())
                 .put("db_bytes", status.dbBytes())
+                .put("application", json(status.application()))
                 .put("disk_free_bytes", status.disk().freeBytes())
                 .put("disk_total_bytes", status.disk().totalBytes())
                 .put("disk_reserve_bytes", status.disk().reserveBytes())
@@ -167,6 +168,16 @@ public final class StatusCommand extends ClientCommand {
                 .put(
                         "transfers",
                         status.transfers().stream().map(StatusCommand::json).toList());
+    }
+
+    private static Json json(PeerStatus.ApplicationData data) {
+        return new Json()
+                .put("logs", data.logs())
+                .put("records", data.records())
+                .put("record_bytes", data.recordBytes())
+                .put("machine_keys", data.machineKeys())
+                .put("timers", data.timers())
+                .put("machine_bytes", data.machineBytes());
     }
 
     private static Json unreachableJson(Peer peer, String role, String why) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,19 @@ class BackupChoiceTest {
         Path latest = backup(3, 2004, 4, restored(1, 4));
 
         assertEquals(new RestoreSource(latest, 2004), RestoreSource.local(directory));
+    }
+
+    @Test
+    void shouldTakeTheLongerLogAmongEqualRevisionsWhateverTheClockSaid() throws IOException {
+        Path longer = backup(1, 5, 1);
+        Path manifest = longer.resolve("manifest");
+        List<String> lines = new ArrayList<>(
+                BackupText.decode(Files.readAllBytes(manifest)).orElseThrow().lines());
+        lines.add("index 900");
+        Files.write(manifest, new BackupText(lines).encode());
+        backup(1, 5, 2);
+
+        assertEquals(longer, RestoreSource.local(directory).path());
     }
 
     @Test

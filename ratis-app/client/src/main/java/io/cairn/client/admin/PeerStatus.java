@@ -1,5 +1,6 @@
 package io.cairn.client.admin;
 
+import io.cairn.api.admin.ApplicationSize;
 import io.cairn.api.admin.PeerStatusResponse;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.OptionalInt;
  * @param reason why it is not ready; empty if it is
  * @param etcdVersion version of the etcd API that it serves
  * @param dbBytes of its store on disk
+ * @param application what the logs and the state machine hold
  * @param backupAge age of the newest good scheduled backup known to this peer; empty if there is none
  * @param backupInterval time between scheduled backups; zero if there is no schedule
  * @param transfers snapshots that it is sending or receiving
@@ -56,6 +58,7 @@ public record PeerStatus(
         String cairnVersion,
         String etcdVersion,
         long dbBytes,
+        ApplicationData application,
         Disk disk,
         Optional<Duration> backupAge,
         Duration backupInterval,
@@ -152,6 +155,7 @@ public record PeerStatus(
                 wire.getCairnVersion(),
                 wire.getEtcdVersion(),
                 wire.getDbBytes(),
+                ApplicationData.of(wire.getApplication()),
                 Disk.of(wire.getDisk()),
                 duration(wire.getBackupAgeMs()),
                 Duration.ofMillis(wire.getBackupIntervalMs()),
@@ -174,5 +178,30 @@ public record PeerStatus(
     /** The peer sends a negative number for an absent value. */
     private static Optional<Duration> duration(long millis) {
         return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
+    }
+
+    /**
+     * What the logs and the state machine hold.
+     *
+     * @param logs that were ever written
+     * @param records not counting trimmed ones
+     * @param machineBytes of the state machine's own keys and of its timers
+     */
+    public record ApplicationData(
+            long logs, long records, long recordBytes, long machineKeys, long timers, long machineBytes) {
+        /** Whether there is no log, and the state machine has neither a key nor a timer. */
+        public boolean isEmpty() {
+            return logs == 0 && machineKeys == 0 && timers == 0;
+        }
+
+        static ApplicationData of(ApplicationSize wire) {
+            return new ApplicationData(
+                    wire.getLogs(),
+                    wire.getRecords(),
+                    wire.getRecordBytes(),
+                    wire.getMachineKeys(),
+                    wire.getTimers(),
+                    wire.getMachineBytes());
+        }
     }
 }

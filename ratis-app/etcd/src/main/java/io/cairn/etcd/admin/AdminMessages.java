@@ -1,5 +1,6 @@
 package io.cairn.etcd.admin;
 
+import io.cairn.api.admin.ApplicationSize;
 import io.cairn.api.admin.CreateSnapshotResponse;
 import io.cairn.api.admin.Disk;
 import io.cairn.api.admin.ExplainLogResponse;
@@ -20,6 +21,7 @@ import io.cairn.log.SnapshotControl;
 import io.cairn.log.TransferStatus;
 import io.cairn.log.UpgradeControl;
 import io.cairn.statemachine.Versions;
+import io.cairn.statemachine.store.ApplicationUsage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -136,6 +138,17 @@ public final class AdminMessages {
                 .setFirstIndex(extent.firstIndex())
                 .setLastIndex(extent.lastIndex())
                 .setBytes(extent.bytes())
+                .build();
+    }
+
+    static ApplicationSize application(ApplicationUsage usage) {
+        return ApplicationSize.newBuilder()
+                .setLogs(usage.logs())
+                .setRecords(usage.records())
+                .setRecordBytes(usage.recordBytes())
+                .setMachineKeys(usage.machineKeys())
+                .setTimers(usage.timers())
+                .setMachineBytes(usage.machineBytes())
                 .build();
     }
 }

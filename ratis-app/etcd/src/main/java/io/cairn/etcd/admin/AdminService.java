@@ -9,6 +9,8 @@ import io.cairn.api.admin.ExplainLogRequest;
 import io.cairn.api.admin.ExplainLogResponse;
 import io.cairn.api.admin.FinalizeUpgradeRequest;
 import io.cairn.api.admin.FinalizeUpgradeResponse;
+import io.cairn.api.admin.HashApplicationRequest;
+import io.cairn.api.admin.HashApplicationResponse;
 import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsRequest;
@@ -62,7 +64,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private final MemberControl members;
     private final UpgradeControl upgrades;
     private final Supplier<CompletableFuture<ProbePeersResponse>> probes;
-
+    private final Supplier<CompletableFuture<HashApplicationResponse>> hashes;
     private final Replies replies;
     private final BackupSender backups;
 
@@ -73,7 +75,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             StoreSize size,
             MemberControl members,
             UpgradeControl upgrades,
-            Supplier<CompletableFuture<ProbePeersResponse>> probes) {
+            Supplier<CompletableFuture<ProbePeersResponse>> probes,
+            Supplier<CompletableFuture<HashApplicationResponse>> hashes) {
         this.context = context;
         this.peer = context.peer();
         this.snapshots = snapshots;
@@ -81,6 +84,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         this.members = members;
         this.upgrades = upgrades;
         this.probes = probes;
+        this.hashes = hashes;
         this.replies = context.replies();
         this.backups = new BackupSender(backups, () -> peer.status().getName(), replies);
     }
@@ -130,6 +134,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     @Override
     public void probePeers(ProbePeersRequest request, StreamObserver<ProbePeersResponse> call) {
         replies.later(probes.get(), call, found -> found);
+    }
+
+    @Override
+    public void hashApplication(HashApplicationRequest request, StreamObserver<HashApplicationResponse> call) {
+        replies.later(hashes.get(), call, found -> found);
     }
 
     @Override
@@ -189,6 +198,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         try (View view = context.reads().local()) {
             response.setRevision(view.revision())
                     .setCompactRevision(view.compactedRevision())
+                    .setApplication(AdminMessages.application(view.usage()))
                     .setBackupAgeMs(view.backups().ageMillis(System.currentTimeMillis()))
                     .setBackupIntervalMs(view.backups().intervalMillis());
         } catch (UnavailableException e) {

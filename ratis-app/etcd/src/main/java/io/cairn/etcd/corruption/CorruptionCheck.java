@@ -1,5 +1,6 @@
 package io.cairn.etcd.corruption;
 
+import io.cairn.api.admin.HashApplicationResponse;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.log.FailStop;
 import io.cairn.log.Proposals;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** etcd's optional corruption checks, which compare the members' key histories by hash. Each reads the whole history. */
+/** etcd's optional corruption checks, which compare the members' data by hash. Each reads all of it. */
 public final class CorruptionCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
 
@@ -38,6 +39,7 @@ public final class CorruptionCheck implements AutoCloseable {
 
     private final CorruptionChecks settings;
     private final Supplier<View> views;
+    private final ApplicationHashes application;
     private final PeerNetwork network;
     private final BooleanSupplier leads;
     private final Proposals proposals;
@@ -50,12 +52,14 @@ public final class CorruptionCheck implements AutoCloseable {
     public CorruptionCheck(
             CorruptionChecks settings,
             Supplier<View> views,
+            ApplicationHashes application,
             PeerNetwork network,
             BooleanSupplier leads,
             Proposals proposals,
             FailStop failStop) {
         this.settings = settings;
         this.views = views;
+        this.application = application;
         this.network = network;
         this.leads = leads;
         this.proposals = proposals;
@@ -65,7 +69,7 @@ public final class CorruptionCheck implements AutoCloseable {
     /**
      * Runs the initial check, if enabled, and schedules the others. Blocks; call it before the client port opens.
      *
-     * @throws StartRefusedException if another member has a different history and no majority confirms this peer's
+     * @throws StartRefusedException if another member has different data and no majority confirms this peer's
      */
     public void start() throws StartRefusedException {
         if (settings.initial()) {
@@ -73,7 +77,7 @@ public final class CorruptionCheck implements AutoCloseable {
             List<Long> corrupt = comparison.corrupt();
             if (corrupt.contains(network.ownId()) || corrupt.contains(HashComparison.UNKNOWN_MEMBER)) {
                 throw new StartRefusedException(
-                        "the initial corruption check failed: at revision " + comparison.revision()
+                        "the initial corruption check failed: at " + comparison.at()
                                 + " another member has other data than this peer, and no majority confirms this peer's. Start the other members and run `cairn doctor` against them; if they agree, run `cairn member reset` on this peer's data directory");
             }
         }
@@ -117,8 +121,8 @@ public final class CorruptionCheck implements AutoCloseable {
         HashComparison comparison = compare();
         for (long member : comparison.corrupt()) {
             LOG.error(
-                    "members differ at revision {}: raising the CORRUPT alarm for member {}",
-                    comparison.revision(),
+                    "members differ at {}: raising the CORRUPT alarm for member {}",
+                    comparison.at(),
                     Long.toHexString(member));
             proposals
                     .propose(new SetAlarm(new Alarm(member, Alarm.Type.CORRUPT, false), true))
@@ -129,8 +133,17 @@ public final class CorruptionCheck implements AutoCloseable {
     private HashComparison compare() {
         List<Participant> members = network.configuration().get().current();
         if (members.size() < 2) {
-            return new HashComparison(0, Map.of(), members.size());
+            return new HashComparison("", Map.of(), members.size());
         }
+        HashComparison keys = compareKeys(members);
+        if (!keys.corrupt().isEmpty()) {
+            return keys;
+        }
+        HashApplicationResponse rest = application.collect().join();
+        return new HashComparison("entry " + rest.getIndex(), rest.getHashesMap(), members.size());
+    }
+
+    private HashComparison compareKeys(List<Participant> members) {
         long began = System.nanoTime();
         HistoryHashRequest request;
         HistoryHashResponse own;
@@ -149,7 +162,7 @@ public final class CorruptionCheck implements AutoCloseable {
         hashes.values().removeIf(other -> other.getCompactedRevision() != own.getCompactedRevision());
         hashes.put(network.ownId(), own);
         LOG.info("compared revision {} on {} of {} members", request.getRevision(), hashes.size(), members.size());
-        return new HashComparison(request.getRevision(), hashes, members.size());
+        return new HashComparison("revision " + request.getRevision(), hashes, members.size());
     }
 
     /** Leaves out members that do not respond. */

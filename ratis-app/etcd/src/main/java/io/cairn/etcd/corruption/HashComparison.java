@@ -1,17 +1,17 @@
 package io.cairn.etcd.corruption;
 
-import io.cairn.log.proto.HistoryHashResponse;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The hashes of one revision.
+ * The hashes of one state.
  *
+ * @param at names the state, for an operator
  * @param hashes by member id, of the members that responded and had compacted equally far
  * @param members the size of the cluster
  */
-record HashComparison(long revision, Map<Long, HistoryHashResponse> hashes, int members) {
+record HashComparison(String at, Map<Long, ?> hashes, int members) {
     /** etcd's member id for an alarm about the whole cluster. */
     static final long UNKNOWN_MEMBER = 0;
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
@@ -18,18 +19,12 @@ final class BrowserFile implements HttpHandler {
 
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
-    /** Content types by file name; the empty name is the index page. */
-    private static final Map<String, String> TYPES = Map.of(
-            "", "text/html; charset=utf-8",
-            "page.css", "text/css; charset=utf-8",
-            "page.js", SCRIPT,
-            "cluster.js", SCRIPT,
-            "judgement.js", SCRIPT,
-            "trends.js", SCRIPT,
-            "keys.js", SCRIPT,
-            "api.js", SCRIPT,
-            "elements.js", SCRIPT,
-            "icon.svg", "image/svg+xml");
+    private static final List<String> SCRIPTS = List.of(
+            "page.js", "cluster.js", "judgement.js", "trends.js", "keys.js", "logs.js", "api.js", "elements.js");
+
+    /** The content types of the other files, by name; the empty name is the index page. */
+    private static final Map<String, String> TYPES =
+            Map.of("", "text/html; charset=utf-8", "page.css", "text/css; charset=utf-8", "icon.svg", "image/svg+xml");
 
     private final String type;
     private final byte[] contents;
@@ -47,6 +42,7 @@ final class BrowserFile implements HttpHandler {
     static Map<String, HttpHandler> all() {
         Map<String, HttpHandler> files = new HashMap<>();
         TYPES.forEach((name, type) -> files.put("/" + name, read(name.isEmpty() ? "index.html" : name, type)));
+        SCRIPTS.forEach(name -> files.put("/" + name, read(name, SCRIPT)));
         return files;
     }
 

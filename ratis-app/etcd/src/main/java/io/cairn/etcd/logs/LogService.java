@@ -25,6 +25,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** cairn.v1.Log. Handlers run on event loops and never block. */
@@ -98,12 +99,14 @@ public final class LogService implements LogGrpc.AsyncService, BindableService, 
         KeyRange names = KeyRange.prefix(Bytes.utf8(request.getPrefix()));
         context.replies().encode(context.reads().linearizable(), call, (view, attempt, out) -> {
             caller.check(view, RequiredPermission.USER);
+            AtomicLong left = new AtomicLong(request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE);
             view.logs().list(names, log -> {
                 attempt.count(log.name().length());
                 if (caller.denial(view, toRead(log.name())) == null) {
                     out.add(ListResponse.LOGS_FIELD_NUMBER, LogMessages.summary(log));
+                    left.decrementAndGet();
                 }
-                return true;
+                return left.get() > 0;
             });
         });
     }

@@ -35,6 +35,7 @@ public final class PeerGauges {
         PeerGauges gauges = new PeerGauges(registry, peer, reads);
         gauges.addRaft();
         gauges.addStore(size, quotaBytes);
+        gauges.addApplication();
         gauges.addLog();
         gauges.addDisk();
         gauges.addBackups();
@@ -67,6 +68,16 @@ public final class PeerGauges {
         gauge("etcd_server_quota_backend_bytes", () -> quotaBytes);
         view("etcd_debugging_mvcc_current_revision", View::revision);
         view("etcd_debugging_mvcc_compact_revision", View::compactedRevision);
+    }
+
+    /** Totals only: metrics need no login, and the number of logs has no bound. */
+    private void addApplication() {
+        view("cairn_logs", view -> view.usage().logs());
+        view("cairn_logs_records", view -> view.usage().records());
+        view("cairn_logs_record_bytes", view -> view.usage().recordBytes());
+        view("cairn_machine_keys", view -> view.usage().machineKeys());
+        view("cairn_machine_timers", view -> view.usage().timers());
+        view("cairn_machine_bytes", view -> view.usage().machineBytes());
     }
 
     private void addLog() {

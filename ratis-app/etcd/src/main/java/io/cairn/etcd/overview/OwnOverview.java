@@ -17,7 +17,16 @@ import java.util.function.Supplier;
  * more than they do. Thread-safe; accesses the disk.
  */
 public final class OwnOverview implements Supplier<PeerOverview> {
-    private static final String KEYS = "etcdserverpb.KV";
+    private static final List<String> READS = List.of("etcdserverpb.KV/Range", "cairn.v1.Machine/Query");
+    private static final List<String> WRITES = List.of(
+            "etcdserverpb.KV/Put",
+            "etcdserverpb.KV/DeleteRange",
+            "etcdserverpb.KV/Txn",
+            "cairn.v1.Session/Put",
+            "cairn.v1.Session/DeleteRange",
+            "cairn.v1.Session/Txn",
+            "cairn.v1.Log/Append",
+            "cairn.v1.Machine/Submit");
     private static final List<String> PORTS = List.of("client", "peer");
     private static final double MICROS_PER_SECOND = 1e6;
 
@@ -36,8 +45,8 @@ public final class OwnOverview implements Supplier<PeerOverview> {
                 .setDbInUseBytes((long) gauge("etcd_mvcc_db_total_size_in_use_in_bytes", 0))
                 .setDbMaxBytes((long) gauge("etcd_server_quota_backend_bytes", 0))
                 .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
-                .setReads(durations("Range"))
-                .setWrites(durations("Put", "DeleteRange", "Txn"));
+                .setReads(durations(READS))
+                .setWrites(durations(WRITES));
         for (String port : PORTS) {
             double days = gauge(MetricName.of("cairn_certificate_days_left", "port", port), Double.NaN);
             if (!Double.isNaN(days)) {
@@ -54,11 +63,18 @@ public final class OwnOverview implements Supplier<PeerOverview> {
     }
 
     /** The latencies of these unary methods together; empty if none is served yet. All have the same buckets. */
-    private CallDurations durations(String... methods) {
+    private CallDurations durations(List<String> methods) {
         List<BucketTimer> timers = new ArrayList<>();
         for (String method : methods) {
+            String[] parts = method.split("/", 2);
             String name = MetricName.of(
-                    "grpc_server_handling_seconds", "grpc_type", "unary", "grpc_service", KEYS, "grpc_method", method);
+                    "grpc_server_handling_seconds",
+                    "grpc_type",
+                    "unary",
+                    "grpc_service",
+                    parts[0],
+                    "grpc_method",
+                    parts[1]);
             if (registry.getMetrics().get(name) instanceof BucketTimer timer) {
                 timers.add(timer);
             }

@@ -177,6 +177,7 @@ final class MethodRules {
                 entry(AdminGrpc.getCreateSnapshotMethod(), ADMIN),
                 entry(AdminGrpc.getReplaceMemberMethod(), ADMIN),
                 entry(AdminGrpc.getFinalizeUpgradeMethod(), ADMIN),
+                entry(AdminGrpc.getHashApplicationMethod(), ADMIN),
                 entry(AdminGrpc.getSaveBackupMethod(), ADMIN),
                 entry(AdminGrpc.getNoteBackupMethod(), ADMIN));
     }

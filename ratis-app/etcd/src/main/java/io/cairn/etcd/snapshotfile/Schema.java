@@ -8,6 +8,10 @@ final class Schema {
     static final String AUTH = "auth";
     static final String ROLES = "authRoles";
     static final String USERS = "authUsers";
+
+    /** Not etcd's, which ignores it: logs, timers and the state machine. */
+    static final String CAIRN = "cairn";
+
     static final String CLUSTER = "cluster";
     static final String KEY = "key";
     static final String LEASE = "lease";

@@ -15,6 +15,8 @@ import io.cairn.statemachine.store.AuthView;
 import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -54,21 +56,29 @@ final class SnapshotFile implements Backup {
 
     private BoltStream content(BooleanSupplier wanted) throws InterruptedIOException {
         if (content == null) {
-            content = BoltStream.of(
-                    List.of(
-                            new SmallBucket(Schema.ALARM),
-                            authentication(),
-                            roles(),
-                            users(),
-                            new SmallBucket(Schema.CLUSTER),
-                            new KeyBucket(view),
-                            leases(),
-                            new SmallBucket(Schema.MEMBERS),
-                            new SmallBucket(Schema.MEMBERS_REMOVED),
-                            meta()),
-                    wanted);
+            content = BoltStream.of(buckets(), wanted);
         }
         return content;
+    }
+
+    private List<BoltStream.Bucket> buckets() {
+        List<BoltStream.Bucket> buckets = new ArrayList<>(List.of(
+                new SmallBucket(Schema.ALARM),
+                authentication(),
+                roles(),
+                users(),
+                new SmallBucket(Schema.CLUSTER),
+                new KeyBucket(view),
+                leases(),
+                new SmallBucket(Schema.MEMBERS),
+                new SmallBucket(Schema.MEMBERS_REMOVED),
+                meta()));
+        CairnBucket own = new CairnBucket(view);
+        if (!own.isEmpty()) {
+            buckets.add(own);
+        }
+        buckets.sort(Comparator.comparing(BoltStream.Bucket::name));
+        return buckets;
     }
 
     private SmallBucket authentication() {

@@ -146,6 +146,10 @@ public final class SnapshotReader {
             Lease lease = Lease.parseFrom(value);
             store.lease(lease.getID(), Math.max(1, lease.getTTL()));
         });
+        database.forEach(Schema.CAIRN, (key, value) -> {
+            store.application(value);
+            advance(value.length);
+        });
         readAuthentication(database, store);
         if (options.checkHash() && !meta.containsKey(Schema.STORAGE_VERSION)) {
             listener.warn(

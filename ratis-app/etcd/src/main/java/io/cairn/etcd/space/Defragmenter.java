@@ -30,7 +30,7 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     /** A no-op: every store rejects it, whatever its state. */
-    private static final Compact NO_CHANGE = new Compact(Long.MIN_VALUE);
+    static final Compact NO_CHANGE = new Compact(Long.MIN_VALUE);
 
     private static final Duration NEWER_VIEW_TIMEOUT = Duration.ofSeconds(10);
 
@@ -49,8 +49,17 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> defragment() {
+        return submit(this::rewriteAll);
+    }
+
+    /** Like {@link #defragment}, but only for the logs and the state machine. */
+    CompletableFuture<Void> defragmentApplication() {
+        return submit(() -> rewrite(store::defragmentApplication));
+    }
+
+    private CompletableFuture<Void> submit(Runnable task) {
         try {
-            return CompletableFuture.runAsync(this::run, thread);
+            return CompletableFuture.runAsync(task, thread);
         } catch (RejectedExecutionException e) {
             UnavailableException.Reason reason = thread.isShutdown()
                     ? UnavailableException.Reason.STOPPED
@@ -59,21 +68,25 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
         }
     }
 
-    private void run() {
+    private void rewriteAll() {
         long start = System.nanoTime();
         long before = store.bytesOnDisk();
         publishNewView();
-        try {
-            store.defragment();
-        } catch (FaultException fault) {
-            failStop.stop("defragmentation", fault);
-            throw new CompletionException(fault);
-        }
+        rewrite(store::defragment);
         LOG.info(
                 "defragmented: {} bytes, {} before, in {} ms",
                 store.bytesOnDisk(),
                 before,
                 (System.nanoTime() - start) / 1_000_000);
+    }
+
+    private void rewrite(Runnable tables) {
+        try {
+            tables.run();
+        } catch (FaultException fault) {
+            failStop.stop("defragmentation", fault);
+            throw new CompletionException(fault);
+        }
     }
 
     /**

@@ -23,6 +23,7 @@ public final class Housekeeping implements AutoCloseable {
     private final LiveSize size;
     private final GarbageCollector garbage;
     private final Defragmenter defragmenter;
+    private final Reclaimer reclaimer;
     private final Quota quota;
     private final @Nullable AutoCompactor autoCompactor;
 
@@ -40,6 +41,7 @@ public final class Housekeeping implements AutoCloseable {
         size = new LiveSize(store);
         garbage = new GarbageCollector(store, watched, failStop);
         defragmenter = new Defragmenter(store, proposals, failStop);
+        reclaimer = new Reclaimer(log, defragmenter);
         Quota.Inputs inputs = new Quota.Inputs(
                 size, () -> read(View::compactedRevision), store::alarms, replica.disk(), this::isDown, defragmenter);
         quota = new Quota(replica.memberId(), quotaBytes, inputs, proposals, Clock.SYSTEM, failStop);
@@ -89,6 +91,7 @@ public final class Housekeeping implements AutoCloseable {
     /** Call once the peer has joined its cluster. */
     public void start() {
         quota.start();
+        reclaimer.start();
         if (autoCompactor != null) {
             autoCompactor.start();
         }
@@ -99,6 +102,7 @@ public final class Housekeeping implements AutoCloseable {
         if (autoCompactor != null) {
             autoCompactor.close();
         }
+        reclaimer.close();
         quota.close();
     }
 

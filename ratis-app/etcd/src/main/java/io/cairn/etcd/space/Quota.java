@@ -42,10 +42,10 @@ final class Quota implements Proposals, AutoCloseable {
     private static final Duration RECLAIM_TIMEOUT = Duration.ofHours(1);
 
     /** Limits defragmentation to a twentieth of the time. */
-    private static final int RECLAIM_PAUSE = 20;
+    static final int RECLAIM_PAUSE = 20;
 
     /** Space for the new files, and as much again for concurrent writes. */
-    private static final int FILES_TWICE = 2;
+    static final int FILES_TWICE = 2;
 
     private final long ownId;
     private final QuotaRule rule;
@@ -56,8 +56,11 @@ final class Quota implements Proposals, AutoCloseable {
     private final Wakeup wakeup = new Wakeup();
     private final Thread thread;
 
-    /** Bytes admitted since the store's size was last checked. */
+    /** Bytes admitted that the last measurement of the store may lack. */
     private final AtomicLong admitted = new AtomicLong();
+
+    /** Bytes admitted whose commands have no outcome yet. */
+    private final AtomicLong inFlight = new AtomicLong();
 
     private volatile long used;
     private volatile boolean overflowed;
@@ -106,22 +109,35 @@ final class Quota implements Proposals, AutoCloseable {
                     || inputs.alarms().get().stream().anyMatch(a -> a.type() == Alarm.Type.NOSPACE)) {
                 return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
             }
-            if (rule.isFull(used, admitted.get() + growth)) {
+            if (!fits(growth)) {
                 overflowed = true;
                 wakeup.wake();
                 return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
             }
             admitted.addAndGet(growth);
+            inFlight.addAndGet(growth);
         }
         CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
-        outcome.whenComplete((applied, failure) -> {
-            // Otherwise a flood of rejected writes would raise the alarm for all clients.
-            if (failure instanceof UnavailableException rejection
-                    && rejection.reason() == UnavailableException.Reason.TOO_MANY_REQUESTS) {
-                admitted.updateAndGet(bytes -> Math.max(0, bytes - growth));
-            }
-        });
+        if (growth > 0) {
+            outcome.whenComplete((applied, failure) -> inFlight.addAndGet(-growth));
+        }
         return outcome;
+    }
+
+    /**
+     * What was admitted may have been rejected, or may have replaced other data, as in a log with a retention. So the
+     * store is measured again before a command is refused.
+     */
+    private boolean fits(long growth) {
+        if (rule.isFull(used, admitted.get() + growth)) {
+            measure();
+        }
+        return !rule.isFull(used, admitted.get() + growth);
+    }
+
+    private void measure() {
+        admitted.set(inFlight.get());
+        used = inputs.size().bytes();
     }
 
     private void run() {
@@ -141,8 +157,7 @@ final class Quota implements Proposals, AutoCloseable {
 
     /** Raises or clears alarms. Blocks; quota thread only. */
     void poll() throws InterruptedException {
-        admitted.set(0);
-        used = inputs.size().bytes();
+        measure();
         Alarm own = inputs.alarms().get().stream()
                 .filter(a -> a.is(ownId, Alarm.Type.NOSPACE))
                 .findFirst()

@@ -30,6 +30,6 @@ class HashComparisonTest {
                     byMember.size() + 1L,
                     HistoryHashResponse.newBuilder().setHash(hash).build());
         }
-        return new HashComparison(1, byMember, members).corrupt();
+        return new HashComparison("revision 1", byMember, members).corrupt();
     }
 }

@@ -43,6 +43,8 @@ import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.RequiredPermission;
+import io.cairn.statemachine.store.ApplicationExport;
+import io.cairn.statemachine.store.ApplicationUsage;
 import io.cairn.statemachine.store.AuthView;
 import io.cairn.statemachine.store.HistoryCursor;
 import io.cairn.statemachine.store.LogView;
@@ -314,6 +316,21 @@ public final class FakePeer
     }
 
     private final class FakeView implements View {
+        @Override
+        public int applicationHash() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public ApplicationUsage usage() {
+            return new ApplicationUsage(2, 30, 400, 5, 6, 700);
+        }
+
+        @Override
+        public ApplicationExport exportApplication() {
+            throw new UnsupportedOperationException();
+        }
+
         @Override
         public LogView logs() {
             throw new UnsupportedOperationException();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.HashApplicationResponse;
 import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.KVGrpc;
@@ -149,7 +150,8 @@ public final class TestServer implements AutoCloseable {
                                 () -> CompletableFuture.completedFuture(new MemberFeatures.Responses(
                                         List.of(), Map.of(FakePeer.MEMBER, FeaturesResponse.getDefaultInstance()))),
                                 peer),
-                        () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance())));
+                        () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
+                        () -> CompletableFuture.completedFuture(HashApplicationResponse.getDefaultInstance())));
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try {
             http = new HttpEndpoints(

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.etcd.snapshotfile.SnapshotReader.Options;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.KeyRange;
@@ -17,6 +18,7 @@ import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.TokenKey;
+import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.AuthCommand.AddRole;
 import io.cairn.statemachine.command.AuthCommand.AddUser;
 import io.cairn.statemachine.command.AuthCommand.EnableAuth;
@@ -26,9 +28,11 @@ import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Command.LeaseGrant;
+import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Operation.DeleteRange;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Operation.Range;
+import io.cairn.statemachine.command.Records;
 import io.cairn.statemachine.store.AuthView;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
@@ -39,6 +43,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -144,6 +149,39 @@ class SnapshotFileTest {
             assertEquals(60, Objects.requireNonNull(restored.lease(LEASE)).ttlSeconds());
             assertEquals(List.of(Bytes.utf8("leased")), restored.leaseKeys(LEASE));
             assertSameUsers(saved.auth(), restored.auth());
+        }
+    }
+
+    @Test
+    void shouldContainLogsAndTheStateMachine() throws Exception {
+        Bytes longKey = Bytes.utf8("k".repeat(40_000));
+        store.use((command, transaction) -> {
+            transaction.put(longKey, command);
+            transaction.schedule(command, Instant.ofEpochMilli(9000));
+            return command;
+        });
+        apply(
+                new Command.Upgrade(ClusterVersion.LATEST, null),
+                new Command.Upgrade(ClusterVersion.LATEST, new Versions.Machine("Mine", 1)));
+        store.apply(new Position(1, ++last), 5000, List.of());
+        try (View restored = read(save(), "without data")) {
+            assertEquals(store.versions(), restored.versions());
+        }
+
+        apply(new Operation.Submit(Bytes.utf8("v")));
+        for (int i = 0; i < KEYS; i++) {
+            apply(new Operation.Append("orders", Records.of(List.of(Bytes.utf8("order " + i))), 0));
+        }
+        apply(new Operation.Trim("orders", 7));
+        try (View saved = store.view();
+                View restored = read(save(), "restored")) {
+            assertEquals(saved.logs().info("orders"), restored.logs().info("orders"));
+            assertEquals(Bytes.utf8("v"), restored.machineKeys().get(longKey));
+            assertEquals(saved.applicationHash(), restored.applicationHash());
+        }
+        try (Store restored = Store.open(directory.resolve("restored"), StoreOptions.DEFAULTS)) {
+            assertEquals(5000, restored.timeMillis());
+            assertEquals(9000, restored.nextDueMillis());
         }
     }
 

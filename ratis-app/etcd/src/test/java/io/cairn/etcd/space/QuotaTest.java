@@ -73,6 +73,11 @@ class QuotaTest {
         }
 
         @Override
+        public boolean isLow() {
+            return diskRefuses;
+        }
+
+        @Override
         public boolean hasFree(long bytes) {
             return diskFree >= bytes;
         }
@@ -153,8 +158,28 @@ class QuotaTest {
         int fit = 0;
         while (takes(PUT)) {
             fit++;
+            used += PUT_BYTES;
         }
         assertEquals((QUOTA - 1) / PUT_BYTES, fit);
+    }
+
+    @Test
+    void shouldCountWritesInFlightButNotThoseThatLeftNothingBehind() throws InterruptedException {
+        for (int i = 0; i < 10 * QUOTA / PUT_BYTES; i++) {
+            assertTrue(takes(PUT), "the store does not grow");
+        }
+        Quota stalled = new Quota(
+                ME,
+                QUOTA,
+                new Quota.Inputs(size, () -> compacted, () -> alarms, disk, gone::contains, this::defragment),
+                (command, requester) -> new CompletableFuture<>(),
+                time,
+                (what, cause) -> stops.add(what));
+        for (int i = 0; i < (QUOTA - 1) / PUT_BYTES; i++) {
+            assertFalse(stalled.propose(PUT).isDone());
+            stalled.poll();
+        }
+        assertTrue(stalled.propose(PUT).isCompletedExceptionally());
     }
 
     @Test

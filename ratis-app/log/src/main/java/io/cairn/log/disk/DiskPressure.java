@@ -88,6 +88,11 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     @Override
+    public boolean isLow() {
+        return space.level() != Level.OK;
+    }
+
+    @Override
     public boolean hasFree(long bytes) {
         return space.freeBytes() >= bytes;
     }

@@ -3,6 +3,7 @@ package io.cairn.server.offline;
 import io.cairn.log.raft.EntryConsumer;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
+import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Entry;
 import java.io.IOException;
 import java.util.List;
@@ -62,7 +63,10 @@ final class DataLoss {
         public void apply(Position position, Entry entry, int bytes) {
             at(position);
             if (position.index() > after) {
-                entry.batches().forEach(batch -> commands += batch.commands().size());
+                entry.batches()
+                        .forEach(batch -> commands += batch.commands().stream()
+                                .filter(command -> !(command instanceof Command.Tick))
+                                .count());
             }
         }
 

@@ -116,6 +116,10 @@ final class NewDataDirectories implements AutoCloseable {
         report.progress("hashing the data", 0, 1);
         try (Store store = Store.open(workspace(), StoreOptions.DEFAULTS);
                 View view = store.view()) {
+            if (view.usage().logs() > 0 || view.usage().timers() > 0) {
+                report.warn("logs and timers go on from the restored state: later positions are given out again, and"
+                        + " timers that fired later fire again. Restart the programs that read logs");
+            }
             return Contents.of(source.clusterId(), view);
         }
     }

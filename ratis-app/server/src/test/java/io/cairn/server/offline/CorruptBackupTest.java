@@ -5,12 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.Bytes;
+import io.cairn.common.DurableFiles;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Operation;
+import io.cairn.statemachine.command.Records;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,6 +108,25 @@ class CorruptBackupTest {
             Files.write(file, good);
         }
         SampleBackup.run("verify", "--path=" + backup);
+    }
+
+    @Test
+    void shouldNoticeRecordsThatWereDamagedBeforeTheBackup() throws Exception {
+        byte[] record = new byte[100_000];
+        new Random(1).nextBytes(record);
+        Command append = new Operation.Append("a", Records.of(Collections.nCopies(5, Bytes.unsafeWrap(record))), 0);
+        Path damaged = SampleBackup.make(Files.createDirectory(directory.resolve("other")), 1, (store, files) -> {
+            store.apply(new Position(1, 9), new Batch(1, 1, 1, 1, List.of(append)));
+            store.writeCheckpoint(files);
+            Path table = Collections.max(
+                    DurableFiles.list(files),
+                    Comparator.comparing(file -> file.toFile().length()));
+            byte[] bytes = Files.readAllBytes(table);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(table, bytes);
+        });
+
+        assertThrows(CorruptSnapshotException.class, () -> SampleBackup.run("verify", "--path=" + damaged));
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.cairn.statemachine.backup.BackupState;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.View;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +28,15 @@ final class SampleBackup {
     }
 
     static Path make(Path folder, int keys) throws IOException {
+        return make(folder, keys, Store::writeCheckpoint);
+    }
+
+    /** Writes the files of the backup, before their checksums are taken. */
+    interface Checkpointer {
+        void write(Store store, Path files) throws IOException;
+    }
+
+    static Path make(Path folder, int keys, Checkpointer checkpointer) throws IOException {
         try (AppliedEntries entries = new AppliedEntries(Files.createDirectory(folder.resolve("source")))) {
             entries.configuration(List.of(new Participant(1, "h:1", true), new Participant(2, "h:2", true)));
             for (int i = 0; i < keys; i++) {
@@ -35,7 +45,7 @@ final class SampleBackup {
             Snapshot snapshot = Objects.requireNonNull(SnapshotStore.open(folder.resolve("checkpoints"), 1)
                     .create(
                             new SnapshotInfo(entries.store().position(), keys + 1, 1_700_000_000_000L, 5),
-                            entries.store()::writeCheckpoint,
+                            files -> checkpointer.write(entries.store(), files),
                             () -> false));
             Path backup = Files.createDirectories(folder.resolve("backups").resolve("one"));
             Files.move(snapshot.directory().resolve("manifest"), backup.resolve("manifest"));

@@ -1,6 +1,6 @@
 // The view of all peers. Asks once a second while somebody looks at it.
 
-import { byId, bytes, duration, element, fill, number, say, span } from "./elements.js";
+import { byId, bytes, duration, element, fill, number, plural, say, span } from "./elements.js";
 import { findings, leaderOf, nameOf, verdict, without } from "./judgement.js";
 import { Trend } from "./trends.js";
 
@@ -79,7 +79,17 @@ function showFigures(members, asked) {
     say(byId("compacted"), status.compact_revision > 0 ? `history since ${number(status.compact_revision)}` : "history since the beginning");
     say(byId("term"), number(status.term));
     say(byId("commit"), `${number(status.commit)} log entries committed`);
+    showApplication(status.application ?? {});
   }
+}
+
+function showApplication({ logs = 0, records = 0, record_bytes = 0, machine_keys = 0, timers = 0, machine_bytes = 0 }) {
+  byId("logs-figure").hidden = Number(logs) === 0;
+  say(byId("log-count"), number(logs));
+  say(byId("log-records"), `${plural(records, "record")}, ${bytes(record_bytes)}`);
+  byId("machine-figure").hidden = Number(machine_bytes) === 0;
+  say(byId("machine-bytes"), bytes(machine_bytes));
+  say(byId("machine-rows"), `${plural(machine_keys, "key")}, ${plural(timers, "timer")}`);
 }
 
 function showPeer(row, member, members) {

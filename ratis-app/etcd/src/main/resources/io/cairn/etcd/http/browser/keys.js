@@ -1,7 +1,8 @@
-// The view of keys: reads only, and only what the peer lets its user read.
+// The view of keys, and the login that it shares with that of logs. Reads only, and only what the peer lets its user read.
 
 import { NUL, Refused, call, fromBase64, logIn, logOut, loggedIn, rangeOf, readable, toBase64 } from "./api.js";
 import { byId, bytes, element, number, plural, say } from "./elements.js";
+import { showLogs } from "./logs.js";
 
 const PAGE_KEYS = 100;
 
@@ -15,17 +16,20 @@ let range = rangeOf("");
 let starts = [range.key];
 let next;
 
-/** Shows a login if one is needed, and else the keys. */
-export async function openKeys() {
+/** Shows a login if one is needed, and else the keys or the logs. */
+export async function openData() {
+  const logs = location.hash === "#logs";
+  say(byId("data-heading"), logs ? "Logs" : "Keys");
   await tried(async () => {
     const { enabled } = await call("auth/status", {});
     const login = Boolean(enabled) && !loggedIn();
     byId("login").hidden = !login;
-    byId("browser").hidden = login;
+    byId("browser").hidden = login || logs;
+    byId("log-browser").hidden = login || !logs;
     if (login) {
       byId("login").elements.user.focus();
     } else {
-      await showPage();
+      await (logs ? showLogs(tried) : showPage());
     }
   });
 }
@@ -141,7 +145,9 @@ function endSession() {
   byId("session").hidden = true;
   byId("allowed").hidden = true;
   byId("key-list").replaceChildren();
+  byId("log-list").replaceChildren();
   byId("browser").hidden = true;
+  byId("log-browser").hidden = true;
   byId("login").hidden = false;
 }
 
@@ -154,7 +160,7 @@ byId("login").addEventListener("submit", (event) => {
     say(byId("user"), user.value);
     byId("session").hidden = false;
     await showAllowed(user.value);
-    await openKeys();
+    await openData();
     byId("search").elements.prefix.focus();
   });
 });
@@ -164,6 +170,11 @@ byId("log-out").addEventListener("click", endSession);
 byId("search").addEventListener("submit", (event) => {
   event.preventDefault();
   tried(() => showRange(rangeOf(event.target.elements.prefix.value)));
+});
+
+byId("log-search").addEventListener("submit", (event) => {
+  event.preventDefault();
+  tried(() => showLogs(tried));
 });
 
 byId("next").addEventListener("click", () => {

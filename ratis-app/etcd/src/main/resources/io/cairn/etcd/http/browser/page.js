@@ -1,27 +1,30 @@
-// Shows one of the two views, as the address says. Nothing is asked while the page is hidden.
+// Shows one of the views, as the address says. Nothing is asked while the page is hidden.
 
 import { byId } from "./elements.js";
 import { look } from "./cluster.js";
-import { openKeys } from "./keys.js";
+import { openData } from "./keys.js";
+
+const DATA_VIEWS = { "#keys": "Keys", "#logs": "Logs" };
+
+const showsData = () => location.hash in DATA_VIEWS;
 
 function show() {
-  const keys = location.hash === "#keys";
-  byId("cluster-view").hidden = keys;
-  byId("keys-view").hidden = !keys;
+  byId("cluster-view").hidden = showsData();
+  byId("keys-view").hidden = !showsData();
   for (const link of document.querySelectorAll("nav a")) {
-    if ((link.hash === "#keys") === keys) {
+    if (link.hash === (showsData() ? location.hash : "#cluster")) {
       link.setAttribute("aria-current", "page");
     } else {
       link.removeAttribute("aria-current");
     }
   }
-  look(!keys && !document.hidden);
-  if (keys) {
-    document.title = "Keys – Cairn";
-    openKeys();
+  look(!showsData() && !document.hidden);
+  if (showsData()) {
+    document.title = `${DATA_VIEWS[location.hash]} – Cairn`;
+    openData();
   }
 }
 
 addEventListener("hashchange", show);
-document.addEventListener("visibilitychange", () => look(location.hash !== "#keys" && !document.hidden));
+document.addEventListener("visibilitychange", () => look(!showsData() && !document.hidden));
 show();

@@ -1,0 +1,152 @@
+package io.cairn.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.Log;
+import io.cairn.client.admin.Status.MemberHashes;
+import io.cairn.common.Bytes;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Cluster;
+import io.cairn.testkit.Clusters;
+import io.cairn.testkit.PeerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The quota and the disk, with logs that are written, trimmed and compared while real peers serve them. */
+class LogQuotaIT {
+    private static final int QUOTA = 32 << 20;
+    private static final int RECORD_BYTES = 256 << 10;
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    private final Random random = new Random(1);
+
+    private Bytes record() {
+        byte[] bytes = new byte[RECORD_BYTES];
+        random.nextBytes(bytes);
+        return Bytes.unsafeWrap(bytes);
+    }
+
+    /** Returns the bytes that were accepted. */
+    private long fill(Log log) {
+        CairnException refused = assertThrows(CairnException.class, () -> {
+            for (int i = 0; i < 2000; i++) {
+                log.append(record());
+            }
+        });
+        assertEquals(CairnException.Kind.NO_SPACE, refused.kind());
+        return log.info().bytes();
+    }
+
+    @Test
+    void shouldCountOnlyLiveRecordsAndReclaimTheRest() {
+        PeerProcess peer = clusters.of(1, directory, "--quota-backend-bytes=" + QUOTA)
+                .start()
+                .peer(1);
+        try (CairnClient client = CairnClient.connect(peer.address().clientUrl())) {
+            Log retained = client.log("retained");
+            retained.retain(Log.Retention.NONE.bytes(2 << 20));
+            for (int i = 0; i < 2 * QUOTA / RECORD_BYTES; i++) {
+                retained.append(record());
+            }
+
+            Log kept = client.log("kept");
+            long bytes = fill(kept);
+            assertTrue(bytes > 0.9 * QUOTA && bytes < QUOTA, bytes + " bytes");
+            Await.until("the alarm is raised", () -> !peer.client().alarms().isEmpty());
+            assertEquals(
+                    2,
+                    client.status()
+                            .peer(peer.address().clientUrl())
+                            .application()
+                            .logs());
+
+            kept.trim(kept.info().next());
+            Await.until("the alarm clears", () -> peer.client().alarms().isEmpty());
+            kept.append("again");
+            Await.until("the tables shrink", () -> peer.status().getDbBytes() < QUOTA / 2);
+        }
+    }
+
+    @Test
+    @Tag("root")
+    @Tag("slow") // On each push: shouldCountOnlyLiveRecordsAndReclaimTheRest, ReclaimRuleTest
+    void shouldAcceptWritesAgainAfterATrimOnAFullDisk() throws IOException {
+        Cluster cluster = clusters.of(
+                1,
+                directory,
+                "--log-max-bytes=64MiB",
+                "--disk-warn-bytes=128MiB",
+                "--disk-purge-bytes=112MiB",
+                "--disk-refuse-bytes=96MiB",
+                "--disk-reserve-bytes=16MiB");
+        PeerProcess peer = cluster.peer(1);
+        try (SmallDisk disk = SmallDisk.mount(peer.data(), "400m")) {
+            assumeTrue(disk != null, "NOT RUN: a small disk of its own needs root");
+            cluster.start();
+            try (CairnClient client = CairnClient.connect(peer.address().clientUrl())) {
+                Log log = client.log("kept");
+                Await.until("the log fills the disk", () -> fill(log) > 200 << 20);
+                disk.fill(80 << 20);
+                Await.until("the alarm is raised", () -> !peer.client().alarms().isEmpty());
+
+                log.trim(log.info().next() - 1);
+
+                Await.until("the space is back", () -> peer.status().getDisk().getFreeBytes() > 220 << 20);
+                Await.until("the alarm clears", () -> peer.client().alarms().isEmpty());
+                log.append("again");
+            } finally {
+                cluster.close();
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow") // On each push: HeldViewsTest, CorruptionCheckTest
+    void shouldHashEquallyWhileClientsAppend() {
+        Cluster cluster = clusters.of(3, directory, "--corrupt-check-time=50ms").start();
+        List<String> urls =
+                cluster.peers().stream().map(peer -> peer.address().clientUrl()).toList();
+        try (CairnClient client = CairnClient.builder(urls).build()) {
+            Log log = client.log("busy");
+            log.append("first");
+            AtomicBoolean writing = new AtomicBoolean(true);
+            CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+                while (writing.get()) {
+                    log.append("more");
+                }
+            });
+            Set<Long> seen = new HashSet<>();
+            for (int i = 0; seen.size() < 100 && !writer.isDone(); i++) {
+                MemberHashes found = client.status().hashApplication(urls.get(i % urls.size()));
+                assertEquals(Map.of(), found.errors());
+                assertEquals(1, Set.copyOf(found.hashes().values()).size(), found.toString());
+                seen.addAll(found.hashes().values());
+            }
+            writing.set(false);
+            writer.join();
+            assertEquals(List.of(), cluster.peer(1).client().alarms());
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.cairn.statemachine.store;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.ByteReader;
+import io.cairn.statemachine.ByteWriter;
+import io.cairn.statemachine.ClusterVersion;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.Versions;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Iterates over what etcd's data model has no place for, as items that {@link StoreImport#application} takes back. There
+ * are none if no log was ever written and no state machine is active. Must be closed before its view. Not thread-safe.
+ *
+ * <pre>
+ * first item   clusterVersion:varint timeMillis:varint sharedKeys:byte machine     see {@link Versions}
+ * other items  key row                                                             see {@link ApplicationRows}
+ * </pre>
+ */
+public final class ApplicationExport implements AutoCloseable {
+    private final StoreMetadata metadata;
+    private final Scan scan;
+    private long items;
+
+    ApplicationExport(Rows rows, StoreMetadata metadata) {
+        this.metadata = metadata;
+        this.scan = rows.scan(Family.APPLICATION, null);
+    }
+
+    /** Returns null at the end, after which it must not be called again. */
+    public byte @Nullable [] next() {
+        if (items++ == 0) {
+            return scan.seek(new byte[0]) || metadata.versions().machine() != null ? header() : null;
+        }
+        if (!(items == 2 ? scan.seek(new byte[0]) : scan.next())) {
+            return null;
+        }
+        return new ByteWriter()
+                .writeBytes(Bytes.unsafeWrap(scan.key()))
+                .writeBytes(Bytes.unsafeWrap(scan.value()))
+                .toArray();
+    }
+
+    private byte[] header() {
+        Versions versions = metadata.versions();
+        ByteWriter out = new ByteWriter().writeVarint(versions.cluster()).writeVarint(metadata.timeMillis());
+        Versions.Machine.write(out.writeByte(versions.machineKeysAreShared() ? 1 : 0), versions.machine());
+        return out.toArray();
+    }
+
+    /** Returns the metadata of an empty store, with the versions and the time of the first item. */
+    static StoreMetadata readHeader(ByteReader in) throws IOException {
+        long cluster = in.readVarint();
+        if (cluster > ClusterVersion.LATEST) {
+            throw new IOException("the data is of cluster version " + cluster + ", this build knows up to "
+                    + ClusterVersion.LATEST + "; use the build that wrote it or a newer one");
+        }
+        long timeMillis = in.readVarint();
+        boolean sharedKeys = in.readByte() != 0;
+        return StoreMetadata.EMPTY
+                .at(Position.START, timeMillis)
+                .with(new Versions((int) cluster, Versions.Machine.read(in), sharedKeys));
+    }
+
+    @Override
+    public void close() {
+        scan.close();
+    }
+}
