@@ -16,8 +16,8 @@ clean_up() {
 }
 trap clean_up EXIT
 
-without_times() {
-  sed -E 's/"time_ms":"[0-9]{13}"/"time_ms":TIME/g'
+masked() {
+  sed -E 's/"time_ms":"[0-9]{13}"/"time_ms":TIME/g; s/"cluster_id":"[0-9]+"/"cluster_id":ID/'
 }
 
 awk '/^```/ { block = $0 == "```console"; next } block' "$CAIRN_HOME/docs/logs.md" >"$work/expected"
@@ -28,5 +28,5 @@ start-cluster.sh >/dev/null
 for command in "${commands[@]}"; do
   printf '$ %s\n%s\n' "$command" "$(timeout 60 bash -c "$command" 2>&1 </dev/null)"
 done >"$work/actual"
-diff -u <(without_times <"$work/expected") <(without_times <"$work/actual") || die "docs/logs.md shows other output"
+diff -u <(masked <"$work/expected") <(masked <"$work/actual") || die "docs/logs.md shows other output"
 say "passed: the ${#commands[@]} commands of docs/logs.md"

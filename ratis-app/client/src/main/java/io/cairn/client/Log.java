@@ -119,7 +119,8 @@ public final class Log {
     /**
      * Returns every record once and in order, through failovers and outages of any length. For one thread, except that any
      * may close it. It fails for good with a {@link CairnException}: TRIMMED if it falls behind the trim, WRONG_POSITION if it
-     * starts beyond the log's next position, PERMISSION_DENIED, or CANCELLED once it or its client is closed.
+     * starts beyond the log's next position or the cluster is restored from a backup,
+     * PERMISSION_DENIED, or CANCELLED once it or its client is closed.
      */
     public sealed interface Follower extends AutoCloseable permits LogFollower {
         /** Waits for the next record. An interrupt loses none. */

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,9 @@ final class LogFollower implements Log.Follower {
     private Iterator<LogRecord> page = Collections.emptyIterator();
     private volatile CompletableFuture<List<LogRecord>> nextPage;
     private volatile boolean closed;
+
+    /** Of the first response; 0 until then. */
+    private final AtomicLong clusterId = new AtomicLong();
 
     LogFollower(LogCalls calls, String log, long from) {
         this.calls = calls;
@@ -94,12 +98,25 @@ final class LogFollower implements Log.Follower {
                 AFTER_PAUSE.execute(() -> fetch(from, records, running));
             } else if (failure != null) {
                 records.completeExceptionally(failure);
+            } else if (isFromAnotherCluster(response)) {
+                records.completeExceptionally(restored(response.getLog().getNext()));
             } else if (response.getRecordsCount() == 0) {
                 fetch(response.getLog().getNext(), records, running);
             } else {
                 records.complete(response.getRecordsList());
             }
         });
+    }
+
+    private boolean isFromAnotherCluster(ReadResponse response) {
+        clusterId.compareAndSet(0, response.getClusterId());
+        return clusterId.get() != response.getClusterId();
+    }
+
+    /** To go on would append the records of one history to those of another. */
+    private CairnException restored(long next) {
+        String message = "the cluster was restored or replaced; the next position of the log " + log + " is " + next;
+        return new CairnException(Kind.WRONG_POSITION, Applied.NO, message, null);
     }
 
     private static void cancel(@Nullable CompletableFuture<?> poll) {

@@ -88,6 +88,11 @@ final class LogRead {
         context.replies().encode(source, call, (view, attempt, out) -> {
             caller.check(view, permission);
             RecordPage.write(view.logs(), request, attempt, out);
+            if (request.getWaitMs() > 0) {
+                out.merge(ReadResponse.newBuilder()
+                        .setClusterId(context.peer().clusterId())
+                        .build());
+            }
         });
     }
 }

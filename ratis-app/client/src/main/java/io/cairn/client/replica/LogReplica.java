@@ -1,0 +1,178 @@
+package io.cairn.client.replica;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.client.Log;
+import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.DaemonThreads;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Keeps an object on the heap up to date with a log, every record of which is a command. Any number of processes may each
+ * have a replica of the same log. Thread-safe.
+ *
+ * <p>Replicas store snapshots in the logs {@code NAME/snapshot-0} and {@code NAME/snapshot-1} and trim the commands behind
+ * them. Nobody else may write to those two, trim the commands, or give them a retention.
+ *
+ * <pre>{@code
+ * try (LogReplica<Seats> seats = LogReplica.open(client, "seats", Seats::new)) {
+ *     seats.submit("12A ana");
+ *     int taken = seats.read(Seats::taken);
+ * }
+ * }</pre>
+ */
+public final class LogReplica<S extends MemoryState> implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(LogReplica.class.getName());
+
+    /** Between attempts to start over: short compared with an election, long compared with a call. */
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /** Bounded because application code may ignore interrupts. */
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String name;
+    private final Log commands;
+    private final SnapshotPair<S> snapshots;
+    private final HeapState<S> local;
+    private final SnapshotWriter<S> writer;
+    private final Thread follower;
+    private volatile boolean closed;
+
+    private LogReplica(CairnClient client, String name, Supplier<S> empty, SnapshotRule rule) {
+        this.name = name;
+        this.commands = client.log(name);
+        this.snapshots = new SnapshotPair<>(client, name, empty);
+        this.local = new HeapState<>(name, snapshots.restore());
+        this.writer = new SnapshotWriter<>(name, commands, local, snapshots, rule);
+        this.follower = DaemonThreads.of("cairn-replica-" + name, this::run);
+    }
+
+    /**
+     * Loads the newest snapshot, applies the commands after it, and returns. Close the replica before its client.
+     *
+     * @param name of the log; at most 244 bytes
+     * @param empty creates the state before the first command, a new object each time
+     * @throws CairnException if the logs cannot be read; FAILED_PRECONDITION if commands are trimmed that no usable
+     *     snapshot covers
+     */
+    public static <S extends MemoryState> LogReplica<S> open(CairnClient client, String name, Supplier<S> empty) {
+        return open(client, name, empty, SnapshotRule.DEFAULT);
+    }
+
+    static <S extends MemoryState> LogReplica<S> open(
+            CairnClient client, String name, Supplier<S> empty, SnapshotRule rule) {
+        LogReplica<S> replica = new LogReplica<>(client, name, empty, rule);
+        replica.follower.start();
+        try {
+            replica.catchUp();
+        } catch (RuntimeException e) {
+            replica.close();
+            throw e;
+        }
+        replica.writer.start();
+        return replica;
+    }
+
+    /**
+     * Appends a command, exactly once as {@link Log#append(Bytes)} does, and waits until this replica has applied it.
+     *
+     * @return what {@link MemoryState#apply} returned; what it threw is thrown here
+     * @throws CairnException if the append failed. With {@link CairnException.Applied#YES}, the command is in the log but
+     *     its result is unknown: RESPONSE_LOST if this replica skipped it by loading a snapshot, otherwise as for {@link
+     *     #read}.
+     * @throws IllegalStateException as for {@link #read}; nothing was appended
+     */
+    public Bytes submit(Bytes command) {
+        return local.resultOf(() -> commands.append(command));
+    }
+
+    /** As {@link #submit(Bytes)}, with the command as UTF-8. */
+    public Bytes submit(String command) {
+        return submit(Bytes.utf8(command));
+    }
+
+    /**
+     * Runs a query on a state that includes every command acknowledged before this call. Commands and other reads wait
+     * meanwhile. The query must neither change the state nor return a mutable part of it.
+     *
+     * @throws CairnException if the cluster cannot tell where the log ends; TIMEOUT if the replica is behind and applies
+     *     nothing for 30 s; CANCELLED if it stops meanwhile
+     * @throws IllegalStateException if the replica is closed or has stopped, with the reason as cause, or if called from
+     *     a query or from {@link MemoryState#apply}
+     */
+    public <R> R read(Function<? super S, R> query) {
+        catchUp();
+        return local.inspect(current -> query.apply(current.state()));
+    }
+
+    private void catchUp() {
+        local.catchUp(() -> commands.info().next() - 1);
+    }
+
+    private void run() {
+        try {
+            follow();
+            while (!closed) {
+                startOver();
+                follow();
+            }
+        } catch (InterruptedException whenClosed) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error e) {
+            local.stop(e);
+            if (!closed) {
+                LOG.log(Level.ERROR, "the replica of " + name + " has stopped", e);
+            }
+        }
+    }
+
+    /** Returns once closed, or when the log does not continue the state: it was trimmed, or the cluster was restored. */
+    private void follow() throws InterruptedException {
+        try (Log.Follower records = commands.follow(local.position() + 1)) {
+            while (!closed) {
+                Log.Entry command = records.next();
+                local.apply(command);
+                writer.count(command);
+            }
+        } catch (CairnException e) {
+            if (e.kind() != Kind.TRIMMED && e.kind() != Kind.WRONG_POSITION) {
+                throw e;
+            }
+            LOG.log(Level.WARNING, "the replica of " + name + " starts over: " + e.getMessage());
+        }
+    }
+
+    private void startOver() throws InterruptedException {
+        while (true) {
+            try {
+                local.replace(snapshots.restore());
+                return;
+            } catch (CairnException e) {
+                if (!e.isTransient()) {
+                    throw e;
+                }
+                Thread.sleep(PAUSE.toMillis());
+            }
+        }
+    }
+
+    /** Gives a snapshot in progress 10 s to finish, and stops following. Calls that wait fail as CANCELLED. */
+    @Override
+    public void close() {
+        writer.close();
+        closed = true;
+        local.stop(new CancellationException("it is closed"));
+        follower.interrupt();
+        try {
+            follower.join(END_TIMEOUT.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.cairn.client.replica;
+
+import io.cairn.client.Log;
+import io.cairn.common.Bytes;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+
+/**
+ * An object on the heap that a {@link LogReplica} builds from the commands of a log. It need not be thread-safe: a
+ * replica makes one call at a time.
+ */
+public interface MemoryState {
+    /**
+     * Applies the next command. All replicas must make the same change, so use nothing but the entry and this object: no
+     * clock, random numbers or I/O.
+     *
+     * <p>To refuse a command, throw a {@link RuntimeException} before changing anything, since changes are not undone. An
+     * {@link Error} stops the replica.
+     *
+     * @return the result for {@link LogReplica#submit}
+     */
+    Bytes apply(Log.Entry command);
+
+    /** Writes the whole state, to memory. Commands and reads wait meanwhile. */
+    void save(DataOutputStream out) throws IOException;
+
+    /** Reads all that {@link #save} wrote into this object, which is new. */
+    void load(DataInputStream in) throws IOException;
+}

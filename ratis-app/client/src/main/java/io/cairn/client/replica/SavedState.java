@@ -1,0 +1,122 @@
+package io.cairn.client.replica;
+
+import io.cairn.common.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/** What {@link MemoryState#save} wrote, in pieces that each fit into a record. */
+record SavedState(Seal seal, List<Bytes> pieces) {
+    /** Well below the default limit of a request, and short enough not to hold up other clients' writes. */
+    static final int PIECE_BYTES = 256 << 10;
+
+    /**
+     * The record that follows the pieces and completes a snapshot.
+     *
+     * @param position of the last command that the state includes
+     * @param time of that command
+     * @param bytes sum of the lengths of the pieces
+     * @param checksum their CRC32C
+     */
+    record Seal(long position, Instant time, long bytes, long checksum) {
+        private static final Bytes FORMAT = Bytes.utf8("cairn snapshot 1");
+        private static final int LENGTH = FORMAT.length() + 4 * Long.BYTES;
+
+        static Seal of(long position, Instant time, List<Bytes> pieces) {
+            CRC32C checksum = new CRC32C();
+            pieces.forEach(piece -> checksum.update(piece.unsafeArray()));
+            return new Seal(
+                    position, time, pieces.stream().mapToLong(Bytes::length).sum(), checksum.getValue());
+        }
+
+        /** Empty for any other record. */
+        static Optional<Seal> decode(Bytes record) {
+            if (record.length() != LENGTH || !record.startsWith(FORMAT)) {
+                return Optional.empty();
+            }
+            ByteBuffer in = record.asReadOnlyBuffer().position(FORMAT.length());
+            return Optional.of(new Seal(in.getLong(), Instant.ofEpochMilli(in.getLong()), in.getLong(), in.getLong()));
+        }
+
+        Bytes encode() {
+            ByteBuffer out = ByteBuffer.allocate(LENGTH).put(FORMAT.unsafeArray());
+            out.putLong(position).putLong(time.toEpochMilli()).putLong(bytes).putLong(checksum);
+            return Bytes.unsafeWrap(out.array());
+        }
+    }
+
+    /** The result has at least one piece. */
+    static SavedState of(StateAt<?> current) {
+        Pieces pieces = new Pieces();
+        try {
+            current.state().save(new DataOutputStream(pieces));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot save the state", e);
+        }
+        pieces.cut();
+        return new SavedState(Seal.of(current.position(), current.time(), pieces.full), pieces.full);
+    }
+
+    boolean matchesSeal() {
+        return seal.equals(Seal.of(seal.position(), seal.time(), pieces));
+    }
+
+    <S extends MemoryState> StateAt<S> loadInto(S empty) {
+        List<ByteArrayInputStream> streams = pieces.stream()
+                .map(piece -> new ByteArrayInputStream(piece.unsafeArray()))
+                .toList();
+        try (DataInputStream in = new DataInputStream(new SequenceInputStream(Collections.enumeration(streams)))) {
+            empty.load(in);
+            if (in.read() >= 0) {
+                throw new IOException("load read less than save wrote");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot load the saved state", e);
+        }
+        return new StateAt<>(empty, seal.position(), seal.time());
+    }
+
+    private static final class Pieces extends OutputStream {
+        private final List<Bytes> full = new ArrayList<>();
+        private final ByteBuffer last = ByteBuffer.allocate(PIECE_BYTES);
+
+        @Override
+        public void write(int value) {
+            makeRoom();
+            last.put((byte) value);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            for (int done = 0; done < length; ) {
+                makeRoom();
+                int step = Math.min(length - done, last.remaining());
+                last.put(bytes, offset + done, step);
+                done += step;
+            }
+        }
+
+        private void makeRoom() {
+            if (!last.hasRemaining()) {
+                cut();
+            }
+        }
+
+        private void cut() {
+            byte[] piece = new byte[last.position()];
+            last.flip().get(piece).clear();
+            full.add(Bytes.unsafeWrap(piece));
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.cairn.client.replica;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.client.Log;
+import io.cairn.client.Op;
+import io.cairn.client.replica.SavedState.Seal;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The snapshots of a log of commands, in two logs that are overwritten in turns. The newest intact snapshot is never
+ * overwritten, and commands are trimmed only behind the older one. So a writer may die at any point, and leaves
+ * nothing that the next one does not remove. Thread-safe.
+ */
+final class SnapshotPair<S extends MemoryState> {
+    private static final Logger LOG = System.getLogger(LogReplica.class.getName());
+
+    /** Each further attempt needs other replicas to have written both logs again. */
+    private static final int RESTORE_ATTEMPTS_MAX = 5;
+
+    private final CairnClient client;
+    private final String name;
+    private final Log commands;
+    private final Supplier<S> empty;
+
+    SnapshotPair(CairnClient client, String name, Supplier<S> empty) {
+        this.client = client;
+        this.name = name;
+        this.commands = client.log(name);
+        this.empty = empty;
+    }
+
+    /** Both logs, the one with the newer snapshot first. */
+    List<SnapshotLog> survey() {
+        return Stream.of("/snapshot-1", "/snapshot-0")
+                .map(suffix -> SnapshotLog.survey(client, name + suffix))
+                .sorted(Comparator.comparingLong(SnapshotLog::position).reversed())
+                .toList();
+    }
+
+    /** The state of the newest snapshot that can be loaded, or else the empty state if no command is trimmed. */
+    StateAt<S> restore() {
+        for (int attempt = 0; attempt < RESTORE_ATTEMPTS_MAX; attempt++) {
+            List<SnapshotLog> logs = survey();
+            try {
+                return restore(logs);
+            } catch (CairnException e) {
+                if (e.kind() != Kind.FAILED_PRECONDITION || logs.equals(survey())) {
+                    throw e;
+                }
+            }
+        }
+        String message = "the snapshots of " + name + " are replaced faster than this replica downloads them";
+        throw new CairnException(Kind.TIMEOUT, Applied.NO, message, null);
+    }
+
+    private StateAt<S> restore(List<SnapshotLog> logs) {
+        RuntimeException unloadable = null;
+        for (SnapshotLog log : logs) {
+            Optional<SavedState> saved = intact(log);
+            try {
+                if (saved.isPresent()) {
+                    return saved.get().loadInto(empty.get());
+                }
+            } catch (RuntimeException e) {
+                LOG.log(Level.WARNING, "cannot load the snapshot in " + log.name(), e);
+                unloadable = e;
+            }
+        }
+        long first = commands.info().first();
+        if (first > 1) {
+            String message = "the log " + name + " is trimmed before position " + first
+                    + ", and no snapshot that covers this can be loaded";
+            throw new CairnException(Kind.FAILED_PRECONDITION, Applied.NO, message, unloadable);
+        }
+        return new StateAt<>(empty.get(), 0, Instant.EPOCH);
+    }
+
+    private Optional<SavedState> intact(SnapshotLog log) {
+        Optional<SavedState> saved = log.download().filter(found -> isContinued(found.seal()));
+        if (saved.isEmpty() && log.seal().isPresent()) {
+            LOG.log(Level.WARNING, "ignoring the snapshot in " + log.name() + ", which is damaged or out of date");
+        }
+        return saved;
+    }
+
+    /** The time tells the snapshot's last command from one that got the same position after a restore of the cluster. */
+    private boolean isContinued(Seal seal) {
+        return SnapshotLog.entry(commands, seal.position())
+                .filter(command -> command.time().equals(seal.time()))
+                .isPresent();
+    }
+
+    /**
+     * Writes a snapshot and trims the commands behind the previous one.
+     *
+     * @param logs a {@link #survey} from before the state was saved
+     * @throws CairnException WRONG_POSITION if another writer got in the way
+     */
+    void write(List<SnapshotLog> logs, SavedState saved) {
+        // A mistake in save or load must show while the commands are still there.
+        saved.loadInto(empty.get());
+        Optional<SnapshotLog> kept =
+                logs.stream().filter(log -> intact(log).isPresent()).findFirst();
+        SnapshotLog target = logs.get(kept.equals(Optional.of(logs.get(1))) ? 0 : 1);
+        target.overwrite(saved, Op.trim(name, kept.map(SnapshotLog::position).orElse(1L)));
+    }
+}

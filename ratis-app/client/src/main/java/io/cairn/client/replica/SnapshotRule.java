@@ -1,0 +1,39 @@
+package io.cairn.client.replica;
+
+import io.cairn.client.Log;
+import io.cairn.client.replica.SavedState.Seal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * When a snapshot is due. It costs no more to write than the commands that it replaces.
+ *
+ * @param bytesMin of commands between two snapshots, however small the state is
+ * @param quiet time since the last write to a snapshot log. A replica may lag this long without starting over, and a
+ *     writer may pause this long before another takes over.
+ */
+record SnapshotRule(long bytesMin, Duration quiet) {
+    /** 1 MiB is replayed in a moment, and 10 s are more than the default timeout of a write. */
+    static final SnapshotRule DEFAULT = new SnapshotRule(1 << 20, Duration.ofSeconds(10));
+
+    /** What a command counts beyond its length, since even an empty one takes space and time. */
+    static final int COMMAND_OVERHEAD = 32;
+
+    /**
+     * @param logs see {@link SnapshotPair#survey}
+     * @param now the time of the last command: the leader's clock is the only one that all replicas share
+     */
+    boolean isDue(Log.Info commands, List<SnapshotLog> logs, Instant now) {
+        Optional<Seal> newest = logs.stream()
+                .flatMap(log -> log.seal().stream())
+                .filter(seal -> seal.position() < commands.next())
+                .findFirst();
+        long count = commands.next() - 1 - newest.map(Seal::position).orElse(0L);
+        long average = commands.bytes() / Math.max(1, commands.next() - commands.first());
+        return count * (average + COMMAND_OVERHEAD)
+                        >= Math.max(bytesMin, newest.map(Seal::bytes).orElse(0L))
+                && logs.stream().noneMatch(log -> log.written().plus(quiet).isAfter(now));
+    }
+}

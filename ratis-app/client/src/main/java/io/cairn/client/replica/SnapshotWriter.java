@@ -1,0 +1,103 @@
+package io.cairn.client.replica;
+
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.client.Log;
+import io.cairn.common.concurrent.DaemonThreads;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The thread of a replica that takes snapshots when they are due. */
+final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(LogReplica.class.getName());
+
+    /** Per quiet period of the rule, at most. */
+    private static final int CHECKS = 10;
+
+    /** Otherwise a program that runs only briefly would begin a snapshot each time, and never finish one. */
+    private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String name;
+    private final Log commands;
+    private final HeapState<S> local;
+    private final SnapshotPair<S> snapshots;
+    private final SnapshotRule rule;
+    private final ScheduledExecutorService thread;
+
+    /** Bytes applied since the last check. While they are few, the cluster is not asked. */
+    private final AtomicLong unchecked = new AtomicLong();
+
+    SnapshotWriter(String name, Log commands, HeapState<S> local, SnapshotPair<S> snapshots, SnapshotRule rule) {
+        this.name = name;
+        this.commands = commands;
+        this.local = local;
+        this.snapshots = snapshots;
+        this.rule = rule;
+        this.thread = DaemonThreads.scheduler("cairn-snapshots-" + name);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // check() reports its own failures.
+    void start() {
+        long interval = rule.quiet().toNanos() / CHECKS;
+        thread.scheduleWithFixedDelay(this::check, interval, interval, TimeUnit.NANOSECONDS);
+        // Unlike the periodic task, this one runs even if the replica is closed at once.
+        thread.execute(this::check);
+    }
+
+    void count(Log.Entry command) {
+        unchecked.addAndGet(command.value().length() + SnapshotRule.COMMAND_OVERHEAD);
+    }
+
+    private void check() {
+        if (unchecked.get() < rule.bytesMin()) {
+            return;
+        }
+        unchecked.set(0);
+        try {
+            writeIfDue();
+        } catch (RuntimeException | Error e) {
+            report(e);
+        }
+    }
+
+    private void writeIfDue() {
+        List<SnapshotLog> logs = snapshots.survey();
+        if (rule.isDue(commands.info(), logs, local.inspect(StateAt::time))) {
+            local.catchUp(() -> commands.info().next() - 1);
+            snapshots.write(logs, local.inspect(SavedState::of));
+        }
+    }
+
+    private void report(Throwable failure) {
+        Kind kind = failure instanceof CairnException known ? known.kind() : Kind.INTERNAL;
+        switch (kind) {
+            case WRONG_POSITION -> LOG.log(Level.DEBUG, "another replica is writing the snapshot of " + name);
+            case PERMISSION_DENIED -> {
+                LOG.log(
+                        Level.INFO,
+                        "this user may not write snapshots of " + name + "; leaving that to other replicas");
+                thread.shutdown();
+            }
+            default -> LOG.log(Level.WARNING, "cannot take a snapshot of " + name + "; its log keeps growing", failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(FINISH_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+                LOG.log(Level.WARNING, "abandoning a snapshot of " + name);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            thread.shutdownNow();
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.cairn.junit.examples;
+
+import io.cairn.client.Log;
+import io.cairn.client.replica.MemoryState;
+import io.cairn.common.Bytes;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The example of docs/logs.md. A command is a seat and a passenger. */
+public final class Seats implements MemoryState {
+    private final Map<String, String> passengers = new HashMap<>();
+
+    @Override
+    public Bytes apply(Log.Entry command) {
+        String[] words = command.value().text().split(" ");
+        if (passengers.putIfAbsent(words[0], words[1]) != null) {
+            throw new IllegalArgumentException(words[0] + " is taken");
+        }
+        return Bytes.utf8("ticket " + command.position());
+    }
+
+    public int taken() {
+        return passengers.size();
+    }
+
+    @Override
+    public void save(DataOutputStream out) throws IOException {
+        out.writeInt(passengers.size());
+        for (Map.Entry<String, String> seat : passengers.entrySet()) {
+            out.writeUTF(seat.getKey());
+            out.writeUTF(seat.getValue());
+        }
+    }
+
+    @Override
+    public void load(DataInputStream in) throws IOException {
+        for (int left = in.readInt(); left > 0; left--) {
+            passengers.put(in.readUTF(), in.readUTF());
+        }
+    }
+}
