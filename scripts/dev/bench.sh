@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures speed beside etcd: bench.sh [--short]
-# Other benchmarks, each with its own --help: bench.sh quiet | recovery | secure | zookeeper
+# Other benchmarks, each with its own --help: bench.sh logs | quiet | recovery | secure | zookeeper
 # Runs three peers and three etcd members (from CAIRN_ETCD_BIN, or else built with Go). Measures the first 30 s after a start, warms
 # both until they get no faster, and then runs each workload on both, alternating which goes first. Prints every figure, then the
 # table of docs/benchmarks.md. Takes about 25 minutes; --short, one round without further warming, about 5.
@@ -15,7 +15,7 @@ source "$CAIRN_HOME/scripts/dev/bench/etcd.sh"
 source "$CAIRN_HOME/scripts/dev/bench/figures.sh"
 
 case ${1:-} in
-  quiet | recovery | secure | zookeeper) exec "$CAIRN_HOME/scripts/dev/bench/$1.sh" "${@:2}" ;;
+  logs | quiet | recovery | secure | zookeeper) exec "$CAIRN_HOME/scripts/dev/bench/$1.sh" "${@:2}" ;;
 esac
 
 starts=3
@@ -27,7 +27,7 @@ case ${1:-} in
   '') ;;
   --short) starts=1 rounds=1 seconds=3 warmup=1 warm_turns=0 ;;
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
-  *) die "unknown argument $1; usage: bench.sh [--short] | quiet [OPTION...] | recovery [--keys LIST] [--short] | secure [--short] | zookeeper" 2 ;;
+  *) die "unknown argument $1; usage: bench.sh [--short] | logs [--nats] [--short] | quiet [OPTION...] | recovery [--keys LIST] [--short] | secure [--short] | zookeeper" 2 ;;
 esac
 
 # What is measured: words for the table, then the arguments of `cairn bench`. A single client takes turns among leader and followers.
