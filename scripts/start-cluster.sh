@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Starts peers on loopback: start-cluster.sh [--secure] [--from-etcd FILE [--exact]] [N | NAME...]
+# Starts peers on loopback: start-cluster.sh [--state-machine=FILE] [--secure] [--from-etcd FILE [--exact]] [N | NAME...]
 # Builds if needed, then starts the peers that are not running yet: the first N of n1 to n5 (3 by default), or those
 # named. Waits until they are ready and shows the cluster. Safe to repeat. Data, logs and pids are in data/, or in
 # CAIRN_DATA. CAIRN_MEMORY_LIMIT=256MiB sets the memory of each peer.
+# --state-machine names a jar or a .java file with a state machine for the peers to run. Later starts remember it.
 # --secure creates a cluster with TLS, client certificates and users. Client credentials are written to data/tls.
 # --from-etcd creates a cluster from an etcd or Cairn snapshot written by 'etcdctl snapshot save FILE'. FILE may also be
 # the data directory of a stopped etcd.
@@ -25,17 +26,24 @@ unset CAIRN_ENDPOINTS CAIRN_USER CAIRN_CACERT CAIRN_CERT CAIRN_KEY
 readonly DEFAULT_PEERS=3
 readonly MAX_PEERS=5
 readonly PROGRESS_SECONDS=5
+readonly MACHINE_FILE=$CAIRN_DATA/state-machine
 
 # Sets names from the arguments; empty if they select no peers.
 read_arguments() {
   names=()
   secure=
   snapshot=
+  machine=
   restore_flags=()
   local name
   while true; do
     case ${1:-} in
       --secure) secure=yes ;;
+      --state-machine=*) choose_machine "${1#*=}" ;;
+      --state-machine)
+        choose_machine "${2:-}"
+        shift
+        ;;
       --from-etcd)
         snapshot=${2:-}
         [[ -e $snapshot ]] || die "--from-etcd: '$snapshot' does not exist; create it with 'etcdctl snapshot save FILE'" 2
@@ -61,6 +69,25 @@ read_arguments() {
       done
       ;;
   esac
+}
+
+choose_machine() {
+  [[ -f $1 ]] || die "--state-machine: there is no file '$1'" 2
+  machine=$(realpath --no-symlinks -- "$1")
+}
+
+# Sets machine_flags, from the arguments or else from the last start that succeeded with a state machine.
+select_machine() {
+  local name
+  if [[ -z $machine ]]; then
+    [[ ! -r $MACHINE_FILE ]] || machine=$(<"$MACHINE_FILE")
+  else
+    for name in "${names[@]}"; do
+      [[ " ${missing[*]} " == *" $name "* ]] \
+        || warn "$name is running and keeps what it was started with; to change that: scripts/stop-cluster.sh $name, and repeat this"
+    done
+  fi
+  machine_flags=(${machine:+"--state-machine=$machine"})
 }
 
 first_peers() {
@@ -253,12 +280,13 @@ for name in "${missing[@]}"; do
     require_free_port "$port" "$name"
   done
 done
+select_machine
 bootstrap_cluster
 prepare_peers
 share_memory "$(local_members | wc -l)"
 for name in "${missing[@]}"; do
   initial_cluster "$name"
-  start_peer "$name" "${cluster_flags[@]}"
+  start_peer "$name" "${cluster_flags[@]}" "${machine_flags[@]}"
 done
 for name in "${missing[@]}"; do
   await_process "$name"
@@ -267,6 +295,7 @@ done
 # Every peer now has a valid pid. Release the lock: they may be waiting for a peer from another start.
 release_lock
 wait_until_ready
+[[ -z $machine ]] || printf '%s\n' "$machine" >"$MACHINE_FILE"
 ! is_secure || enable_users
 # Status may fail because another peer is down. The peers started here were confirmed ready above.
 show_status || [[ -z $snapshot ]] || say "If users came with the snapshot, log in to see it: scripts/cairn --user=NAME status"

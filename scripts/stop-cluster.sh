@@ -29,7 +29,7 @@ is_peer_data() {
 purge_cluster() {
   local members=$CAIRN_DATA/cluster
   if [[ -f $members ]] && ! grep -qvE '^(n[0-9]=[^,]+,?)*$' "$members"; then
-    rm "$members"
+    rm -f "$members" "$CAIRN_DATA/state-machine"
   fi
   if [[ -e $TLS/$GENERATED ]]; then
     rm -rf "$TLS"

@@ -43,6 +43,17 @@ public interface StateMachine {
         throw new Rejection("this state machine has no timers");
     }
 
+    /**
+     * Identifies this machine for the life of its cluster: a peer with another one refuses to start. By default the name
+     * of the class; override it to rename the class.
+     */
+    default String name() {
+        // The names of lambdas and proxies continue with a part that differs between runs.
+        String name = getClass().getName();
+        int generated = name.indexOf("$$");
+        return generated < 0 ? name : name.substring(0, generated);
+    }
+
     /** At least 1. Raise it whenever a command gets a different effect; see {@link Transaction#version}. */
     default int version() {
         return 1;

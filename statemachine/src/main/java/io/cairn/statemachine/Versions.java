@@ -17,7 +17,7 @@ public record Versions(int cluster, @Nullable Machine machine, boolean machineKe
     /**
      * Identifies a state machine.
      *
-     * @param name of its class
+     * @param name see {@link StateMachine#name}
      * @param version see {@link StateMachine#version}
      */
     public record Machine(String name, int version) {
@@ -29,7 +29,7 @@ public record Versions(int cluster, @Nullable Machine machine, boolean machineKe
         }
 
         public static Machine of(StateMachine machine) {
-            return new Machine(machine.getClass().getName(), machine.version());
+            return new Machine(machine.name(), machine.version());
         }
 
         public static @Nullable Machine read(ByteReader in) {
@@ -49,6 +49,21 @@ public record Versions(int cluster, @Nullable Machine machine, boolean machineKe
     /** See {@link Transaction#version}. */
     public int machineVersion() {
         return machine == null ? 1 : machine.version();
+    }
+
+    /** Why a peer with this state machine, or with none, must not apply entries; null if it may. */
+    public @Nullable String mismatchWith(@Nullable StateMachine own) {
+        if (machine == null) {
+            return null;
+        }
+        if (own == null || !own.name().equals(machine.name())) {
+            return "the cluster runs the state machine " + machine.name() + ", and this peer was started "
+                    + (own == null ? "without one" : "with " + own.name());
+        }
+        return own.version() >= machine.version()
+                ? null
+                : "the cluster runs version " + machine.version() + " of its state machine " + machine.name()
+                        + ", and this peer was started with version " + own.version();
     }
 
     /** Ignores whatever is not higher than what is active. */

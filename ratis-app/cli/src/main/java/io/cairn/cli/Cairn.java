@@ -17,6 +17,8 @@ import io.cairn.cli.kv.PutCommand;
 import io.cairn.cli.kv.TxnCommand;
 import io.cairn.cli.kv.WatchCommand;
 import io.cairn.cli.logs.LogCommand;
+import io.cairn.cli.machine.QueryCommand;
+import io.cairn.cli.machine.SubmitCommand;
 import io.cairn.cli.maintenance.AlarmCommand;
 import io.cairn.cli.maintenance.DefragCommand;
 import io.cairn.cli.maintenance.HashCommand;
@@ -77,6 +79,8 @@ import picocli.CommandLine.TypeConversionException;
         scope = CommandLine.ScopeType.INHERIT,
         subcommands = {
             LogCommand.class,
+            SubmitCommand.class,
+            QueryCommand.class,
             PutCommand.class,
             GetCommand.class,
             DelCommand.class,

@@ -39,6 +39,7 @@ public final class CairnClient implements AutoCloseable {
     private final Connections connections;
     private final Kv kv;
     private final LogCalls logs;
+    private final Machine machine;
     private final Leases leases;
     private final Maintenance maintenance;
     private final Members members;
@@ -59,6 +60,7 @@ public final class CairnClient implements AutoCloseable {
         Calls calls = new Calls(connections, builder.requestTimeout, builder.connectTimeout);
         KvCalls keys = new KvCalls(calls, builder.exactlyOnce);
         this.kv = new Kv(calls, keys);
+        this.machine = new Machine(keys, GetOptions.DEFAULTS);
         this.logs = new LogCalls(calls, keys);
         this.leases = new Leases(calls);
         this.maintenance = new Maintenance(calls);
@@ -98,6 +100,11 @@ public final class CairnClient implements AutoCloseable {
     /** The logs whose names start with {@code prefix} and that this user may read, in ascending order. */
     public List<Log.Info> logs(String prefix) {
         return Calls.await(logs.list(prefix));
+    }
+
+    /** Commands and queries for the cluster's state machine. */
+    public Machine machine() {
+        return machine;
     }
 
     /** Leases that keys can be attached to. */

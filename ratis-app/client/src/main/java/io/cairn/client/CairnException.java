@@ -54,6 +54,10 @@ public final class CairnException extends RuntimeException {
         CANCELLED,
         /** The response to a write was lost, and the cluster no longer has it. See {@link #applied()}. */
         RESPONSE_LOST,
+        /** The state machine rejected the command or query. The message is its reason. */
+        REJECTED,
+        /** The state machine threw another exception, or a query exceeded its time or the size of a result. */
+        MACHINE_FAILED,
         /** Any other failure, with the server's message. */
         INTERNAL
     }

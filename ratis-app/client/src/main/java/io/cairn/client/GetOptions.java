@@ -117,6 +117,10 @@ public final class GetOptions {
                 .build();
     }
 
+    boolean isSerializable() {
+        return template.getSerializable();
+    }
+
     boolean boundsStaleness() {
         return maxStaleness != null || minRevision > 0;
     }

@@ -111,6 +111,14 @@ public final class Kv {
     public record TrimResult(Header header, Log.Info log) implements OpResult {}
 
     /**
+     * An applied command of the state machine.
+     *
+     * @param header that of the transaction
+     * @param result what the machine returned
+     */
+    public record SubmitResult(Header header, Bytes result) implements OpResult {}
+
+    /**
      * An applied transaction.
      *
      * @param header its revision is that of the transaction, or the current one if it changed nothing
@@ -143,6 +151,9 @@ public final class Kv {
                 case RESPONSE_APPEND ->
                     new AppendResult(header, wire.getResponseAppend().getPosition());
                 case RESPONSE_TRIM -> new TrimResult(header, Log.Info.of(wire.getResponseTrim()));
+                case RESPONSE_SUBMIT ->
+                    new SubmitResult(
+                            header, Wire.fromWire(wire.getResponseSubmit().getResult()));
                 case RESPONSE_NOT_SET ->
                     throw new IllegalStateException("the server sent an operation without a result");
             };

@@ -17,6 +17,7 @@ import io.cairn.client.internal.SessionPool.Session;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,11 @@ final class KvCalls {
     }
 
     <Q, A> CompletableFuture<A> read(MethodDescriptor<Q, A> method, Q request) {
-        return reads.submit(deadline -> calls.anywhere(method, request, Metadata::new, Effect.NONE, deadline.left()));
+        return read(method, request, Metadata::new);
+    }
+
+    <Q, A> CompletableFuture<A> read(MethodDescriptor<Q, A> method, Q request, Supplier<Metadata> headers) {
+        return reads.submit(deadline -> calls.anywhere(method, request, headers, Effect.NONE, deadline.left()));
     }
 
     CompletableFuture<RangeResponse> read(KeyRange range, GetOptions options) {

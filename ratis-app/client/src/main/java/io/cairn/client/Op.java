@@ -2,7 +2,9 @@ package io.cairn.client;
 
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.log.TrimRequest;
+import io.cairn.api.machine.SubmitRequest;
 import io.cairn.client.internal.AppendQueues;
+import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
 import java.util.List;
 
@@ -81,6 +83,17 @@ public final class Op {
     public static Op trim(String log, long before) {
         return new Op(RequestOp.newBuilder()
                 .setRequestTrim(TrimRequest.newBuilder().setLog(log).setBefore(before)));
+    }
+
+    /** Runs a command of the cluster's {@link Machine}; returns a {@link Kv.SubmitResult}. A rejection undoes the whole transaction. */
+    public static Op submit(Bytes command) {
+        return new Op(RequestOp.newBuilder()
+                .setRequestSubmit(SubmitRequest.newBuilder().setCommand(Wire.toWire(command))));
+    }
+
+    /** Like {@link #submit(Bytes)}, with the text as UTF-8. */
+    public static Op submit(String command) {
+        return submit(Bytes.utf8(command));
     }
 
     /** Nests a transaction; returns a {@link Kv.TxnResult}. */

@@ -11,6 +11,7 @@ import io.cairn.log.LogOptions;
 import io.cairn.log.Proposals;
 import io.cairn.log.ReplicatedLog;
 import io.cairn.log.StartRefusedException;
+import io.cairn.log.application.Application;
 import io.cairn.log.transport.EventLoops;
 import io.cairn.tls.endpoint.LiveCredentials;
 import io.cairn.tls.endpoint.TlsProtocols;
@@ -30,6 +31,7 @@ public final class EtcdServer implements AutoCloseable {
      */
     public record Host(
             LogOptions log,
+            Application application,
             EventLoops loops,
             @Nullable LiveCredentials tls,
             TlsProtocols tlsProtocols,

@@ -19,6 +19,7 @@ import io.cairn.etcd.lease.LeaseService;
 import io.cairn.etcd.lease.LeaseTimes;
 import io.cairn.etcd.logs.Arrivals;
 import io.cairn.etcd.logs.LogService;
+import io.cairn.etcd.machine.MachineService;
 import io.cairn.etcd.maintenance.AuthorizedMembers;
 import io.cairn.etcd.maintenance.ClusterService;
 import io.cairn.etcd.maintenance.HealthService;
@@ -51,6 +52,7 @@ import io.cairn.log.Proposals;
 import io.cairn.log.Replica;
 import io.cairn.log.ReplicatedLog;
 import io.cairn.log.WriteTrace;
+import io.cairn.log.application.Application;
 import io.cairn.log.metrics.ComputedCounter;
 import io.cairn.log.metrics.SlowRequests;
 import io.cairn.statemachine.store.BatchResult;
@@ -64,6 +66,7 @@ import org.jspecify.annotations.Nullable;
 final class Services {
     private final Backend backend;
     private final EtcdOptions options;
+    private final Application application;
     private final PortBudgets budgets;
     private final ServiceContext context;
     private final MemberControl members;
@@ -77,6 +80,7 @@ final class Services {
             throws IOException {
         this.backend = backend;
         this.options = options;
+        this.application = host.application();
         ReplicatedLog log = backend.log();
         Traces traces = options.tracing() == null ? null : resources.push(new Traces(options.tracing()));
         KvCounts counts = new KvCounts(host.metrics());
@@ -89,7 +93,8 @@ final class Services {
                 failures,
                 new SlowRequests(host.log().slowRequest(), Clock.SYSTEM),
                 budgets.spools());
-        Proposals proposals = new MeteredProposals(backend.housekeeping().proposals(), host.metrics());
+        Proposals proposals = application.explaining(
+                new MeteredProposals(backend.housekeeping().proposals(), host.metrics()));
         context = new ServiceContext(peer, proposals, log, options.limits(), replies);
         members = new AuthorizedMembers(context, log.members());
         backups = new SnapshotBackups(log.replica().snapshotFiles(), log.snapshots(), log::local);
@@ -139,6 +144,7 @@ final class Services {
                         backups),
                 new ClusterService(context, members),
                 new AuthService(context, passwords, tokens),
+                new MachineService(session.optionalSessions(), application),
                 new HealthService(),
                 new TrafficService(context, traffic),
                 admin);

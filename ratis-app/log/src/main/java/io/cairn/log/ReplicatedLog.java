@@ -41,6 +41,9 @@ public interface ReplicatedLog extends Proposals, Reads {
          */
         void applied(long index, List<BatchResult> batches);
 
+        /** Called on the apply thread when a snapshot has replaced the store, before the entries that follow it. */
+        default void installed() {}
+
         /** The leader, the term or the membership changed. Any thread. */
         default void leadershipChanged() {}
 

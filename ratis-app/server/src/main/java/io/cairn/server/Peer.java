@@ -8,11 +8,14 @@ import io.cairn.etcd.EtcdServer;
 import io.cairn.etcd.port.ClientConnections;
 import io.cairn.etcd.rpc.ClientAddresses;
 import io.cairn.etcd.rpc.PeerInfo;
+import io.cairn.log.ClientId;
 import io.cairn.log.FailStop;
+import io.cairn.log.LocalMachine;
 import io.cairn.log.LogOptions;
+import io.cairn.log.Reads;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.application.Application;
-import io.cairn.log.application.NoStateMachineException;
+import io.cairn.log.application.MachineFile;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.FirstStart;
 import io.cairn.log.bootstrap.StopReason;
@@ -21,10 +24,13 @@ import io.cairn.log.raft.LogState;
 import io.cairn.log.ratis.repair.RatisInternals;
 import io.cairn.log.transport.EventLoops;
 import io.cairn.server.config.PeerConfig;
+import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.RocksVersion;
+import io.cairn.statemachine.store.View;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -45,11 +51,11 @@ public final class Peer implements AutoCloseable {
     private final FailStop failStop;
     private final RaftNode log;
     private final EtcdServer etcd;
-    private final @Nullable Application application;
+    private final Application application;
     private final Thread startup = DaemonThreads.of("startup", this::joinAndServe);
     private final AtomicBoolean stopped = new AtomicBoolean();
 
-    /** Starts a peer without an application state machine. */
+    /** Starts a peer with the state machine that its settings name, if any. */
     public static Peer start(PeerConfig config, FailStop failStop) throws StartRefusedException {
         return start(config, null, new MetricRegistry(), failStop);
     }
@@ -58,7 +64,7 @@ public final class Peer implements AutoCloseable {
      * Opens the data directory, the peer port and the HTTP port. The peer joins its cluster as soon as it can and opens
      * the client port once it has caught up.
      *
-     * @param machine executes the commands passed to {@link #submit}; null if there are none
+     * @param machine of an embedding program; null to use the one that the settings name, if any
      * @param failStop called on a fatal error; must not let the peer keep running
      * @throws StartRefusedException with a one-line message for the operator; everything is released again
      */
@@ -68,10 +74,11 @@ public final class Peer implements AutoCloseable {
         RatisInternals.resolve();
         FirstStart.check(config.log());
         PortCheck.require(config);
+        LocalMachine local = localMachine(config, machine);
         CloseStack resources = new CloseStack();
         try {
             RocksVersion.loaded().requireSupported();
-            Peer peer = new Peer(config, machine, metrics, failStop, resources);
+            Peer peer = new Peer(config, local, metrics, failStop, resources);
             peer.log.start();
             peer.startup.start();
             return peer;
@@ -85,9 +92,21 @@ public final class Peer implements AutoCloseable {
         }
     }
 
+    private static @Nullable LocalMachine localMachine(PeerConfig config, @Nullable StateMachine embedded)
+            throws StartRefusedException {
+        Path file = config.stateMachine();
+        if (file == null) {
+            return embedded == null ? null : new LocalMachine(embedded, "");
+        }
+        if (embedded != null) {
+            throw new StartRefusedException("a peer has one state machine: either the program's or " + file);
+        }
+        return MachineFile.load(file);
+    }
+
     private Peer(
             PeerConfig config,
-            @Nullable StateMachine machine,
+            @Nullable LocalMachine machine,
             MetricRegistry metrics,
             FailStop onFault,
             CloseStack resources)
@@ -106,28 +125,27 @@ public final class Peer implements AutoCloseable {
         tls.register(metrics);
         EventLoops loops = resources.push(new EventLoops());
 
-        var logHost = new RaftNode.Host(directory, loops, tls.peerTls(), metrics, machine != null, failStop);
+        var logHost = new RaftNode.Host(directory, loops, tls.peerTls(), metrics, machine, failStop);
         log = resources.push(RaftNode.open(options, logHost));
-        var etcdHost = new EtcdServer.Host(options, loops, tls.client(), config.tlsProtocols(), metrics, failStop);
-        etcd = resources.push(EtcdServer.open(log, config.etcd(), etcdHost));
-        application = machine == null ? null : resources.push(application(machine));
-    }
-
-    private Application application(StateMachine machine) {
-        return new Application(
+        application = resources.push(new Application(
+                options.name(),
                 machine,
                 log,
                 log.features(),
-                etcd.proposals(),
                 config.etcd().limits().bytes(),
-                failStop);
+                failStop));
+        var etcdHost = new EtcdServer.Host(
+                options, application, loops, tls.client(), config.tlsProtocols(), metrics, failStop);
+        etcd = resources.push(EtcdServer.open(log, config.etcd(), etcdHost));
     }
 
     private void joinAndServe() {
         try {
             log.join();
             etcd.start();
-            if (!log.catchUp()) {
+            if (log.catchUp()) {
+                application.start();
+            } else {
                 LOG.warn("no majority reachable: serving this peer's own last state");
             }
             etcd.serve();
@@ -138,9 +156,7 @@ public final class Peer implements AutoCloseable {
                 LOG.info("{} serves clients on {}", config.log().name(), String.join(", ", clients.listenUrls()));
             }
             log.awaitFirstVersion();
-            if (application != null) {
-                application.start();
-            }
+            application.start();
             log.publish(clients.advertisedUrls());
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -174,10 +190,30 @@ public final class Peer implements AutoCloseable {
 
     /** See {@link Application#submit}. */
     public CompletableFuture<Outcome> submit(Bytes command) {
-        return application == null
-                ? CompletableFuture.failedFuture(
-                        new NoStateMachineException(config.log().name()))
-                : application.submit(command);
+        return application.submit(command, etcd.proposals());
+    }
+
+    /** A linearizable query; see {@link Application#query}. */
+    public CompletableFuture<Outcome> query(Bytes query) {
+        return query(query, log.linearizable());
+    }
+
+    /**
+     * A query of this peer's local state.
+     *
+     * @param maxStaleness as in {@link Reads#fresh}; null for no bound
+     */
+    public CompletableFuture<Outcome> querySerializable(Bytes query, @Nullable Duration maxStaleness) {
+        return query(
+                query, maxStaleness == null ? CompletableFuture.completedFuture(log.local()) : log.fresh(maxStaleness));
+    }
+
+    private CompletableFuture<Outcome> query(Bytes query, CompletableFuture<View> after) {
+        return application.query(query, after, ClientId.LOCAL, view -> {}).whenComplete((outcome, failure) -> {
+            if (failure != null && failure.getCause() instanceof FaultException fault) {
+                failStop.stop("running a query", fault);
+            }
+        });
     }
 
     /**

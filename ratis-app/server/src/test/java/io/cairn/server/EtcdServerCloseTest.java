@@ -9,6 +9,7 @@ import io.cairn.common.CloseStack;
 import io.cairn.common.HostPort;
 import io.cairn.etcd.EtcdServer;
 import io.cairn.log.FailStop;
+import io.cairn.log.application.Application;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.node.RaftNode;
 import io.cairn.log.transport.EventLoops;
@@ -70,12 +71,19 @@ class EtcdServerCloseTest {
                         loops,
                         resources.push(PortCredentials.open(config)).peerTls(),
                         metrics,
-                        false,
+                        null,
                         failStop)));
         return EtcdServer.open(
                 log,
                 config.etcd(),
-                new EtcdServer.Host(config.log(), loops, null, config.tlsProtocols(), metrics, failStop));
+                new EtcdServer.Host(
+                        config.log(),
+                        resources.push(new Application("n1", null, log, log.features(), 1, failStop)),
+                        loops,
+                        null,
+                        config.tlsProtocols(),
+                        metrics,
+                        failStop));
     }
 
     private void start(EtcdServer etcd) throws Exception {

@@ -54,9 +54,9 @@ final class MachineRunner {
             throw new FaultException(
                     "the log has a command for a state machine, and this peer was started without its state machine");
         }
-        if (machine.version() < versions.machineVersion()) {
-            throw new FaultException("the cluster runs version " + versions.machineVersion()
-                    + " of its state machine, and this peer was started with version " + machine.version());
+        String mismatch = versions.mismatchWith(machine);
+        if (mismatch != null) {
+            throw new FaultException(mismatch);
         }
         return machine;
     }

@@ -4,7 +4,6 @@ import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
 import io.cairn.client.CairnClient;
@@ -13,8 +12,6 @@ import io.cairn.client.Op;
 import io.cairn.client.PutOptions;
 import io.cairn.common.Bytes;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +29,6 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
     private static final String USE = "put command needs 1 argument and input from stdin or 2 arguments";
     private static final int KEY_AND_VALUE = 2;
     private static final int HEX = 16;
-    private static final Path STANDARD_INPUT = Path.of("/proc/self/fd/0");
 
     @Parameters(
             paramLabel = "KEY [VALUE]",
@@ -67,7 +63,7 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
     @Override
     protected void check() {
         rejectTableFormat();
-        checkArguments(hasInput(console()));
+        checkArguments(console().hasInput());
         options();
         if (args.size() == 1 && !ignoreValue) {
             try {
@@ -119,21 +115,6 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
         } catch (NumberFormatException e) {
             throw badArguments(
                     "bad lease ID (strconv.ParseInt: parsing \"" + lease + "\": invalid syntax), expecting ID in Hex");
-        }
-    }
-
-    /** Whether standard input is a pipe or a file. On a terminal, a missing argument must not look like a hang. */
-    @SuppressWarnings("SystemConsoleNull") // Only Java 22 to 24 return a console without a terminal.
-    private static boolean hasInput(Console console) {
-        if (console.in() != System.in) {
-            return true;
-        }
-        try {
-            return Files.exists(STANDARD_INPUT)
-                    ? !Files.readSymbolicLink(STANDARD_INPUT).startsWith("/dev")
-                    : System.console() == null;
-        } catch (IOException unreadable) {
-            return System.console() == null;
         }
     }
 }

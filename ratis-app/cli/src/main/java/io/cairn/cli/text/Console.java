@@ -3,12 +3,17 @@ package io.cairn.cli.text;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** Standard input, output and error. Output is buffered and flushed at the end of a command. */
 public record Console(InputStream in, PrintStream out, PrintStream err) {
+    private static final Path STANDARD_INPUT = Path.of("/proc/self/fd/0");
+
     public static Console ofProcess() {
         return new Console(System.in, stream(FileDescriptor.out), stream(FileDescriptor.err));
     }
@@ -46,5 +51,20 @@ public record Console(InputStream in, PrintStream out, PrintStream err) {
     public void flush() {
         out.flush();
         err.flush();
+    }
+
+    /** Whether standard input is a pipe or a file. On a terminal, a missing argument must not look like a hang. */
+    @SuppressWarnings("SystemConsoleNull") // Only Java 22 to 24 return a console without a terminal.
+    public boolean hasInput() {
+        if (in() != System.in) {
+            return true;
+        }
+        try {
+            return Files.exists(STANDARD_INPUT)
+                    ? !Files.readSymbolicLink(STANDARD_INPUT).startsWith("/dev")
+                    : System.console() == null;
+        } catch (IOException unreadable) {
+            return System.console() == null;
+        }
     }
 }

@@ -51,6 +51,10 @@ public record KvText(Console console, boolean hex) {
         }
     }
 
+    public void value(Bytes value) {
+        console.bytes(shown(value));
+    }
+
     public void keyValue(KeyValue kv) {
         console.bytes(shown(kv.key()));
         console.bytes(shown(kv.value()));

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Errors {
     private static final String SESSION_EXPIRED_TEXT = "cairn: the session has expired";
+    private static final String REJECTED_PREFIX = "cairn: rejected: ";
+    private static final String MACHINE_FAILED_PREFIX = "cairn: the state machine failed: ";
     private static final String APPLIED_TEXT = "cairn: the write was applied, but its answer was lost";
 
     /** Messages whose status code is ambiguous or not always right. */
@@ -68,7 +70,11 @@ public final class Errors {
         if (text.equals(APPLIED_TEXT)) {
             return new CairnException(Kind.RESPONSE_LOST, Applied.YES, text, null);
         }
-        Kind kind = kind(status, text);
+        String description = String.valueOf(status.getDescription());
+        if (description.startsWith(REJECTED_PREFIX)) {
+            return new CairnException(Kind.REJECTED, Applied.NO, description.substring(REJECTED_PREFIX.length()), null);
+        }
+        Kind kind = text.startsWith(MACHINE_FAILED_PREFIX) ? Kind.MACHINE_FAILED : kind(status, text);
         Applied applied = !write || !sent || isDefiniteRejection(text, kind) ? Applied.NO : Applied.UNKNOWN;
         return new CairnException(kind, applied, message(status, text, sent, endpoint), status.getCause());
     }
@@ -117,6 +123,8 @@ public final class Errors {
                     FAILED_PRECONDITION,
                     PERMISSION_DENIED,
                     UNIMPLEMENTED,
+                    REJECTED,
+                    MACHINE_FAILED,
                     TOO_LARGE -> true;
             // "leader changed" can come after the write was sent to others, "no leader" only before.
             case NO_LEADER -> text.equals(NO_LEADER_TEXT);
@@ -128,7 +136,7 @@ public final class Errors {
 
     /** Whether a session remembers this failure, so that every copy of the write, earlier or later, ends the same way. */
     static boolean isRemembered(Kind kind) {
-        return kind == Kind.WRONG_POSITION;
+        return kind == Kind.WRONG_POSITION || kind == Kind.REJECTED || kind == Kind.MACHINE_FAILED;
     }
 
     /** Go and Java servers word this differently. A limit of 2147483647 is the client's own. */

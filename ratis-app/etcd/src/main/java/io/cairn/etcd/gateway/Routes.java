@@ -9,6 +9,7 @@ import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.election.ElectionGrpc;
 import io.cairn.api.etcd.lock.LockGrpc;
 import io.cairn.api.log.LogGrpc;
+import io.cairn.api.machine.MachineGrpc;
 import io.grpc.MethodDescriptor;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,6 +30,7 @@ final class Routes {
         maintenance();
         auth();
         lockAndElection();
+        machine();
     }
 
     @Nullable
@@ -61,6 +63,11 @@ final class Routes {
         add("log/retain", LogGrpc.getRetainMethod());
         add("log/info", LogGrpc.getInfoMethod());
         add("log/list", LogGrpc.getListMethod());
+    }
+
+    private void machine() {
+        add("machine/submit", MachineGrpc.getSubmitMethod());
+        add("machine/query", MachineGrpc.getQueryMethod());
     }
 
     private void lease() {

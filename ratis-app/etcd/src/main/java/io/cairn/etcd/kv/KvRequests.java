@@ -9,6 +9,7 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.common.Bytes;
 import io.cairn.etcd.logs.LogMessages;
+import io.cairn.etcd.machine.MachineService;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Operation.Compare;
@@ -78,6 +79,7 @@ final class KvRequests {
             case REQUEST_APPEND -> LogMessages.append(op.getRequestAppend());
             case REQUEST_TRIM -> LogMessages.trim(op.getRequestTrim());
             case REQUEST_RETAIN -> LogMessages.retain(op.getRequestRetain());
+            case REQUEST_SUBMIT -> MachineService.operation(op.getRequestSubmit());
             case REQUEST_NOT_SET -> throw new IllegalArgumentException("an empty operation passed validation");
         };
     }

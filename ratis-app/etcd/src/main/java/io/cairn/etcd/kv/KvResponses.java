@@ -11,6 +11,7 @@ import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.ResponseOp;
 import io.cairn.api.etcd.TxnResponse;
 import io.cairn.etcd.logs.LogMessages;
+import io.cairn.etcd.machine.MachineService;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.statemachine.command.Outcome;
 import java.util.List;
@@ -93,6 +94,8 @@ public final class KvResponses {
             response.setResponseAppend(LogMessages.appended(outcome));
         } else if (outcome instanceof Outcome.Trimmed) {
             response.setResponseTrim(LogMessages.trimmed(outcome));
+        } else if (outcome instanceof Outcome.ApplicationResult) {
+            response.setResponseSubmit(MachineService.response(outcome));
         } else {
             throw new IllegalStateException("no operation has the outcome " + outcome.getClass());
         }

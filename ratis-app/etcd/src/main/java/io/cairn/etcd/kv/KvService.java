@@ -30,7 +30,6 @@ import io.cairn.statemachine.store.View;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -71,7 +70,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         Function<View, RangeResponse> response = view -> range(caller, range, view);
         boolean lookup = range.range().isSingle() && range.revision() <= 0;
         if (!lookup || MaxStaleness.ofCall() != null) {
-            replies.encode(view(request.getSerializable()), call, (view, attempt, out) -> {
+            replies.encode(context.view(request.getSerializable()), call, (view, attempt, out) -> {
                 caller.check(view, new RequiredPermission.Execute(range));
                 counts.add(new RangeEncoder(view, attempt, context).range(range, out));
             });
@@ -99,7 +98,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         Caller caller = Caller.ofCall();
         if (request.getCountOnly()) {
             replies.respond(
-                    view(request.getSerializable()),
+                    context.view(request.getSerializable()),
                     replies.reader(),
                     call,
                     view -> RangeStreamResponse.newBuilder()
@@ -110,7 +109,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         ServerCallStreamObserver<RangeStreamResponse> observer = (ServerCallStreamObserver<RangeStreamResponse>) call;
         RangeStream stream = new RangeStream(context, caller, range, observer);
         observer.setOnReadyHandler(stream::ready);
-        stream.begin(view(request.getSerializable()));
+        stream.begin(context.view(request.getSerializable()));
     }
 
     @Override
@@ -142,7 +141,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         if (readOnly) {
             boolean serializable = TxnValidation.isSerializable(request);
             Caller caller = Caller.ofCall();
-            replies.encode(view(serializable), call, (view, attempt, out) -> {
+            replies.encode(context.view(serializable), call, (view, attempt, out) -> {
                 caller.check(view, new RequiredPermission.Execute(txn));
                 counts.add(new RangeEncoder(view, attempt, context).txn(txn, out));
             });
@@ -198,15 +197,5 @@ public final class KvService extends KVGrpc.KVImplBase {
             }
         }
         return failure instanceof RuntimeException known ? known : new CompletionException(failure);
-    }
-
-    private CompletableFuture<View> view(boolean serializable) {
-        Duration atMost = MaxStaleness.ofCall();
-        if (!serializable) {
-            return context.reads().linearizable();
-        }
-        return atMost != null
-                ? context.reads().fresh(atMost)
-                : CompletableFuture.completedFuture(context.reads().local());
     }
 }

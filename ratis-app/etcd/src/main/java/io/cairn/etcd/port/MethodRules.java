@@ -19,6 +19,7 @@ import io.cairn.api.etcd.election.ElectionGrpc;
 import io.cairn.api.etcd.lock.LockGrpc;
 import io.cairn.api.health.HealthGrpc;
 import io.cairn.api.log.LogGrpc;
+import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.session.SessionGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -78,6 +79,8 @@ final class MethodRules {
                 entry(SessionGrpc.getPutMethod(), HANDLER),
                 entry(SessionGrpc.getDeleteRangeMethod(), HANDLER),
                 entry(SessionGrpc.getTxnMethod(), HANDLER),
+                entry(MachineGrpc.getSubmitMethod(), HANDLER),
+                entry(MachineGrpc.getQueryMethod(), HANDLER),
                 entry(WatchGrpc.getWatchMethod(), HANDLER));
     }
 

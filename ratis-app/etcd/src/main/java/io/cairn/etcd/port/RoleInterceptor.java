@@ -1,6 +1,7 @@
 package io.cairn.etcd.port;
 
 import io.cairn.api.log.LogGrpc;
+import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.session.SessionGrpc;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.MaxStaleness;
@@ -31,13 +32,18 @@ final class RoleInterceptor implements ServerInterceptor {
             InternalMetadata.keyOf("client-api-version", new AsSent());
 
     /** Methods that etcd's learners serve. The KV service further restricts ranges to serializable ones. */
-    private static final Set<String> FOR_LEARNERS =
-            Set.of("etcdserverpb.KV/Range", "etcdserverpb.Maintenance/Status", "etcdserverpb.Maintenance/Snapshot");
+    private static final Set<String> FOR_LEARNERS = Set.of(
+            "etcdserverpb.KV/Range",
+            "etcdserverpb.Maintenance/Status",
+            "etcdserverpb.Maintenance/Snapshot",
+            "cairn.v1.Machine/Query");
 
-    private static final Set<String> READS_OF_KEYS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/Txn");
+    private static final Set<String> READS_OF_KEYS =
+            Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/Txn", "cairn.v1.Machine/Query");
 
     private static final String OWN_SERVICES = "cairn.";
-    private static final Set<String> OWN_DATA_SERVICES = Set.of(SessionGrpc.SERVICE_NAME, LogGrpc.SERVICE_NAME);
+    private static final Set<String> OWN_DATA_SERVICES =
+            Set.of(SessionGrpc.SERVICE_NAME, LogGrpc.SERVICE_NAME, MachineGrpc.SERVICE_NAME);
 
     /** Methods served before the peer has caught up. */
     private static final Set<String> SERVED_EARLY = Set.of("etcdserverpb.Maintenance/Status", "cairn.v1.Admin/Status");
@@ -91,7 +97,7 @@ final class RoleInterceptor implements ServerInterceptor {
         if (atMost != null && read) {
             return Contexts.interceptCall(MaxStaleness.context(atMost), call, headers, next);
         }
-        String why = read ? " must be a number of milliseconds" : " is only for Range and Txn";
+        String why = read ? " must be a number of milliseconds" : " is only for Range and Txn, and for Query";
         call.close(Status.INVALID_ARGUMENT.withDescription("cairn: " + MaxStaleness.NAME + why), new Metadata());
         return new ServerCall.Listener<>() {};
     }

@@ -5,7 +5,10 @@ import io.cairn.etcd.budget.SpoolException;
 import io.cairn.log.MemberControl.MemberChangeException;
 import io.cairn.log.Reads.TooStaleException;
 import io.cairn.log.UnavailableException;
+import io.cairn.log.application.NoStateMachineException;
+import io.cairn.log.application.QueryLimitException;
 import io.cairn.statemachine.FaultException;
+import io.cairn.statemachine.Rejection;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletionException;
@@ -42,6 +45,11 @@ public final class Failures {
         if (cause instanceof TooStaleException stale) {
             return Status.UNAVAILABLE.withDescription(stale.getMessage()).asRuntimeException();
         }
+        if (cause instanceof NoStateMachineException missing) {
+            return Status.FAILED_PRECONDITION
+                    .withDescription("cairn: " + missing.getMessage())
+                    .asRuntimeException();
+        }
         if (cause instanceof MemberChangeException rejection) {
             return EtcdError.of(rejection.reason()).exception();
         }
@@ -63,6 +71,20 @@ public final class Failures {
         return Status.UNKNOWN
                 .withDescription(
                         "cairn: unexpected " + cause.getClass().getSimpleName() + "; see the log of the server")
+                .asRuntimeException();
+    }
+
+    /** The status for what a state machine threw; see {@code machine.proto}. */
+    static StatusRuntimeException ofMachine(Throwable thrown) {
+        if (thrown instanceof Rejection rejection) {
+            return Status.FAILED_PRECONDITION
+                    .withDescription("cairn: rejected: " + rejection.reason())
+                    .asRuntimeException();
+        }
+        String what = thrown instanceof QueryLimitException ? String.valueOf(thrown.getMessage()) : thrown.toString();
+        return Status.UNKNOWN
+                .withDescription("cairn: the state machine failed: "
+                        + what.substring(0, Math.min(what.length(), Rejection.REASON_LENGTH_MAX)))
                 .asRuntimeException();
     }
 

@@ -88,6 +88,9 @@ public final class Replies {
         if (outcome instanceof Outcome.Deleted deleted) {
             return bytes(deleted.previous());
         }
+        if (outcome instanceof Outcome.ApplicationResult applied) {
+            return applied.result().length();
+        }
         if (outcome instanceof Outcome.Range range) {
             return bytes(range.kvs());
         }
@@ -198,6 +201,9 @@ public final class Replies {
         }
         if (outcome instanceof Outcome.WrongPosition wrong) {
             throw EtcdError.wrongPosition(wrong.log(), wrong.next());
+        }
+        if (outcome instanceof Outcome.Failed failed) {
+            throw Failures.ofMachine(failed.cause());
         }
         return outcome;
     }

@@ -6,6 +6,8 @@ import io.cairn.log.Proposals;
 import io.cairn.log.Reads;
 import io.cairn.statemachine.store.View;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,15 @@ public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, Re
             call.onError(error.exception());
         }
         return error != null;
+    }
+
+    /** A view at the consistency level that the current call asks for. */
+    public CompletableFuture<View> view(boolean serializable) {
+        Duration atMost = MaxStaleness.ofCall();
+        if (!serializable) {
+            return reads.linearizable();
+        }
+        return atMost != null ? reads.fresh(atMost) : CompletableFuture.completedFuture(reads.local());
     }
 
     /** Responds on a read thread, from a view that includes every write acknowledged so far. */

@@ -77,7 +77,7 @@ public record RequestedKeys(ByteString key, ByteString end) {
             case REQUEST_APPEND -> op.getRequestAppend();
             case REQUEST_TRIM -> op.getRequestTrim();
             case REQUEST_RETAIN -> op.getRequestRetain();
-            case REQUEST_NOT_SET -> op;
+            case REQUEST_SUBMIT, REQUEST_NOT_SET -> op;
         };
     }
 

@@ -108,7 +108,7 @@ class ProtoJsonTest {
 
     @Test
     void shouldKnowAllPathsAndTheirOldName() {
-        assertEquals(57, routes.all().size());
+        assertEquals(59, routes.all().size());
         assertEquals(route("/v3/kv/range"), route("/v3beta/kv/range"));
         routes.all().forEach((path, route) -> assertNotNull(route.request(), path));
     }

@@ -81,7 +81,7 @@ class MaxStalenessTest {
     @Test
     void shouldRejectTheBoundOnOtherMethods() {
         assertEquals(
-                "Status{code=INVALID_ARGUMENT, description=cairn: cairn-max-staleness-ms is only for Range and Txn,"
+                "Status{code=INVALID_ARGUMENT, description=cairn: cairn-max-staleness-ms is only for Range and Txn, and for Query,"
                         + " cause=null}",
                 rejection(
                         () -> kv("1500").put(PutRequest.newBuilder().setKey(KEY).build())));

@@ -3,64 +3,207 @@ package io.cairn.log.application;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.log.ClientId;
 import io.cairn.log.FailStop;
+import io.cairn.log.LocalMachine;
 import io.cairn.log.Proposals;
 import io.cairn.log.ReplicatedLog;
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.application.Activation.Obstacle;
 import io.cairn.log.peer.MemberFeatures;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.View;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Runs the state machine of an embedding program on the log. Thread-safe. */
+/**
+ * Runs the application's state machine on the log, and stops a peer that does not have the one that its cluster runs.
+ * Thread-safe.
+ */
 public final class Application implements AutoCloseable {
-    private final DeterminismCheck determinism;
-    private final Submissions submissions;
+    /** Bounds how long a member that was restarted with or without its state machine goes unnoticed. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /** Longer than the calls and the proposal of an activation take to fail by themselves. */
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+
+    private record Parts(Activation activation, Submissions submissions, Queries queries, Scheduler scheduler) {}
+
+    private final String peer;
+    private final @Nullable StateMachine machine;
+    private final ReplicatedLog log;
+    private final FailStop failStop;
+    private final CloseStack resources = new CloseStack();
+
+    /** Null without a state machine. */
+    private final @Nullable Parts parts;
+
+    private volatile boolean started;
 
     /**
      * Call before the log starts.
      *
-     * @param proposals the way into the log, which may enforce a quota
+     * @param peer this peer's name
+     * @param messageBytesMax of a command of {@link #submit}, and of the result of a query
+     * @throws StartRefusedException if the store belongs to another state machine, or to a newer version
      */
     public Application(
-            StateMachine machine,
+            String peer,
+            @Nullable LocalMachine local,
             ReplicatedLog log,
             MemberFeatures features,
-            Proposals proposals,
-            int commandBytesMax,
-            FailStop failStop) {
+            int messageBytesMax,
+            FailStop failStop)
+            throws StartRefusedException {
+        this.peer = peer;
+        this.machine = local == null ? null : local.code();
+        this.log = log;
+        this.failStop = failStop;
+        requireMatch();
+        log.register(new MatchCheck());
+        parts = local == null ? null : open(local, features, messageBytesMax);
+    }
+
+    private Parts open(LocalMachine local, MemberFeatures features, int messageBytesMax) {
         Store store = log.store();
-        determinism = new DeterminismCheck(machine, log.replica().network(), failStop, SharedScheduler.newScheduler());
-        submissions = new Submissions(
-                features::query,
-                proposals,
-                () -> !store.entryLimits().isEmpty(),
-                commandBytesMax,
-                Clock.SYSTEM,
-                SharedScheduler.newScheduler());
+        DeterminismCheck determinism = resources.push(
+                new DeterminismCheck(local.code(), log.replica().network(), failStop, SharedScheduler.newScheduler()));
         store.use(determinism.machine());
         log.register((index, batches) -> determinism.applied(index));
         determinism.start();
+        Activation activation = new Activation(local, store::versions, features::query, log);
+        Submissions submissions = resources.push(new Submissions(
+                activation::obstacle, () -> !store.entryLimits().isEmpty(), messageBytesMax, Clock.SYSTEM));
+        Queries queries = resources.push(
+                new Queries(local.code(), log::local, messageBytesMax, Clock.SYSTEM, SharedScheduler.newScheduler()));
+        Parts opened = new Parts(activation, submissions, queries, resources.push(SharedScheduler.newScheduler()));
+        opened.scheduler().every(POLL_INTERVAL, () -> poll(opened));
+        return opened;
     }
 
-    /** Call once this peer has caught up; commands wait until then. */
-    public void start() {
-        submissions.start();
+    private void poll(Parts opened) {
+        opened.submissions().release();
+        if (started) {
+            opened.activation().attempt().thenRunAsync(opened.submissions()::release, opened.scheduler());
+        }
+    }
+
+    /** Call once this peer has caught up. Blocks for one attempt to activate the machine, so that clients find it active. May be repeated. */
+    public void start() throws StartRefusedException, InterruptedException {
+        requireMatch();
+        boolean first = !started;
+        started = true;
+        if (first && parts != null) {
+            try {
+                parts.activation().attempt().get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                // The next poll tries again.
+            }
+            parts.submissions().release();
+        }
+    }
+
+    private void requireMatch() throws StartRefusedException {
+        String mismatch = log.store().versions().mismatchWith(machine);
+        if (mismatch != null) {
+            throw new StartRefusedException(mismatch + "; give it the state machine that the other members have");
+        }
     }
 
     /**
-     * Executes a command on every peer, exactly once and in log order.
+     * Executes a command of the embedding program on every peer, exactly once and in log order.
      *
+     * @param proposals the way into the log, which may enforce a quota
      * @return {@link Outcome.ApplicationResult}, {@link Outcome.Failed} or {@link Outcome.Rejected}. Fails as in
      *     {@link Proposals#propose}, or with a {@link NoStateMachineException}
      */
-    public CompletableFuture<Outcome> submit(Bytes command) {
-        return submissions.submit(command);
+    public CompletableFuture<Outcome> submit(Bytes command, Proposals proposals) {
+        return parts == null
+                ? CompletableFuture.failedFuture(inactive())
+                : parts.submissions().submit(command, proposals);
+    }
+
+    /**
+     * Runs a query on this peer. One that waits for its turn holds no view, so it may read a later state.
+     *
+     * @param after yields the oldest state that the query may read; it is closed here
+     * @param check runs first, on the state that the query reads; what it throws fails the result
+     * @return {@link Outcome.ApplicationResult}, or {@link Outcome.Failed} with what the machine threw or with a
+     *     {@link QueryLimitException}. Fails as {@code after} does, with an {@link UnavailableException}, a
+     *     {@link NoStateMachineException}, or the store's {@link FaultException}
+     */
+    public CompletableFuture<Outcome> query(
+            Bytes query, CompletableFuture<View> after, ClientId client, Consumer<View> check) {
+        return after.thenCompose(view -> {
+            view.close();
+            return parts == null
+                    ? CompletableFuture.failedFuture(inactive())
+                    : parts.queries().run(query, client, check);
+        });
+    }
+
+    /** For clients' commands: replaces {@link Outcome.Reason#NO_STATE_MACHINE} with a failure that says why. */
+    public Proposals explaining(Proposals proposals) {
+        return (command, requester) -> {
+            boolean explained = ClusterVersion.requiredBy(command) > ClusterVersion.INITIAL
+                    && log.store().versions().machine() == null;
+            CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
+            return explained ? outcome.thenApply(this::explain) : outcome;
+        };
+    }
+
+    private Outcome explain(Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected rejected && rejected.reason() == Outcome.Reason.NO_STATE_MACHINE) {
+            throw inactive();
+        }
+        return outcome;
+    }
+
+    private RuntimeException inactive() {
+        if (parts == null) {
+            return new NoStateMachineException(peer + " was started without a state machine");
+        }
+        Obstacle obstacle = parts.activation().obstacle();
+        // Without an obstacle, it has been activated just now.
+        return obstacle == null ? new UnavailableException(UnavailableException.Reason.NOT_SENT) : obstacle.failure();
     }
 
     @Override
     public void close() {
-        CloseStack.inOrder(submissions, determinism);
+        resources.close();
+    }
+
+    /** A peer that joins or catches up learns of the cluster's machine from an entry or a snapshot. */
+    private final class MatchCheck implements ReplicatedLog.Listener {
+        @Override
+        public void applied(long index, List<BatchResult> batches) {
+            check();
+        }
+
+        @Override
+        public void installed() {
+            check();
+        }
+
+        private void check() {
+            try {
+                requireMatch();
+            } catch (StartRefusedException refused) {
+                failStop.stop(String.valueOf(refused.getMessage()), refused);
+            }
+        }
     }
 }

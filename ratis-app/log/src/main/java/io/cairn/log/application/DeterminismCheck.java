@@ -40,7 +40,7 @@ final class DeterminismCheck implements AutoCloseable {
     private final Map<Long, CompletableFuture<Long>> compared = new HashMap<>();
 
     DeterminismCheck(StateMachine application, PeerNetwork network, FailStop failStop, Scheduler scheduler) {
-        this.name = application.getClass().getName();
+        this.name = application.name();
         this.machine = new HashingMachine(application);
         this.network = network;
         this.failStop = failStop;

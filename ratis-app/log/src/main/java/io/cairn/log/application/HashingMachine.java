@@ -46,6 +46,11 @@ final class HashingMachine implements StateMachine {
     }
 
     @Override
+    public String name() {
+        return machine.name();
+    }
+
+    @Override
     public int version() {
         return machine.version();
     }

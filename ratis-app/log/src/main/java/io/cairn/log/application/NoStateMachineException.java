@@ -1,10 +1,10 @@
 package io.cairn.log.application;
 
-/** A command was rejected before it reached the log, because a peer has no state machine to apply it with. */
+/** A command or a query changed nothing, because the cluster has no active state machine. The message says why. */
 public final class NoStateMachineException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    public NoStateMachineException(String peer) {
-        super(peer + " was started without a state machine", null, false, false);
+    NoStateMachineException(String reason) {
+        super(reason, null, false, false);
     }
 }

@@ -175,6 +175,7 @@ public final class Applier implements LogConsumer {
                 "installed the snapshot {}; {}",
                 fetched.lastIncluded(),
                 opened ? "the store is now at " + store.position() : "the live store was ahead and stays");
+        listeners.entries().installed();
         meter.forget();
         paused = false;
         listeners.own().installed(store.dedupEntry(identity.id()));

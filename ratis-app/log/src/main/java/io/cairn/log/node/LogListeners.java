@@ -36,6 +36,11 @@ final class LogListeners implements ReplicatedLog.Listener {
     }
 
     @Override
+    public void installed() {
+        all.forEach(ReplicatedLog.Listener::installed);
+    }
+
+    @Override
     public void leadershipChanged() {
         long leader = log.leader();
         if (leader != 0 && lastLeader.getAndSet(leader) != leader) {

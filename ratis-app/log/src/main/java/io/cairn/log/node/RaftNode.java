@@ -10,6 +10,7 @@ import io.cairn.common.concurrent.StepLoop;
 import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.log.FailStop;
 import io.cairn.log.LeaderTransfer;
+import io.cairn.log.LocalMachine;
 import io.cairn.log.LogOptions;
 import io.cairn.log.MemberControl;
 import io.cairn.log.MemoryPlan;
@@ -81,14 +82,14 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
      * What the process provides, and closes after the node.
      *
      * @param tls for the peer port; null for plaintext
-     * @param hasApplication whether the store will have a state machine of an embedding program
+     * @param machine that the store will run; null if there is none
      */
     public record Host(
             DataDirectory directory,
             EventLoops loops,
             @Nullable TlsEndpoint tls,
             MetricRegistry metrics,
-            boolean hasApplication,
+            @Nullable LocalMachine machine,
             FailStop failStop) {}
 
     private final CloseStack resources;
@@ -127,7 +128,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         this.core = core;
         this.resources = resources;
         storage = Storage.open(core, resources);
-        features = new MemberFeatures(core.id(), core.log()::configuration, core.calls(), host.hasApplication());
+        features = new MemberFeatures(core.id(), core.log()::configuration, core.calls(), host.machine());
         core.serve(CallCase.FEATURES, features);
 
         SlowRequests slow = new SlowRequests(core.options().slowRequest(), core.clock());

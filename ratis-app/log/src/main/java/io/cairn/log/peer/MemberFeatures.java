@@ -1,5 +1,6 @@
 package io.cairn.log.peer;
 
+import io.cairn.log.LocalMachine;
 import io.cairn.log.proto.FeaturesRequest;
 import io.cairn.log.proto.FeaturesResponse;
 import io.cairn.log.proto.PeerRequest;
@@ -28,16 +29,22 @@ public final class MemberFeatures implements PeerService.Call {
     private final PeerCalls calls;
     private final FeaturesResponse own;
 
-    public MemberFeatures(long ownId, Supplier<Configuration> members, PeerCalls calls, boolean hasStateMachine) {
+    public MemberFeatures(
+            long ownId, Supplier<Configuration> members, PeerCalls calls, @Nullable LocalMachine machine) {
         this.ownId = ownId;
         this.members = members;
         this.calls = calls;
-        this.own = FeaturesResponse.newBuilder()
+        FeaturesResponse.Builder features = FeaturesResponse.newBuilder()
                 .setClusterVersion(ClusterVersion.LATEST)
                 .setSessions(true)
                 .setEntryLimits(true)
-                .setLacksStateMachine(!hasStateMachine)
-                .build();
+                .setLacksStateMachine(machine == null);
+        if (machine != null) {
+            features.setMachineName(machine.id().name())
+                    .setMachineVersion(machine.id().version())
+                    .setMachineChecksum(machine.checksum());
+        }
+        this.own = features.build();
     }
 
     /** @param received by member id; has this peer's own features, and lacks those of members that did not respond */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.log.Proposals;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.UnavailableException.Reason;
 import io.cairn.log.propose.ProposalLimits;
@@ -17,13 +18,10 @@ import org.junit.jupiter.api.Test;
 /** The members never report whether they have a state machine. */
 class SubmissionsTest {
     private final SimulatedTime time = new SimulatedTime();
+    private static final Proposals NEVER = (command, requester) -> fail("proposed");
+
     private final Submissions submissions = new Submissions(
-            CompletableFuture::new,
-            (command, requester) -> fail("proposed"),
-            () -> true,
-            100,
-            time,
-            time.newScheduler());
+            () -> new Activation.Obstacle(new UnavailableException(Reason.NOT_SENT), false), () -> true, 100, time);
 
     private static Reason reason(CompletableFuture<?> outcome) {
         Throwable failure = outcome.handle((result, thrown) -> thrown).getNow(null);
@@ -32,13 +30,13 @@ class SubmissionsTest {
 
     @Test
     void shouldFailEachWaitingCommandAtItsOwnDeadlineOrAtTheStop() {
-        submissions.start();
-        CompletableFuture<?> first = submissions.submit(Bytes.EMPTY);
+        CompletableFuture<?> first = submissions.submit(Bytes.EMPTY, NEVER);
         time.advance(ProposalLimits.REQUEST_TIMEOUT.minusSeconds(1));
-        CompletableFuture<?> second = submissions.submit(Bytes.EMPTY);
+        CompletableFuture<?> second = submissions.submit(Bytes.EMPTY, NEVER);
         assertFalse(first.isDone());
 
         time.advance(Duration.ofSeconds(2));
+        submissions.release();
         assertEquals(Reason.NOT_SENT, reason(first));
         assertFalse(second.isDone());
 

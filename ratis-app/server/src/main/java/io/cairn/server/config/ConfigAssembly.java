@@ -30,7 +30,13 @@ final class ConfigAssembly {
     PeerConfig config() throws ConfigException {
         given(Setting.SUPERVISE).isTrue(); // used by the start script; only validated here
         TlsSettings tls = new TlsSettings(layers);
-        PeerConfig config = new PeerConfig(log(), etcd(), tls.clientFiles(), tls.protocols(), tls.peerFiles());
+        PeerConfig config = new PeerConfig(
+                log(),
+                etcd(),
+                tls.clientFiles(),
+                tls.protocols(),
+                tls.peerFiles(),
+                given(Setting.STATE_MACHINE).optionalPath());
         checkLogBounds(config.log());
         if (!member) {
             checkCluster(config.log());

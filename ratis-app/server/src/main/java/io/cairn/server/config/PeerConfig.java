@@ -5,6 +5,7 @@ import io.cairn.etcd.EtcdOptions;
 import io.cairn.log.LogOptions;
 import io.cairn.tls.endpoint.TlsFiles;
 import io.cairn.tls.endpoint.TlsProtocols;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param clientTls TLS files of the client port; null if it has no TLS
  * @param tlsProtocols TLS versions and cipher suites of the client port and the peer port
  * @param peerTls TLS files for peer connections; null if they have no TLS
+ * @param stateMachine the jar or source file of the state machine; null if there is none
  */
 public record PeerConfig(
         LogOptions log,
         EtcdOptions etcd,
         @Nullable TlsFiles clientTls,
         TlsProtocols tlsProtocols,
-        @Nullable TlsFiles peerTls) {
+        @Nullable TlsFiles peerTls,
+        @Nullable Path stateMachine) {
 
     /** The addresses that other machines can reach without TLS, if any. Each warrants a prominent warning. */
     public List<HostPort> exposedWithoutTls() {

@@ -17,6 +17,8 @@ enum Setting {
             "DIR",
             "${CAIRN_DATA}/${name}",
             "directory for the Raft log, store and snapshots; defaults to <name> under CAIRN_DATA, or data/<name>"),
+    STATE_MACHINE(
+            "FILE", "", "jar or single .java file with the state machine that runs the commands of 'cairn submit'"),
     LISTEN_CLIENT_URLS("URL,...", "http://127.0.0.1:2379", "URLs to listen on for client requests (etcd v3 API)"),
     LISTEN_CLIENT_HTTP_URLS(
             "URL,...",

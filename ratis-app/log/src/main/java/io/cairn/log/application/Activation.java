@@ -1,0 +1,139 @@
+package io.cairn.log.application;
+
+import io.cairn.log.LocalMachine;
+import io.cairn.log.Proposals;
+import io.cairn.log.Requester;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.peer.MemberFeatures.Responses;
+import io.cairn.log.proto.FeaturesResponse;
+import io.cairn.statemachine.ClusterVersion;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Versions;
+import io.cairn.statemachine.command.Command;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether commands for the state machine may enter the log, where they would stop a member that lacks it. Until
+ * the cluster has an active machine, the members are asked for theirs; once all have the same, it is activated through
+ * the log. Thread-safe.
+ */
+final class Activation {
+    /** No member is known to be in the way, but there is no majority or no leader yet. */
+    private static final Obstacle PENDING =
+            new Obstacle(new UnavailableException(UnavailableException.Reason.NOT_SENT), false);
+
+    /**
+     * @param failure what a command fails with
+     * @param lasting whether it takes an operator to remove it, so that a command need not wait
+     */
+    record Obstacle(RuntimeException failure, boolean lasting) {
+        Obstacle(String reason, boolean lasting) {
+            this(new NoStateMachineException("the state machine is not active: " + reason), lasting);
+        }
+    }
+
+    private final LocalMachine own;
+    private final Supplier<Versions> versions;
+    private final Supplier<CompletableFuture<Responses>> features;
+    private final Proposals proposals;
+    private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
+
+    /** Null until a majority has responded. */
+    private volatile @Nullable Responses members;
+
+    Activation(
+            LocalMachine own,
+            Supplier<Versions> versions,
+            Supplier<CompletableFuture<Responses>> features,
+            Proposals proposals) {
+        this.own = own;
+        this.versions = versions;
+        this.features = features;
+        this.proposals = proposals;
+    }
+
+    /** Asks the members, unless the machine is active or an attempt is under way. Never fails. */
+    synchronized CompletableFuture<?> attempt() {
+        if (attempt.isDone() && versions.get().machine() == null) {
+            attempt = features.get().thenCompose(this::received).exceptionally(retriedLater -> null);
+        }
+        return attempt;
+    }
+
+    private CompletableFuture<?> received(Responses responses) {
+        if (members != null || responses.hasMajority()) {
+            members = responses;
+        }
+        int cluster = versions.get().cluster();
+        return cluster >= ClusterVersion.LOGS && disagreement(responses) == null
+                ? proposals.propose(new Command.Upgrade(cluster, own.id()), Requester.CLUSTER)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    /** Returns null if commands may enter the log. */
+    @Nullable
+    Obstacle obstacle() {
+        Versions active = versions.get();
+        Responses responses = members;
+        if (active.machine() != null) {
+            return null;
+        }
+        if (responses == null) {
+            return PENDING;
+        }
+        // Cluster version 1 has no activation, and its builds do not name their machine.
+        return active.cluster() < ClusterVersion.LOGS
+                ? first(responses, FeaturesResponse::getLacksStateMachine)
+                : Objects.requireNonNullElse(disagreement(responses), PENDING);
+    }
+
+    private @Nullable Obstacle disagreement(Responses responses) {
+        Obstacle different = first(responses, theirs -> !isOwn(theirs));
+        return different != null
+                ? different
+                : responses.members().stream()
+                        .filter(member -> !responses.received().containsKey(member.id()))
+                        .map(member -> new Obstacle(name(member) + " does not respond", false))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    private boolean isOwn(FeaturesResponse theirs) {
+        String checksum = theirs.getMachineChecksum();
+        return theirs.getMachineName().equals(own.id().name())
+                && theirs.getMachineVersion() == own.id().version()
+                && (checksum.equals(own.checksum())
+                        || checksum.isEmpty()
+                        || own.checksum().isEmpty());
+    }
+
+    private @Nullable Obstacle first(Responses responses, Predicate<FeaturesResponse> inTheWay) {
+        for (Participant member : responses.members()) {
+            FeaturesResponse theirs = responses.received().get(member.id());
+            if (theirs != null && inTheWay.test(theirs)) {
+                return new Obstacle(name(member) + difference(theirs), true);
+            }
+        }
+        return null;
+    }
+
+    private String difference(FeaturesResponse theirs) {
+        if (theirs.getLacksStateMachine()) {
+            return " was started without a state machine";
+        }
+        return " has " + describe(theirs.getMachineName(), theirs.getMachineVersion(), theirs.getMachineChecksum())
+                + ", and this peer has " + describe(own.id().name(), own.id().version(), own.checksum());
+    }
+
+    private static String describe(String name, int version, String checksum) {
+        return name + " version " + version + (checksum.isEmpty() ? "" : " (SHA-256 " + checksum + ")");
+    }
+
+    private static String name(Participant member) {
+        return "the member at " + member.address();
+    }
+}
