@@ -173,7 +173,7 @@ final class Services {
         registry.<Gauge<?>>register("etcd_debugging_mvcc_watcher_total", () -> (long) watches.watches());
         registry.<Gauge<?>>register("etcd_debugging_mvcc_slow_watcher_total", () -> (long) watches.slowWatches());
         registry.register("etcd_debugging_mvcc_events_total", new ComputedCounter(watches::events));
-        registry.registerGauge("cairn_logs_waiting_readers", arrivals::count);
+        registry.<Gauge<?>>register("cairn_logs_waiting_readers", arrivals::count);
         BudgetGauges.register(registry, budgets);
     }
 

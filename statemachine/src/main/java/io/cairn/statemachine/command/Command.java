@@ -104,10 +104,13 @@ public sealed interface Command
      *     one may have written keys by then
      */
     record Upgrade(int clusterVersion, Versions.@Nullable Machine machine) implements Command {
-        public Upgrade {
+        // Not compact: javac would leave the annotation out of the class file, where NullAway looks for it.
+        public Upgrade(int clusterVersion, Versions.@Nullable Machine machine) {
             if (clusterVersion <= ClusterVersion.INITIAL) {
                 throw new IllegalArgumentException("cannot upgrade to cluster version " + clusterVersion);
             }
+            this.clusterVersion = clusterVersion;
+            this.machine = machine;
         }
     }
 
