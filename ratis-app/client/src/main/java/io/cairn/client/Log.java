@@ -219,8 +219,8 @@ public final class Log {
 
     /**
      * The calls of {@link Log} under the contract of {@link Kv.Async}, with one exception: while the client's queue of appends
-     * is full, an append blocks its caller. It fails with OVERLOADED if the request timeout passes that way, or at once on a
-     * network thread.
+     * is full, an append blocks its caller. It fails with OVERLOADED if the request timeout passes that way, or at once in a
+     * callback or on a network thread.
      */
     public final class Async {
         private Async() {}

@@ -188,13 +188,17 @@ class LogClusterTest {
         try (CairnClient fresh = patient(cluster.endpoints()).build()) {
             Log log = fresh.log("sizes");
             small.subList(0, 100).forEach(log.async()::append);
-            CompletableFuture<Long> oversized = log.async().append("x".repeat(REQUEST_BYTES));
+            List<CompletableFuture<Long>> oversized = Stream.of(REQUEST_BYTES, 3 << 20)
+                    .map(size -> log.async().append("x".repeat(size)))
+                    .toList();
             small.subList(100, 4999).forEach(log.async()::append);
 
             assertEquals(5000, log.append(small.get(4999)));
-            CairnException failure = (CairnException)
-                    assertThrows(ExecutionException.class, oversized::get).getCause();
-            assertEquals(List.of(Kind.TOO_LARGE, Applied.NO), List.of(failure.kind(), failure.applied()));
+            for (CompletableFuture<Long> append : oversized) {
+                CairnException failure = (CairnException)
+                        assertThrows(ExecutionException.class, append::get).getCause();
+                assertEquals(List.of(Kind.TOO_LARGE, Applied.NO), List.of(failure.kind(), failure.applied()));
+            }
             Stream<Log.Entry> upToNow = log.read(1);
             log.append("later");
             assertEquals(small, upToNow.map(entry -> entry.value().text()).toList());
@@ -246,6 +250,24 @@ class LogClusterTest {
         });
         seen.forEach(request ->
                 assertEquals(request.method().equals("LogRead"), request.took().isZero(), request::toString));
+    }
+
+    @Test
+    void shouldAppendOnceIfTheResponseIsLost() throws Exception {
+        try (LossyProxy proxy = new LossyProxy(cluster.endpoints().get(0));
+                CairnClient unlucky = patient(List.of(proxy.endpoint())).build()) {
+            Log log = unlucky.log("lost");
+            log.append("a");
+            proxy.loseResponses();
+            CompletableFuture<Long> lost = log.async().append("b");
+            CompletableFuture<Long> behind = log.async().append("c");
+            Await.until("the append", () -> client.log("lost").info().next() > 2);
+
+            proxy.disconnect();
+
+            assertEquals(List.of(2L, 3L), List.of(Await.result(lost), Await.result(behind)));
+            assertEquals(List.of("a", "b", "c"), texts(log));
+        }
     }
 
     @Test
@@ -349,7 +371,7 @@ class LogClusterTest {
                 .filter(name -> !cluster.peer(name)
                         .metrics()
                         .getGauges()
-                        .get("cairn_logs_waiting_readers")
+                        .get("cairn." + name + ".cairn_logs_waiting_readers")
                         .getValue()
                         .equals(0L))
                 .toList();

@@ -37,6 +37,9 @@ public final class AppendQueues {
     /** The longest wait for threads that are about to append again; see {@link LogQueue#gather}. */
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
 
+    /** Whether this thread is running the callbacks of appends. */
+    private static final ThreadLocal<Boolean> IN_CALLBACK = ThreadLocal.withInitial(() -> false);
+
     /** Sends one batch, and retries it as far as that is safe. */
     public interface Sender {
         CompletableFuture<AppendResponse> send(AppendRequest batch, SessionPool.Series series, Deadline deadline);
@@ -115,11 +118,12 @@ public final class AppendQueues {
         }
     }
 
-    /** A network thread must not wait: it may be the one that makes space. */
+    /** A network thread or a callback must not wait: its thread may be the one that makes space. */
     private void awaitSpace(Deadline deadline) {
         try {
             while (queuedBytes >= BATCHES_MAX * batchBytes) {
                 if (Thread.currentThread() instanceof FastThreadLocalThread
+                        || IN_CALLBACK.get()
                         || space.awaitNanos(deadline.left().toNanos()) <= 0) {
                     throw CallQueue.overloaded();
                 }
@@ -127,6 +131,16 @@ public final class AppendQueues {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CairnException(Kind.CANCELLED, Applied.NO, "interrupted while waiting", e);
+        }
+    }
+
+    private static void asCallback(Runnable task) {
+        boolean nested = IN_CALLBACK.get();
+        IN_CALLBACK.set(true);
+        try {
+            task.run();
+        } finally {
+            IN_CALLBACK.set(nested);
         }
     }
 
@@ -231,7 +245,7 @@ public final class AppendQueues {
                         .handle((response, failure) -> {
                             CompletableFuture<Void> ready =
                                     gather(failure == null ? batch : List.of(), System.nanoTime() - since);
-                            end(batch, response, Calls.cause(failure));
+                            asCallback(() -> end(batch, response, Calls.cause(failure)));
                             return ready;
                         })
                         .thenCompose(ready -> ready);

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class AppendQueuesTest {
     private record Sent(AppendRequest request, Deadline deadline, CompletableFuture<AppendResponse> response) {
@@ -139,6 +140,17 @@ class AppendQueuesTest {
         acknowledge(1);
 
         assertFalse(Await.result(blocked).isDone());
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldNotBlockACallbackOnTheThreadThatMakesSpace() {
+        CompletableFuture<Long> chained = append("a").thenCompose(position -> append("b"));
+        append("x".repeat(AppendQueues.BATCHES_MAX * AppendQueues.BATCH_BYTES_MAX));
+
+        acknowledge(1);
+
+        assertEquals("OVERLOADED NO", failure(chained));
     }
 
     @Test

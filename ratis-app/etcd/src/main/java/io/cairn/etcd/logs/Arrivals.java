@@ -41,6 +41,7 @@ public final class Arrivals implements Store.AppendListener {
         return count;
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // A CompletableFuture equals only itself.
     private synchronized void forget(String log, CompletableFuture<Void> reader) {
         count--;
         waiting.computeIfPresent(log, (name, readers) -> readers.remove(reader) && readers.isEmpty() ? null : readers);
