@@ -73,7 +73,7 @@ case $tier in
     maven+=(install -Pcoverage)
     rm -f "$CAIRN_HOME/target/jacoco.exec"
     chaos=(--minutes "${CHAOS_MINUTES:-45}")
-    scripts_beside=(readme logs secure disk host-names etcd-snapshot from-etcd image)
+    scripts_beside=(readme logs state-machines secure disk host-names etcd-snapshot from-etcd image)
     scripts_after=(debian page outage backup memory upgrade)
     ;;
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;

@@ -14,6 +14,10 @@ image:
 #     valueFrom: {secretKeyRef: {name: cairn-root, key: login}}    # root:PASSWORD
 env: []
 
+stateMachine:
+  # A config map with the key machine.jar; see docs/state-machines.md. Give each new jar a new name, so that the peers restart.
+  configMap: ""
+
 storage:
   # The log takes 128 MiB, and the store is copied by snapshots.
   size: 20Gi

@@ -70,6 +70,9 @@ spec:
             - --data-dir=/var/lib/cairn/{{ $name }}-0
             - --initial-cluster={{ $name }}-0={{ include "cairn.scheme" . }}://{{ $name }}-0.{{ $domain }}:2380
             - --initial-cluster-token={{ $domain }}
+            {{- if and .Values.stateMachine.configMap (eq .Values.bootstrap.method "recover") }}
+            - --state-machine=/machine/machine.jar
+            {{- end }}
             {{- if not $sourceClaims }}
             - --staging=/staging
             {{- end }}
@@ -86,6 +89,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/cairn}
             - {name: staging, mountPath: /staging}
+            {{- with .Values.stateMachine.configMap }}
+            - {name: machine, mountPath: /machine, readOnly: true}
+            {{- end }}
             {{- if $s3 }}
             - {name: s3, mountPath: /s3, readOnly: true}
             {{- end }}
@@ -95,6 +101,9 @@ spec:
       volumes:
         - {name: data, persistentVolumeClaim: {claimName: {{ $peerClaims }}-0}}
         - {name: staging, emptyDir: {}}
+        {{- with .Values.stateMachine.configMap }}
+        - {name: machine, configMap: {name: {{ . | quote }}}}
+        {{- end }}
         {{- with $s3 }}
         - {name: s3, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
         {{- end }}

@@ -55,6 +55,9 @@ spec:
             - {name: CAIRN_PEER_CERT_ALLOWED_HOSTNAME, value: {{ include "cairn.domain" . }}}
             {{- include "cairn.client" . | nindent 12 }}
             {{- end }}
+            {{- with .Values.stateMachine.configMap }}
+            - {name: CAIRN_STATE_MACHINE, value: /machine/machine.jar}
+            {{- end }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -77,12 +80,20 @@ spec:
             {{- if $secret }}
             - {name: tls, mountPath: /tls, readOnly: true}
             {{- end }}
-      {{- if $secret }}
+            {{- with .Values.stateMachine.configMap }}
+            - {name: machine, mountPath: /machine, readOnly: true}
+            {{- end }}
+      {{- if or $secret .Values.stateMachine.configMap }}
       volumes:
+        {{- with .Values.stateMachine.configMap }}
+        - {name: machine, configMap: {name: {{ . | quote }}}}
+        {{- end }}
+        {{- if $secret }}
         - name: tls
           secret:
             secretName: {{ $secret }}
             defaultMode: 0440
+        {{- end }}
       {{- end }}
   volumeClaimTemplates:
     - metadata:

@@ -130,6 +130,7 @@ public final class Peer implements AutoCloseable {
         application = resources.push(new Application(
                 options.name(),
                 machine,
+                config.skipped(),
                 log,
                 log.features(),
                 config.etcd().limits().bytes(),

@@ -78,7 +78,7 @@ class EtcdServerCloseTest {
                 config.etcd(),
                 new EtcdServer.Host(
                         config.log(),
-                        resources.push(new Application("n1", null, log, log.features(), 1, failStop)),
+                        resources.push(new Application("n1", null, Set.of(), log, log.features(), 1, failStop)),
                         loops,
                         null,
                         config.tlsProtocols(),

@@ -2,6 +2,7 @@ package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.CallId;
 import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyValue;
@@ -80,7 +81,13 @@ final class Execution {
      * @param access reflects the users and roles before the entry
      * @param application runs application commands; null if there is none
      */
-    Execution(Overlay state, StoreMetadata entry, Access access, EntryLimit limit, @Nullable StateMachine application) {
+    Execution(
+            Overlay state,
+            StoreMetadata entry,
+            Access access,
+            EntryLimit limit,
+            @Nullable StateMachine application,
+            Consumer<CallId> calls) {
         this.state = state;
         this.position = entry.position();
         this.nowMillis = entry.timeMillis();
@@ -92,7 +99,11 @@ final class Execution {
         this.logs = new Logs(state, nowMillis, budget::take);
         this.timers = new Timers(state.application(), ApplicationRows.MACHINE_TIMER, budget::take);
         this.machine = new MachineRunner(
-                application, new CommandTransaction.Context(state, logs, timers, nowMillis, budget::take), budget);
+                application,
+                position.index(),
+                calls,
+                new CommandTransaction.Context(state, logs, timers, nowMillis, budget::take),
+                budget);
     }
 
     Versions versions() {

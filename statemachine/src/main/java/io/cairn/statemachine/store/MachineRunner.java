@@ -1,12 +1,14 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.CallId;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.Outcome;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the state machine's commands and timers in one entry. Failures are thrown as by {@link MachineCall#run}. */
@@ -14,10 +16,20 @@ final class MachineRunner {
     private final @Nullable StateMachine machine;
     private final CommandTransaction.Context entry;
     private final EntryBudget budget;
+    private final long index;
+    private final Consumer<CallId> calls;
+    private int called;
 
     /** @param machine null if this peer has none */
-    MachineRunner(@Nullable StateMachine machine, CommandTransaction.Context entry, EntryBudget budget) {
+    MachineRunner(
+            @Nullable StateMachine machine,
+            long index,
+            Consumer<CallId> calls,
+            CommandTransaction.Context entry,
+            EntryBudget budget) {
         this.machine = machine;
+        this.index = index;
+        this.calls = calls;
         this.entry = entry;
         this.budget = budget;
     }
@@ -38,6 +50,7 @@ final class MachineRunner {
     private Bytes run(
             Versions versions, String user, boolean mayGrow, BiFunction<StateMachine, Transaction, Bytes> method) {
         StateMachine own = require(versions);
+        calls.accept(new CallId(index, ++called));
         MachineCall call = new MachineCall(budget.limit().published());
         CommandTransaction transaction = new CommandTransaction(entry, versions, user, call);
         Bytes result = call.run(() -> method.apply(own, transaction));

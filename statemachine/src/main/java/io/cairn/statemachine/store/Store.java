@@ -2,6 +2,7 @@ package io.cairn.statemachine.store;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.CallId;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.Position;
@@ -18,6 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -60,6 +62,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
     private Access access;
 
     private @Nullable StateMachine application;
+    private Consumer<CallId> machineCalls = call -> {};
     private volatile @Nullable Published published;
     private volatile @Nullable PublishListener listener;
     private volatile Runnable positionListener = () -> {};
@@ -115,7 +118,13 @@ public final class Store implements ReplicatedState, AutoCloseable {
 
     /** Registers the application's state machine. Call before the first entry is applied. */
     public void use(StateMachine machine) {
+        use(machine, call -> {});
+    }
+
+    /** @param calls told of each command and timer, just before the machine gets it */
+    public void use(StateMachine machine, Consumer<CallId> calls) {
         application = machine;
+        machineCalls = calls;
     }
 
     /** The last entry that was written. Apply thread. */
@@ -145,7 +154,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
         Overlay overlay = new Overlay(stored);
         EntryLimit limit = EntryLimit.of(overlay.meta(), metadata.membership().configuration(), entryBytesMax);
         StoreMetadata entry = metadata.at(position, timeMillis);
-        Execution execution = new Execution(overlay, entry, access, limit, application);
+        Execution execution = new Execution(overlay, entry, access, limit, application, machineCalls);
         execution.fireTimers();
         DedupTable origins = metadata.origins();
         List<BatchResult> applied = new ArrayList<>(batches.size());

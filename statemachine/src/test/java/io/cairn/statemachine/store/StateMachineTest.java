@@ -203,7 +203,8 @@ class StateMachineTest {
                     StoreMetadata.EMPTY,
                     Access.of(new Overlay(damaged).meta()),
                     new EntryLimit(ENTRY_BYTES_MAX, true),
-                    catching(read));
+                    catching(read),
+                    call -> {});
             assertSame(
                     damage,
                     assertThrows(

@@ -172,6 +172,15 @@ public final class RecoverCommand extends CommandGroup {
         @Option(names = "--plan", description = "dry run: print what would be done and what would be lost")
         private boolean plan;
 
+        @Option(
+                names = "--state-machine",
+                paramLabel = "FILE",
+                description = "the cluster's state machine, which runs the commands in the log")
+        private @Nullable Path stateMachine;
+
+        @Option(names = "--skip-command", paramLabel = "INDEX.N", split = ",", description = "as the peers' setting")
+        private List<String> skipped = new ArrayList<>();
+
         @Override
         protected int run() {
             if (loseEntries != 0 && from == null) {
@@ -183,6 +192,10 @@ public final class RecoverCommand extends CommandGroup {
                 args.add("--from=" + from);
                 args.add("--lose-entries=" + loseEntries);
             }
+            if (stateMachine != null) {
+                args.add("--state-machine=" + stateMachine);
+            }
+            skipped.forEach(id -> args.add("--skip-command=" + id));
             args.addAll(cluster.args());
             List<StoreReport> done = StoreProcess.run(console(), args);
             StoreReport chosen = done.get(0);

@@ -14,6 +14,7 @@ import io.cairn.log.StartRefusedException;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.application.Activation.Obstacle;
 import io.cairn.log.peer.MemberFeatures;
+import io.cairn.statemachine.CallId;
 import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.command.Outcome;
@@ -22,6 +23,7 @@ import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.View;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -57,12 +59,14 @@ public final class Application implements AutoCloseable {
      * Call before the log starts.
      *
      * @param peer this peer's name
+     * @param skipped commands and timers to reject without running them
      * @param messageBytesMax of a command of {@link #submit}, and of the result of a query
      * @throws StartRefusedException if the store belongs to another state machine, or to a newer version
      */
     public Application(
             String peer,
             @Nullable LocalMachine local,
+            Set<CallId> skipped,
             ReplicatedLog log,
             MemberFeatures features,
             int messageBytesMax,
@@ -74,14 +78,15 @@ public final class Application implements AutoCloseable {
         this.failStop = failStop;
         requireMatch();
         log.register(new MatchCheck());
-        parts = local == null ? null : open(local, features, messageBytesMax);
+        parts = local == null ? null : open(local, skipped, features, messageBytesMax);
     }
 
-    private Parts open(LocalMachine local, MemberFeatures features, int messageBytesMax) {
+    private Parts open(LocalMachine local, Set<CallId> skipped, MemberFeatures features, int messageBytesMax) {
         Store store = log.store();
+        Supervisor supervisor = new Supervisor(local.code(), skipped);
         DeterminismCheck determinism = resources.push(
-                new DeterminismCheck(local.code(), log.replica().network(), failStop, SharedScheduler.newScheduler()));
-        store.use(determinism.machine());
+                new DeterminismCheck(supervisor, log.replica().network(), failStop, SharedScheduler.newScheduler()));
+        store.use(determinism.machine(), supervisor::begins);
         log.register((index, batches) -> determinism.applied(index));
         determinism.start();
         Activation activation = new Activation(local, store::versions, features::query, log);
@@ -91,6 +96,7 @@ public final class Application implements AutoCloseable {
                 new Queries(local.code(), log::local, messageBytesMax, Clock.SYSTEM, SharedScheduler.newScheduler()));
         Parts opened = new Parts(activation, submissions, queries, resources.push(SharedScheduler.newScheduler()));
         opened.scheduler().every(POLL_INTERVAL, () -> poll(opened));
+        opened.scheduler().every(Supervisor.CHECK_INTERVAL, supervisor::check);
         return opened;
     }
 

@@ -6,9 +6,12 @@ import io.cairn.etcd.http.HttpOptions;
 import io.cairn.etcd.rpc.ClientAddresses;
 import io.cairn.etcd.rpc.RequestLimits;
 import io.cairn.log.LogOptions;
+import io.cairn.statemachine.CallId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds a {@link PeerConfig} from the merged settings, validating each value and then their combination. */
@@ -36,7 +39,8 @@ final class ConfigAssembly {
                 tls.clientFiles(),
                 tls.protocols(),
                 tls.peerFiles(),
-                given(Setting.STATE_MACHINE).optionalPath());
+                given(Setting.STATE_MACHINE).optionalPath(),
+                skipped());
         checkLogBounds(config.log());
         if (!member) {
             checkCluster(config.log());
@@ -44,6 +48,15 @@ final class ConfigAssembly {
         checkPeerTls(config.log());
         tls.warnOfUnusedSettings();
         return config;
+    }
+
+    private Set<CallId> skipped() throws ConfigException {
+        SettingValue given = given(Setting.SKIP_COMMAND);
+        try {
+            return given.names().stream().map(CallId::parse).collect(Collectors.toUnmodifiableSet());
+        } catch (IllegalArgumentException e) {
+            throw given.invalid(String.valueOf(e.getMessage()));
+        }
     }
 
     private LogOptions log() throws ConfigException {

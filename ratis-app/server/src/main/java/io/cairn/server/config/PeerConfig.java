@@ -3,10 +3,12 @@ package io.cairn.server.config;
 import io.cairn.common.HostPort;
 import io.cairn.etcd.EtcdOptions;
 import io.cairn.log.LogOptions;
+import io.cairn.statemachine.CallId;
 import io.cairn.tls.endpoint.TlsFiles;
 import io.cairn.tls.endpoint.TlsProtocols;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param tlsProtocols TLS versions and cipher suites of the client port and the peer port
  * @param peerTls TLS files for peer connections; null if they have no TLS
  * @param stateMachine the jar or source file of the state machine; null if there is none
+ * @param skipped commands and timers that the state machine must not run
  */
 public record PeerConfig(
         LogOptions log,
@@ -24,7 +27,8 @@ public record PeerConfig(
         @Nullable TlsFiles clientTls,
         TlsProtocols tlsProtocols,
         @Nullable TlsFiles peerTls,
-        @Nullable Path stateMachine) {
+        @Nullable Path stateMachine,
+        Set<CallId> skipped) {
 
     /** The addresses that other machines can reach without TLS, if any. Each warrants a prominent warning. */
     public List<HostPort> exposedWithoutTls() {

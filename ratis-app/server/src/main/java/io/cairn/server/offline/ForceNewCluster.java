@@ -1,11 +1,13 @@
 package io.cairn.server.offline;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.log.application.Supervisor;
 import io.cairn.server.offline.NewDataDirectories.ClusterSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Creates a new cluster from the most advanced surviving directory, or from the one the operator chose. */
 record ForceNewCluster(Survivors survivors, ForceNewCluster.Request request, Report report) {
@@ -15,8 +17,15 @@ record ForceNewCluster(Survivors survivors, ForceNewCluster.Request request, Rep
      * @param from the directory to recover from; empty for the most advanced
      * @param loseEntries how many entries of the most advanced directory the operator agrees to lose; 0 for none
      * @param plan whether this is a dry run
+     * @param machine runs the commands in the log; null if none was given
      */
-    record Request(List<String> directories, Optional<String> from, long loseEntries, boolean plan, ClusterSpec spec) {
+    record Request(
+            List<String> directories,
+            Optional<String> from,
+            long loseEntries,
+            boolean plan,
+            ClusterSpec spec,
+            @Nullable Supervisor machine) {
         Request {
             directories = List.copyOf(directories);
         }
@@ -104,7 +113,7 @@ record ForceNewCluster(Survivors survivors, ForceNewCluster.Request request, Rep
     private void createCluster(Survivor chosen) throws IOException, OfflineException {
         try (NewDataDirectories members = NewDataDirectories.open(request.spec(), report)) {
             Path scratch = members.workspace().resolveSibling("replay");
-            ReplayedState recovered = ReplayedState.of(chosen, scratch, report);
+            ReplayedState recovered = ReplayedState.of(chosen, request.machine(), scratch, report);
             report.put("old_revision", recovered.revision());
             members.fill(recovered);
             DurableFiles.delete(scratch);

@@ -3,8 +3,11 @@ package io.cairn.server.offline;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.etcd.snapshotfile.SnapshotReader.Options;
 import io.cairn.log.StartRefusedException;
+import io.cairn.log.application.MachineFile;
+import io.cairn.log.application.Supervisor;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.DirectoryReset;
+import io.cairn.statemachine.CallId;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import java.io.IOException;
@@ -13,6 +16,8 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands that work on directories without a running peer, launched by the CLI with validated arguments. Writes a
@@ -101,7 +106,21 @@ public final class OfflineMain {
                 flags.all("from").stream().findFirst(),
                 flags.number("lose-entries").orElse(0),
                 Boolean.parseBoolean(flags.one("plan")),
-                flags.spec());
+                flags.spec(),
+                machine(flags));
+    }
+
+    private static @Nullable Supervisor machine(OfflineArguments flags) throws OfflineException {
+        if (flags.all("state-machine").isEmpty()) {
+            return null;
+        }
+        try {
+            return new Supervisor(
+                    MachineFile.load(Path.of(flags.one("state-machine"))).code(),
+                    flags.all("skip-command").stream().map(CallId::parse).collect(Collectors.toSet()));
+        } catch (StartRefusedException | IllegalArgumentException e) {
+            throw new OfflineException(String.valueOf(e.getMessage()));
+        }
     }
 
     private static void reset(OfflineArguments flags, Report report) throws IOException, OfflineException {

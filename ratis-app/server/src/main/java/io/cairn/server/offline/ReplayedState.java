@@ -1,5 +1,6 @@
 package io.cairn.server.offline;
 
+import io.cairn.log.application.Supervisor;
 import io.cairn.log.disk.OwnerOnly;
 import io.cairn.log.raft.EntryConsumer;
 import io.cairn.server.offline.Survivor.Base;
@@ -17,6 +18,7 @@ import io.cairn.statemachine.store.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A directory's state with its whole log applied. Built from copies, leaving the old cluster's files untouched. */
 record ReplayedState(Snapshot snapshot) implements NewDataDirectories.Source {
@@ -27,7 +29,8 @@ record ReplayedState(Snapshot snapshot) implements NewDataDirectories.Source {
      *
      * @param scratch does not exist yet; the caller deletes it
      */
-    static ReplayedState of(Survivor from, Path scratch, Report report) throws IOException {
+    static ReplayedState of(Survivor from, @Nullable Supervisor machine, Path scratch, Report report)
+            throws IOException {
         OwnerOnly.create(scratch);
         Path directory = scratch.resolve("store");
         Base base = from.base();
@@ -37,6 +40,9 @@ record ReplayedState(Snapshot snapshot) implements NewDataDirectories.Source {
         }
         report.progress("applying the log of " + from.name(), 0, 1);
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
+            if (machine != null) {
+                store.use(machine, machine::begins);
+            }
             if (from.isContiguous()) {
                 from.readLog(new Replay(store, from.end()));
             }
