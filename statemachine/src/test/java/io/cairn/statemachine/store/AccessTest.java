@@ -13,6 +13,7 @@ import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.Permission.Type;
 import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.Retention;
+import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.AuthCommand.AddRole;
@@ -168,8 +169,9 @@ class AccessTest {
 
     @Test
     void shouldRequireWritePermissionOnTheKeyOfTheMachine() {
-        fixture.store.use((command, transaction) -> command);
-        fixture.upgraded().apply(new Command.Upgrade(ClusterVersion.LATEST, new Versions.Machine("Echo", 1)), ENABLE);
+        StateMachine echo = (command, transaction) -> command;
+        fixture.store.use(echo);
+        fixture.upgraded().apply(new Command.Upgrade(ClusterVersion.LATEST, Versions.Machine.of(echo)), ENABLE);
         Operation.Submit submit = new Operation.Submit(E);
         Bytes key = Operation.Submit.PERMISSION_KEY;
 

@@ -60,6 +60,11 @@ class MachineRunnerTest {
         fixture.timeMillis = 1000;
         fixture.store.use(new StateMachine() {
             @Override
+            public String name() {
+                return SCRIPTED.name();
+            }
+
+            @Override
             public Bytes apply(Bytes body, Transaction transaction) {
                 command.accept(transaction);
                 return body;
