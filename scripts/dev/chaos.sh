@@ -9,6 +9,7 @@
 #                               all: each mutant in turn. Exits with 0 if each was caught at least once
 #   --peers 5                   always five peers; by default three, or five if the fault needs it and in a few others
 #   --secure                    enable TLS and authentication in every run; by default only in some
+#   --keys-only                 no logs and no state machine, for a CHAOS_BUILD that has neither
 #   --rate R                    a run below R operations per second before the fault is inconclusive (default 300)
 #   --system etcd               test a three-member etcd from CAIRN_ETCD_BIN instead, to show what the checks detect
 #   --restarts N                instead, N rounds of routine restarts of Cairn and the etcd in CAIRN_ETCD_BIN in turn;

@@ -27,6 +27,12 @@
       <artifactId>cairn-api</artifactId>
     </dependency>
     <dependency>
+      <!-- Shares gRPC and Netty with the other clients of a run, which leaves more CPU to the peers. -->
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-client</artifactId>
+      <classifier>unshaded</classifier>
+    </dependency>
+    <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-testkit</artifactId>
     </dependency>
@@ -35,7 +41,7 @@
       <artifactId>cairn-tls</artifactId>
     </dependency>
     <dependency>
-      <!-- For the names of crash points. -->
+      <!-- For the names of crash points, and the state machine that peers load. -->
       <groupId>io.cairn</groupId>
       <artifactId>cairn-statemachine</artifactId>
       <exclusions>

@@ -67,6 +67,13 @@ public final class Checks {
             Evidence evidence = split.evidence(i);
             List<Check> checks = i == split.size() - 1 ? ofLast : all(bounds);
             checks.forEach(check -> found.addAll(check.check(evidence)));
+            for (LogHistory log : LogLineage.logs(split, i)) {
+                found.addAll(AppendCheck.check(log));
+                found.addAll(ReaderCheck.check(log));
+                found.addAll(TimeCheck.check(log));
+                found.addAll(TimerCheck.check(log));
+                found.addAll(GuardCheck.check(log, evidence));
+            }
         }
         return found;
     }

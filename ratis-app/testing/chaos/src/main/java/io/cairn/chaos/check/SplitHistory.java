@@ -15,6 +15,7 @@ import io.cairn.chaos.history.HistoryEntry.WatchOpened;
 import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
+import io.cairn.chaos.history.LogCall;
 import io.cairn.chaos.history.Revisions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,6 +79,8 @@ final class SplitHistory {
     private static long time(HistoryEntry entry, Map<Long, Long> opened) {
         if (entry instanceof Invocation operation) {
             return operation.called();
+        } else if (entry instanceof LogCall call) {
+            return call.called();
         } else if (entry instanceof WatchOpened watch) {
             return watch.at();
         } else if (entry instanceof WatchReceived received) {

@@ -2,6 +2,7 @@ package io.cairn.chaos.check;
 
 import io.cairn.chaos.history.HistoryEntry;
 import io.cairn.chaos.history.Invocation;
+import io.cairn.chaos.history.LogCall;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -31,6 +32,10 @@ public record Violation(String guarantee, String what, List<HistoryEntry> entrie
                     + op.request().getDescriptorForType().getName() + " {"
                     + ShortFormat.text(op.request()) + "} -> "
                     + op.outcome().toString().replaceAll("\\s+", " ");
+        }
+        if (entry instanceof LogCall.Read read) {
+            return "a read of " + read.log() + " on " + read.peer() + " from " + read.called() + " to "
+                    + read.returned();
         }
         return entry.toString().replaceAll("\\s+", " ");
     }

@@ -21,7 +21,8 @@ import java.util.TreeMap;
 
 /**
  * Finds the operation that created each revision. An acknowledged write reports its revision. Every other revision must
- * come from a lease expiry or from a write with unknown outcome, each applied at most once.
+ * come from a lease expiry or from a write with unknown outcome, each applied at most once. The revisions of locks
+ * and guarded appends are left to {@link GuardCheck}.
  */
 final class WriterSearch {
     private final History history;
@@ -56,7 +57,7 @@ final class WriterSearch {
         revoked.forEach(this::revoked);
         // Match revisions that need an operation first: a lease expiry needs none, but looks like a client's delete.
         List<Long> open = log.between(0, log.last()).stream()
-                .filter(r -> !writers.containsKey(r))
+                .filter(r -> !writers.containsKey(r) && !log.at(r).stream().allMatch(GuardCheck::covers))
                 .sorted(Comparator.comparing(r -> ended(r) != 0))
                 .toList();
         Map<Long, Invocation> found = new Matching(open, unknown, this::couldHaveCreated).pairs();

@@ -6,6 +6,7 @@ import io.cairn.api.etcd.AuthRoleAddRequest;
 import io.cairn.api.etcd.AuthUserAddRequest;
 import io.cairn.api.etcd.AuthUserGrantRoleRequest;
 import io.cairn.api.etcd.UserAddOptions;
+import io.cairn.client.CairnClient;
 import io.cairn.common.DurableFiles;
 import io.cairn.testkit.Await;
 import io.cairn.tls.Authority;
@@ -126,6 +127,11 @@ public final class ClusterTls {
                 "--cacert=" + directory.resolve("ca.pem"),
                 "--cert=" + directory.resolve(ROOT + ".pem"),
                 "--key=" + directory.resolve(ROOT + ".key"));
+    }
+
+    void asRoot(CairnClient.Builder client) {
+        client.trust(directory.resolve("ca.pem"))
+                .certificate(directory.resolve(ROOT + ".pem"), directory.resolve(ROOT + ".key"));
     }
 
     SslContext root() {

@@ -3,6 +3,7 @@ package io.cairn.chaos.cluster;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
 import io.cairn.chaos.history.HistoryEntry.PeerStarted;
+import io.cairn.client.CairnClient;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Network;
 import io.cairn.testkit.ServerAddress;
@@ -81,6 +82,19 @@ public final class ClusterUnderTest implements AutoCloseable {
 
     public CommandLine cli() {
         return new CommandLine(home, tls == null ? List.of() : tls.rootFlags());
+    }
+
+    /** The flag that gives the peers their state machine; absent if they have none. */
+    public Optional<String> stateMachineFlag() {
+        return flags.stream().filter(flag -> flag.startsWith(JournalJar.FLAG)).findAny();
+    }
+
+    /** Creates a Java client of these peers, as the root user. The caller must close it. */
+    public CairnClient connect(List<PeerUnderTest> some, Duration requestTimeout) {
+        CairnClient.Builder client = CairnClient.builder(
+                some.stream().map(peer -> peer.address().clientUrl()).toList());
+        tls().ifPresent(credentials -> credentials.asRoot(client));
+        return client.requestTimeout(requestTimeout).build();
     }
 
     public Network network() {

@@ -86,6 +86,9 @@ final class ClusterRestore {
     private void make(Copy from, String... where) {
         List<Object> arguments = new ArrayList<>(List.of(where));
         arguments.add("--initial-cluster=" + cluster.initialCluster());
+        if (from.replaysCommands()) {
+            cluster.stateMachineFlag().ifPresent(arguments::add);
+        }
         arguments.add(copies.argument(from));
         cluster.cli().run(from.command(), arguments);
     }

@@ -50,6 +50,11 @@ public sealed interface Fault
         return false;
     }
 
+    /** Peers see a corrected clock only seconds later, so a second such fault would leave most clocks wrong. */
+    default boolean isClockJump() {
+        return false;
+    }
+
     /** Called before the first peer starts. */
     default void prepare(FaultContext context) {}
 

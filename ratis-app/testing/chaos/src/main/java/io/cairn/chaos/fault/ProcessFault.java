@@ -84,6 +84,11 @@ sealed interface ProcessFault extends Fault {
             return library().isPresent();
         }
 
+        @Override
+        public boolean isClockJump() {
+            return true;
+        }
+
         private static Path file(PeerUnderTest peer) {
             return peer.data().resolveSibling(peer.name() + ".clock");
         }

@@ -25,6 +25,7 @@ import java.util.concurrent.Callable;
 /** Takes the copies of a cluster's state that one disaster restores from, under load. Not thread-safe. */
 final class RestoreSources {
     private static final Duration TIMEOUT = ClusterUnderTest.READY_TIMEOUT;
+    private static final String RECOVER = "recover commit";
 
     private final FaultContext context;
     private final Path directory;
@@ -40,7 +41,11 @@ final class RestoreSources {
      * @param command the words of the command that makes data directories from it
      * @param taken a time at which the cluster that it is a copy of was running
      */
-    record Copy(String command, Path path, long taken, long revisionMin, long revisionMax) {}
+    record Copy(String command, Path path, long taken, long revisionMin, long revisionMax) {
+        boolean replaysCommands() {
+            return command.equals(RECOVER);
+        }
+    }
 
     RestoreSources(FaultContext context) {
         this.context = context;
@@ -134,7 +139,7 @@ final class RestoreSources {
             Path copy = Files.createTempDirectory(directory, follower.name() + "-");
             Shell.run("cp -a '" + follower.data() + "/.' '" + copy + "'");
             return Optional.of(
-                    new Copy("recover commit", copy, System.nanoTime(), before.getRevision() + 1, after.getRevision()));
+                    new Copy(RECOVER, copy, System.nanoTime(), before.getRevision() + 1, after.getRevision()));
         });
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 public sealed interface HistoryEntry
         permits HistoryEntry.Began,
                 Invocation,
+                LogCall,
                 HistoryEntry.WatchOpened,
                 HistoryEntry.WatchReceived,
                 HistoryEntry.WatchClosed,

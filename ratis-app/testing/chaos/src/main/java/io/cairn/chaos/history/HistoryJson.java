@@ -20,13 +20,21 @@ import java.util.stream.Stream;
 final class HistoryJson {
     private static final String KIND = "fact";
 
-    private static final Map<String, Class<?>> ENTRIES = byName(HistoryEntry.class.getPermittedSubclasses());
-    private static final Map<String, Class<?>> OUTCOMES = byName(Completion.class.getPermittedSubclasses());
+    private static final Map<String, Class<?>> ENTRIES = byName(HistoryEntry.class);
+    private static final Map<String, Class<?>> PARTS =
+            byName(Completion.class, LogCall.Ending.class, LogCall.Stored.class);
 
     private HistoryJson() {}
 
-    private static Map<String, Class<?>> byName(Class<?>[] kinds) {
-        return Stream.of(kinds).collect(Collectors.toMap(HistoryJson::name, Function.identity()));
+    private static Map<String, Class<?>> byName(Class<?>... types) {
+        return Stream.of(types)
+                .flatMap(HistoryJson::kinds)
+                .collect(Collectors.toMap(HistoryJson::name, Function.identity()));
+    }
+
+    /** The records that a value of this type can be. */
+    static Stream<Class<?>> kinds(Class<?> type) {
+        return type.isSealed() ? Stream.of(type.getPermittedSubclasses()).flatMap(HistoryJson::kinds) : Stream.of(type);
     }
 
     /** Kept history files call a {@link HistoryEntry.WatchReceived} by its former name. */
@@ -71,6 +79,8 @@ final class HistoryJson {
             return new JsonPrimitive(bool);
         } else if (value instanceof String text) {
             return new JsonPrimitive(text);
+        } else if (value instanceof Enum<?> constant) {
+            return new JsonPrimitive(constant.name());
         } else if (value instanceof Message message) {
             return Messages.json(message);
         } else if (value instanceof List<?> list) {
@@ -117,10 +127,16 @@ final class HistoryJson {
             return json.getAsString();
         } else if (type == List.class) {
             return json.getAsJsonArray().asList().stream()
-                    .map(JsonElement::getAsString)
+                    .map(element ->
+                            element.isJsonObject() ? read(element.getAsJsonObject(), PARTS) : element.getAsString())
                     .toList();
-        } else if (type == Completion.class) {
-            return read(json.getAsJsonObject(), OUTCOMES);
+        } else if (type.isEnum()) {
+            return Stream.of(type.getEnumConstants())
+                    .filter(constant -> constant.toString().equals(json.getAsString()))
+                    .findAny()
+                    .orElseThrow(() -> new IllegalArgumentException("unknown " + part.getName() + ": " + json));
+        } else if (type == Completion.class || type.isRecord()) {
+            return read(json.getAsJsonObject(), PARTS);
         }
         return Messages.message(json.getAsJsonObject());
     }

@@ -7,6 +7,7 @@ import io.cairn.chaos.history.Invocation;
 import io.cairn.chaos.history.Invocation.Completion;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -21,6 +22,7 @@ public final class Recorder {
     private final Collection<HistoryEntry> entries = new ConcurrentLinkedQueue<>();
     private final AtomicLong ids = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicInteger restores = new AtomicInteger();
     private final AtomicLong revision;
     private final AtomicLong deletion = new AtomicLong();
     private final AtomicLong compacted = new AtomicLong();
@@ -46,7 +48,15 @@ public final class Recorder {
         if (entry instanceof Invocation operation && operation.outcome() instanceof Completion.Acknowledged) {
             acknowledged.incrementAndGet();
         }
+        if (entry instanceof HistoryEntry.Restored) {
+            restores.incrementAndGet();
+        }
         entries.add(entry);
+    }
+
+    /** How often the cluster has been restored. */
+    int restores() {
+        return restores.get();
     }
 
     /** A unique ID for an operation, connection or stream. */

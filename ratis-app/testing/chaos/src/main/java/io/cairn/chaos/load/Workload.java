@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** All clients of a run, each on a thread of its own. */
@@ -46,6 +47,7 @@ public final class Workload implements AutoCloseable {
     private final Random random;
     private final List<Actor> writing = new ArrayList<>();
     private final List<Watcher> watching = new ArrayList<>();
+    private final List<Actor> following = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "client");
         thread.setDaemon(true);
@@ -138,13 +140,20 @@ public final class Workload implements AutoCloseable {
         return new Random(random.nextLong());
     }
 
+    /** Adds clients that run until {@link #stopWriting}, and others that run until {@link #close}. */
+    void add(List<Actor> clients, List<? extends Actor> followers) {
+        writing.addAll(clients);
+        following.addAll(followers);
+    }
+
     public void start() {
-        watching.forEach(watcher -> threads.execute(() -> repeat(watcher)));
+        watching.forEach(watcher -> threads.execute(() -> repeat(watcher, () -> open)));
+        following.forEach(follower -> threads.execute(() -> repeat(follower, () -> open)));
         for (Actor actor : writing) {
             writers.incrementAndGet();
             threads.execute(() -> {
                 try {
-                    repeat(actor);
+                    repeat(actor, () -> wanted);
                 } finally {
                     writers.decrementAndGet();
                 }
@@ -153,13 +162,13 @@ public final class Workload implements AutoCloseable {
         Set<PeerUnderTest> requested = ConcurrentHashMap.newKeySet();
         for (int peer = 0; peer < size; peer++) {
             Sampler sampler = new Sampler(peer, peers, requested, recorder);
-            threads.execute(() -> repeat(sampler));
+            threads.execute(() -> repeat(sampler, () -> open));
         }
     }
 
-    private void repeat(Actor actor) {
+    private static void repeat(Actor actor, BooleanSupplier goOn) {
         try (actor) {
-            while (actor instanceof Watcher || actor instanceof Sampler ? open : wanted) {
+            while (goOn.getAsBoolean()) {
                 Duration rest = actor.act();
                 if (!rest.isNegative()) {
                     Await.pause(rest);

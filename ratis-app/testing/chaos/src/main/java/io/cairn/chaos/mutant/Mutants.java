@@ -23,6 +23,12 @@ public final class Mutants {
             WatchForgotten.MUTANT,
             TombstoneDropped.MUTANT,
             ServesTooEarly.MUTANT,
+            LogMutants.AppendOutsideSession.MUTANT,
+            LogMutants.GuardIgnored.MUTANT,
+            LogMutants.ChunkLost.MUTANT,
+            LogMutants.QueryServedLocally.MUTANT,
+            LogMutants.LeadersOwnClock.MUTANT,
+            LogMutants.TimerNotRemoved.MUTANT,
             ImpatientProposers.MUTANT);
 
     private Mutants() {}

@@ -26,6 +26,12 @@ record MutantScenario(Mutant mutant, List<Mutant> stressors, List<String> faults
             scenario("watch-forgotten", "cut-install"),
             scenario("tombstone-dropped", "kill-all", "kill-follower"),
             scenario("serves-too-early", "purge-install"),
+            scenario("append-outside-session", "isolate-leader", "mute-leader"),
+            scenario("guard-ignored", "transfer"),
+            scenario("chunk-lost", "transfer"),
+            scenario("query-served-locally", "isolate-leader", "isolate-follower"),
+            scenario("leaders-own-clock", "clock"),
+            scenario("timer-not-removed", "transfer"),
             scenario("impatient-proposers", "purge-install", "kill-leader", "kill-all"));
 
     private static MutantScenario scenario(String mutant, String... faults) {

@@ -20,6 +20,7 @@ import java.util.Random;
  * @param rate operations per second below which a run is inconclusive
  * @param peers the minimum cluster size; 0 lets the seed decide
  * @param secure whether all clusters use TLS and authentication
+ * @param keysOnly whether to leave out logs and the state machine, for builds that have neither
  * @param system the system under test
  * @param restarts rounds of restart measurements to do instead of runs; 0 for none
  * @param mutant the mutant to apply; empty for none, "all" for each in turn
@@ -34,6 +35,7 @@ record Options(
         long rate,
         int peers,
         boolean secure,
+        boolean keysOnly,
         SystemUnderTest system,
         int restarts,
         String mutant) {
@@ -61,6 +63,7 @@ record Options(
         SystemUnderTest system = SystemUnderTest.CAIRN;
         List<String> pairs = new ArrayList<>(List.of(arguments));
         boolean secure = pairs.remove("--secure");
+        boolean keysOnly = pairs.remove("--keys-only");
         for (int i = 0; i < pairs.size(); i += 2) {
             String flag = pairs.get(i);
             if (i + 1 == pairs.size()) {
@@ -93,7 +96,8 @@ record Options(
         if (runs < 0) {
             runs = length.equals(NO_LIMIT) ? RUNS : Integer.MAX_VALUE;
         }
-        return new Options(home, directory, runs, length, seed, faults, rate, peers, secure, system, restarts, mutant);
+        return new Options(
+                home, directory, runs, length, seed, faults, rate, peers, secure, keysOnly, system, restarts, mutant);
     }
 
     private static int peers(String value) {
@@ -126,6 +130,6 @@ record Options(
         String control = system == SystemUnderTest.CAIRN ? "" : " --system etcd";
         String tls = secure ? " --secure" : "";
         return "scripts/dev/chaos.sh --runs " + (which - first + 1) + " --seed " + first + chosen + size + tls + pace
-                + control;
+                + (keysOnly ? " --keys-only" : "") + control;
     }
 }

@@ -65,7 +65,7 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
         if (random.nextInt(100) < SECOND_FAULT_PERCENT) {
             String second = possible(names, random.nextInt(names.size()), capabilities);
             Fault any = Faults.make(second, new Random(0));
-            if (!any.isHostileClient() && !any.isDisaster()) {
+            if (!any.isHostileClient() && !any.isDisaster() && !(any.isClockJump() && kinds.contains(second))) {
                 kinds.add(second);
             }
         }

@@ -9,6 +9,7 @@ import io.cairn.chaos.fault.FaultContext;
 import io.cairn.chaos.history.History;
 import io.cairn.chaos.history.HistoryEntry.Healed;
 import io.cairn.chaos.hostile.LargeKeys;
+import io.cairn.chaos.load.LogWorkload;
 import io.cairn.chaos.load.Recorder;
 import io.cairn.chaos.load.StoreReset;
 import io.cairn.chaos.load.Workload;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -110,10 +112,15 @@ final class Run {
     private void withTraffic(FaultContext context) {
         try (Workload workload = Workload.everything(cluster::peers, random.nextLong(), recorder)) {
             clients = workload;
+            Optional<LogWorkload> logs =
+                    cluster.stateMachineFlag().map(flag -> new LogWorkload(cluster, plan.seed(), recorder));
+            logs.ifPresent(all -> all.addTo(workload));
+            long began = System.nanoTime();
             workload.start();
             if (!warm(workload)) {
                 return;
             }
+            logs.ifPresent(all -> all.awaitProgress(began));
             boolean costly = false;
             for (Fault fault : plan.faults()) {
                 if (fault != plan.faults().get(0)) {
@@ -130,7 +137,9 @@ final class Run {
                 }
             }
             heal();
+            long healed = System.nanoTime();
             Await.pause(TRAFFIC_AFTER);
+            logs.ifPresent(all -> all.awaitProgress(healed));
             workload.stopWriting();
             if (LeaseExpiryCheck.isDue(plan.seed())) {
                 violations.addAll(LeaseExpiryCheck.violations(cluster.peers().get(0), recorder));
@@ -138,6 +147,7 @@ final class Run {
             }
             FinalPhase finish = new FinalPhase(cluster, workload, recorder);
             finish.run();
+            logs.ifPresent(LogWorkload::finish);
             finished = true;
             finish.late().forEach(what -> violations.add(Verdict.LATE + what));
         }

@@ -2,6 +2,7 @@ package io.cairn.chaos.run;
 
 import io.cairn.chaos.cluster.ClusterTls;
 import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.cluster.JournalJar;
 import io.cairn.chaos.fault.Fault;
 import io.cairn.testkit.Loopback;
 import io.cairn.testkit.Network;
@@ -9,6 +10,7 @@ import io.cairn.testkit.NetworkNamespaces;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -78,7 +80,11 @@ final class TestEnvironment {
         boolean secure = plan.secure() && options.system() == SystemUnderTest.CAIRN;
         ClusterTls tls =
                 secure ? new ClusterTls(directory, network.addresses().get(0).host()) : null;
-        ClusterUnderTest cluster = new ClusterUnderTest(directory, home, network, plan.flags(), allJvmFlags, tls);
+        List<String> flags = new ArrayList<>(plan.flags());
+        if (!options.keysOnly() && options.system() == SystemUnderTest.CAIRN) {
+            flags.add(JournalJar.write(directory));
+        }
+        ClusterUnderTest cluster = new ClusterUnderTest(directory, home, network, flags, allJvmFlags, tls);
         Testbed testbed = new Testbed(plan, options.rate(), cluster, directory, files);
         newest.set(testbed);
         return testbed;

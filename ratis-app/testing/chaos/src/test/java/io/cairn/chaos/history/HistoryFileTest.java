@@ -24,10 +24,10 @@ import io.cairn.chaos.history.HistoryEntry.WatchClosed;
 import io.cairn.chaos.history.HistoryEntry.WatchOpened;
 import io.cairn.chaos.history.HistoryEntry.WatchReceived;
 import io.cairn.chaos.history.Invocation.Completion;
+import io.cairn.client.CairnException.Applied;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -74,6 +74,20 @@ class HistoryFileTest {
             new InjectedFault("kill", "n1", "leader", 8, 8),
             new Healed(List.of("n1", "n2"), 9),
             new Began(40, 10),
+            new LogCall.Append(
+                    "a",
+                    1,
+                    LogCall.Append.Way.BATCH,
+                    List.of("x", "y"),
+                    0,
+                    new LogCall.Ending(Applied.YES, 7, ""),
+                    99,
+                    1,
+                    2),
+            new LogCall.Trim("a", 5, 0, Applied.UNKNOWN, 1, 2),
+            new LogCall.Extent("a", "n1", 5, 9, 1, 2),
+            new LogCall.Read(
+                    "a", "n1", LogCall.Read.Reader.FINAL, 7, List.of(new LogCall.Stored(7, 99, "x")), 0, "", 1, 2),
             new Restored("backup restore b1", 3, 40, 41, 11),
             new FirstState("n1", 1_000, RangeResponse.getDefaultInstance(), 12));
 
@@ -97,7 +111,7 @@ class HistoryFileTest {
     @Test
     void shouldCoverEveryKindOfEntry() {
         Set<Class<?>> tried = ENTRIES.stream().map(Object::getClass).collect(Collectors.toSet());
-        assertEquals(Set.copyOf(Arrays.asList(HistoryEntry.class.getPermittedSubclasses())), tried);
+        assertEquals(HistoryJson.kinds(HistoryEntry.class).collect(Collectors.toSet()), tried);
     }
 
     @Test

@@ -19,7 +19,7 @@ class OptionsTest {
     @Test
     void shouldReadEveryFlag() {
         String line =
-                "--runs 3 --seed 42 --minutes 7 --faults wipe,loss --rate 50 --peers 5 --secure --restarts 2 --mutant reply-before-commit";
+                "--runs 3 --seed 42 --minutes 7 --faults wipe,loss --rate 50 --peers 5 --secure --keys-only --restarts 2 --mutant reply-before-commit";
         Options options = Options.of(HOME, DIRECTORY, line.split(" "));
         assertEquals(
                 new Options(
@@ -31,6 +31,7 @@ class OptionsTest {
                         List.of("wipe", "loss"),
                         50,
                         5,
+                        true,
                         true,
                         SystemUnderTest.CAIRN,
                         2,
@@ -77,8 +78,8 @@ class OptionsTest {
                 "scripts/dev/chaos.sh --runs 1 --seed 44",
                 Options.of(HOME, DIRECTORY, "--seed", "42").commandToRepeat(44, 44));
         assertEquals(
-                "scripts/dev/chaos.sh --runs 1 --seed 42 --secure",
-                Options.of(HOME, DIRECTORY, "--secure").commandToRepeat(42, 42));
+                "scripts/dev/chaos.sh --runs 1 --seed 42 --secure --keys-only",
+                Options.of(HOME, DIRECTORY, "--secure", "--keys-only").commandToRepeat(42, 42));
         assertEquals(
                 "scripts/dev/chaos.sh --runs 1 --seed 42 --peers 3",
                 Options.of(HOME, DIRECTORY, "--peers", "3").commandToRepeat(42, 42));

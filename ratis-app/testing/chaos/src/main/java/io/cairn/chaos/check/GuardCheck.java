@@ -1,0 +1,53 @@
+package io.cairn.chaos.check;
+
+import com.google.protobuf.ByteString;
+import io.cairn.api.etcd.Event;
+import io.cairn.api.etcd.KeyValue;
+import io.cairn.chaos.history.LogCall;
+import io.cairn.chaos.history.LogCall.Append;
+import io.cairn.chaos.history.LogCall.Append.Way;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A guarded append takes effect only while its lock's key exists, as the watches saw it, and together with its own key
+ * or not at all.
+ */
+final class GuardCheck {
+    private static final ByteString KEYS = ByteString.copyFromUtf8(LogCall.KEYS);
+
+    private GuardCheck() {}
+
+    /** Whether the event is of a lock or a guarded append. */
+    static boolean covers(Event event) {
+        return event.getKv().getKey().startsWith(KEYS);
+    }
+
+    static List<Violation> check(LogHistory log, Evidence evidence) {
+        Findings findings = new Findings("fencing");
+        Map<ByteString, KeyValue> keys = evidence.log().state();
+        boolean complete = log.isFinal();
+        for (Append append : log.all(Append.class)) {
+            if (append.way() == Way.GUARDED) {
+                KeyValue key = keys.get(ByteString.copyFromUtf8(append.records().get(0)));
+                if (key != null && wasFenced(key, evidence)) {
+                    findings.add(
+                            "it took effect at revision " + key.getModRevision() + ", when its lock was gone", append);
+                }
+                if (complete && (key != null) != (log.position(append) > 0)) {
+                    findings.add(
+                            key == null ? "there is a record, but no key" : "there is a key, but no record", append);
+                }
+            }
+        }
+        return findings.all();
+    }
+
+    /** Only a revision of this timeline can be judged, and only if watches delivered all before it. */
+    private static boolean wasFenced(KeyValue key, Evidence evidence) {
+        long revision = key.getModRevision();
+        return revision > evidence.began()
+                && evidence.timeline().at(revision - 1).get(key.getValue()) == null
+                && evidence.log().between(evidence.began() + 1, revision).size() == revision - evidence.began();
+    }
+}

@@ -1,0 +1,68 @@
+package io.cairn.chaos.load;
+
+import io.cairn.chaos.cluster.JournalMachine;
+import io.cairn.chaos.history.LogCall.Append.Way;
+import io.cairn.chaos.history.LogCall.Ending;
+import io.cairn.chaos.load.Workload.Actor;
+import io.cairn.common.Bytes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+
+/** Submits the commands of {@link JournalMachine} in turn. */
+final class Commander implements Actor {
+    private static final Duration PACE = Duration.ofMillis(40);
+    private static final List<String> VERBS = List.of(
+            JournalMachine.SCHEDULE,
+            JournalMachine.STEP,
+            JournalMachine.REJECT,
+            JournalMachine.SCHEDULE,
+            JournalMachine.CANCEL,
+            JournalMachine.FAIL);
+
+    /** With so few, a timer is often moved or cancelled while it is pending. */
+    private static final int TIMERS = 4;
+
+    /** Long enough that most faults find timers pending. The end of a run waits for the last. */
+    private static final int DELAY_MILLIS_MAX = 400;
+
+    private final LogCaller caller;
+    private final String journal;
+    private final Random random;
+    private int turn;
+
+    Commander(LogCaller caller, String journal, Random random) {
+        this.caller = caller;
+        this.journal = journal;
+        this.random = random;
+    }
+
+    @Override
+    public Duration act() {
+        String verb = VERBS.get(turn++ % VERBS.size());
+        submit(verb, "t" + random.nextInt(TIMERS), random.nextInt(DELAY_MILLIS_MAX));
+        return PACE;
+    }
+
+    /** A verb ignores the arguments that it does not need. */
+    Ending submit(String verb, String timer, long delayMillis) {
+        String command = String.join(" ", journal, verb, caller.unique(), timer, Long.toString(delayMillis));
+        boolean bad = verb.equals(JournalMachine.REJECT) || verb.equals(JournalMachine.FAIL);
+        return caller.append(
+                        journal,
+                        bad ? Way.BAD_COMMAND : Way.COMMAND,
+                        List.of(command),
+                        0,
+                        () -> caller.client()
+                                .machine()
+                                .async()
+                                .submit(Bytes.utf8(command))
+                                .thenApply(number -> Long.parseLong(number.text())))
+                .join();
+    }
+
+    @Override
+    public void close() {
+        caller.close();
+    }
+}

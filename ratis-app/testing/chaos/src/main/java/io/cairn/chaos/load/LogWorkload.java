@@ -1,0 +1,141 @@
+package io.cairn.chaos.load;
+
+import io.cairn.chaos.check.LogProgress;
+import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.cluster.JournalMachine;
+import io.cairn.chaos.history.LogCall.Read;
+import io.cairn.chaos.history.LogCall.Read.Reader;
+import io.cairn.chaos.load.Workload.Actor;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.testkit.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The clients of three logs: one that is kept, one that is trimmed, and the journal of the state machine. */
+public final class LogWorkload {
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+
+    /** Allows for an election and a stalled machine; the timers are due within a second. */
+    private static final Duration TIMERS_TIMEOUT = Duration.ofSeconds(30);
+
+    /** After the entry that schedules it, so that the leader has to write another for it. */
+    private static final long LAST_TIMER_MILLIS = 50;
+
+    private final ClusterUnderTest cluster;
+    private final Recorder recorder;
+    private final Random random;
+    private final String kept;
+    private final String trimmed;
+    private final String journal;
+    private final List<RecordedFollower> followers = new ArrayList<>();
+
+    /**
+     * @param cluster its peers run {@link JournalMachine}
+     * @param seed also names the logs, so it must differ between the runs on one cluster
+     */
+    public LogWorkload(ClusterUnderTest cluster, long seed, Recorder recorder) {
+        this.cluster = cluster;
+        this.recorder = recorder;
+        this.random = new Random(seed);
+        this.kept = "kept-" + seed;
+        this.trimmed = "trimmed-" + seed;
+        this.journal = "journal-" + seed;
+    }
+
+    /** Call once, before the workload starts. */
+    public void addTo(Workload workload) {
+        List<Actor> actors = new ArrayList<>(List.of(
+                new LogAppender(anywhere(), kept, numbers()),
+                new GuardedAppender(anywhere(), kept),
+                new LogAppender(anywhere(), trimmed, numbers()),
+                new LogTrimmer(anywhere(), trimmed, numbers()),
+                new Commander(anywhere(), journal, numbers())));
+        for (int peer = 0; peer < cluster.peers().size(); peer++) {
+            actors.add(new EndReader(at(peer), journal));
+            followers.add(new RecordedFollower(at(peer), kept, recorder));
+        }
+        followers.add(new RecordedFollower(anywhere(), trimmed, recorder));
+        followers.add(new RecordedFollower(anywhere(), journal, recorder));
+        workload.add(actors, followers);
+    }
+
+    private LogCaller anywhere() {
+        return at(LogCaller.ANYWHERE);
+    }
+
+    private LogCaller at(int peer) {
+        return new LogCaller(cluster, peer, recorder);
+    }
+
+    private Random numbers() {
+        return new Random(random.nextLong());
+    }
+
+    /**
+     * Returns once every kind of call has worked since that time.
+     *
+     * @throws Await.Overdue naming those that have not
+     */
+    public void awaitProgress(long since) {
+        Await.until(
+                () -> "clients of logs achieve " + LogProgress.missing(recorder.history(), since),
+                TIMEOUT,
+                () -> LogProgress.missing(recorder.history(), since).isEmpty());
+    }
+
+    /** Lets the last timers fire, and reads everything from every peer. Call when nothing else is written any more. */
+    public void finish() {
+        awaitTimers();
+        for (int peer = 0; peer < cluster.peers().size(); peer++) {
+            try (LogCaller caller = at(peer)) {
+                Await.until(
+                        "a final query is served",
+                        TIMEOUT,
+                        () -> caller.query(journal).isPresent());
+                List.of(kept, trimmed, journal).forEach(log -> awaitFollowers(log, readAll(caller, log)));
+            }
+        }
+    }
+
+    /** On a timeout it returns, and the checks name the timers that did not fire. */
+    private void awaitTimers() {
+        LogCaller caller = anywhere();
+        try (Commander last = new Commander(caller, journal, numbers())) {
+            Await.until(
+                    "the last timer is scheduled",
+                    TIMEOUT,
+                    () -> last.submit(JournalMachine.SCHEDULE, "last", LAST_TIMER_MILLIS)
+                                    .applied()
+                            == Applied.YES);
+            long deadline = System.nanoTime() + TIMERS_TIMEOUT.toNanos();
+            Await.until("the journal is read", TIMEOUT, () -> {
+                Read read = caller.read(journal, Reader.TO_END, 1);
+                return read.error().isEmpty()
+                        && (!LogProgress.hasPendingTimers(read.records()) || System.nanoTime() - deadline > 0);
+            });
+        }
+    }
+
+    /** Returns the log's next position. */
+    private static long readAll(LogCaller caller, String log) {
+        AtomicLong next = new AtomicLong();
+        Await.until("all of " + log + " is read", TIMEOUT, () -> {
+            caller.info(log)
+                    .map(info -> caller.read(log, Reader.FINAL, info.first()))
+                    .filter(read -> read.error().isEmpty() && read.firstLeft() == 0)
+                    .ifPresent(read -> next.set(read.next()));
+            return next.get() > 0;
+        });
+        return next.get();
+    }
+
+    private void awaitFollowers(String log, long next) {
+        Await.until(
+                "every follower of " + log + " has reached position " + next,
+                TIMEOUT,
+                () -> followers.stream().allMatch(follower -> !follower.log().equals(log) || follower.next() >= next));
+    }
+}

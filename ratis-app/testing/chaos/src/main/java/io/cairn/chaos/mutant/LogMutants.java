@@ -1,0 +1,112 @@
+package io.cairn.chaos.mutant;
+
+import io.cairn.chaos.mutant.Mutant.MethodChange;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Operation;
+import java.util.List;
+import java.util.OptionalLong;
+import net.bytebuddy.asm.Advice;
+import net.bytebuddy.implementation.FixedValue;
+
+/** Bugs in logs and in running a state machine. */
+final class LogMutants {
+    private static final String STORE = "io.cairn.statemachine.store.";
+
+    private LogMutants() {}
+
+    /** Only the Java client uses sessions, and only for logs, commands and locks. */
+    static final class AppendOutsideSession {
+        static final Mutant MUTANT = new Mutant(
+                "append-outside-session",
+                "an append or a command that the client sends again is applied again",
+                true,
+                List.of(MethodChange.around(STORE + "Execution", "runOnce", AppendOutsideSession.class)));
+
+        private AppendOutsideSession() {}
+
+        @Advice.OnMethodEnter
+        static void enter(@Advice.Argument(value = 0, readOnly = false) Command command) {
+            if (command instanceof Command.SessionWrite once) {
+                command = once.write();
+            }
+        }
+    }
+
+    /** A transaction that begins with an append loses its comparisons. */
+    static final class GuardIgnored {
+        static final Mutant MUTANT = new Mutant(
+                "guard-ignored",
+                "a transaction that appends succeeds whatever its comparisons say",
+                true,
+                List.of(MethodChange.around(STORE + "TxnPlan", "of", GuardIgnored.class)));
+
+        private GuardIgnored() {}
+
+        @Advice.OnMethodEnter
+        static void enter(@Advice.Argument(value = 1, readOnly = false) Operation.Txn txn) {
+            // Now and then the guard works, or the run would end for lack of a fenced append.
+            if (!txn.compares().isEmpty()
+                    && txn.compares().get(0).number() % 2 == 0
+                    && !txn.success().isEmpty()
+                    && txn.success().get(0) instanceof Operation.Append) {
+                txn = new Operation.Txn(List.of(), txn.success(), txn.failure());
+            }
+        }
+    }
+
+    /** The same entries on every peer, so the peers agree and the log has no gap. */
+    static final class ChunkLost {
+        static final Mutant MUTANT = new Mutant(
+                "chunk-lost",
+                "one entry in 32 acknowledges its appends without storing them",
+                true,
+                List.of(MethodChange.around(STORE + "Logs", "put", ChunkLost.class)));
+
+        private ChunkLost() {}
+
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean enter(@Advice.FieldValue("nowMillis") long nowMillis) {
+            return nowMillis % 32 == 0;
+        }
+    }
+
+    /** Every query counts as serializable. */
+    static final class QueryServedLocally {
+        static final Mutant MUTANT = new Mutant(
+                "query-served-locally",
+                "linearizable queries of the state machine see this peer's local state",
+                true,
+                List.of(MethodChange.instead(
+                        "io.cairn.api.machine.QueryRequest", "getSerializable", types -> FixedValue.value(true))));
+
+        private QueryServedLocally() {}
+    }
+
+    /** The leader does not ask the other peers for the time. */
+    static final class LeadersOwnClock {
+        static final Mutant MUTANT = new Mutant(
+                "leaders-own-clock",
+                "entries get the time of the leader's clock, however wrong it is",
+                true,
+                List.of(MethodChange.around("io.cairn.log.time.ClusterClock", "millis", LeadersOwnClock.class)));
+
+        private LeadersOwnClock() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // Assigning the parameter sets the return value.
+        static void exit(@Advice.Return(readOnly = false) OptionalLong millis) {
+            millis = OptionalLong.of(System.currentTimeMillis());
+        }
+    }
+
+    /** Taking a due timer leaves it in the queue. */
+    static final class TimerNotRemoved {
+        static final Mutant MUTANT = new Mutant(
+                "timer-not-removed",
+                "a timer that has fired stays due",
+                true,
+                List.of(MethodChange.instead(STORE + "Timers", "take", types -> FixedValue.value(true))));
+
+        private TimerNotRemoved() {}
+    }
+}
