@@ -70,11 +70,12 @@ XML
   printf 'import %s;\n' io.cairn.client.CairnClient io.cairn.embedded.CairnCluster io.cairn.junit.CairnTest org.junit.jupiter.api.Test
   test_class README.md
 } >"$project/src/test/java/GreetingTest.java"
-expect "its test" 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' mvn -B -f "$project/pom.xml" test
+mvn -B -f "$project/pom.xml" test >"$project/output" 2>&1 || die "its test failed: $(<"$project/output")"
+expect "its test" 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' cat "$project/output"
 
 step "its test logs a few lines"
-lines=$(grep -c '] INFO ' "$project"/target/surefire-reports/TEST-*.xml)
-((lines < 30)) || die "its test logged $lines lines at INFO"
+lines=$(grep -c '] INFO ' "$project/output" || true)
+((lines > 0 && lines < 30)) || die "its test logged $lines lines at INFO"
 
 step "its class path has no test tooling, and only artifacts of Cairn that the BOM lists"
 artifacts=$(grep -F 'name="surefire.test.class.path"' "$project"/target/surefire-reports/TEST-*.xml | grep -oE 'cairn-[^/:]*\.jar')

@@ -1,10 +1,12 @@
 package io.cairn.embedded;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.client.CairnException;
 import io.cairn.common.Bytes;
 import io.cairn.common.HostPort;
 import io.cairn.log.MemoryPlan;
 import io.cairn.log.StartRefusedException;
+import io.cairn.log.UnavailableException;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.server.Peer;
 import io.cairn.server.PeerFaults;
@@ -46,13 +48,17 @@ public final class CairnPeer implements AutoCloseable {
     private final Peer peer;
     private final MirroredRegistry metrics;
     private final Lifetime lifetime;
-    private boolean closed;
+    private final MachineCalls submits;
+    private final MachineCalls queries;
+    private volatile boolean closed;
 
     private CairnPeer(PeerConfig config, Peer peer, MirroredRegistry metrics, Lifetime lifetime) {
         this.config = config;
         this.peer = peer;
         this.metrics = metrics;
         this.lifetime = lifetime;
+        this.submits = MachineCalls.submits(metrics);
+        this.queries = MachineCalls.queries(metrics);
     }
 
     /**
@@ -117,16 +123,46 @@ public final class CairnPeer implements AutoCloseable {
 
     /**
      * Replicates a command of up to {@code max-request-bytes} (default: 1.5 MiB), which every peer's
-     * {@link StateMachine} applies in log order. The command is applied once, even across leader changes. It is
-     * rejected while this peer, or another that responds, has no state machine.
+     * {@link StateMachine} applies in log order. The command is applied once, even across leader changes, and needs no
+     * permission. It is refused until the cluster has an active state machine.
      *
-     * @return the local state machine's result; fails with a {@link SubmitException} within about 7 seconds. May
-     *     complete on the apply thread, which must not be blocked: chain work with the {@code …Async} methods
+     * @return the local state machine's result. Fails within about 7 seconds with a {@link CairnException}: of kind
+     *     REJECTED with the machine's reason as its message, or MACHINE_FAILED with what the machine threw as its cause.
+     *     {@link CairnException#applied} tells whether it is safe to submit the command again. May complete on the apply
+     *     thread, which must not be blocked: chain work with the {@code …Async} methods
      */
     public CompletableFuture<Bytes> submit(Bytes command) {
-        CompletableFuture<Bytes> result = new CompletableFuture<>();
-        peer.submit(command).whenComplete((outcome, failure) -> SubmitException.complete(result, outcome, failure));
-        return result;
+        return submits.run(() -> open().submit(command));
+    }
+
+    /**
+     * Runs {@link StateMachine#query} on this peer, once it has every command that was acknowledged before this call.
+     * Needs a majority, but writes nothing to the log.
+     *
+     * @return completes and fails like the result of {@link #submit}
+     */
+    public CompletableFuture<Bytes> query(Bytes query) {
+        return queries.run(() -> open().query(query));
+    }
+
+    /** Like {@link #query}, but on this peer's state as it is. Needs no other peer, and may be stale without bound. */
+    public CompletableFuture<Bytes> querySerializable(Bytes query) {
+        return queries.run(() -> open().querySerializable(query, null));
+    }
+
+    /**
+     * Like {@link #querySerializable(Bytes)}, but fails as UNAVAILABLE unless this peer can prove that it has every command
+     * that was acknowledged up to {@code maxStaleness} ago.
+     */
+    public CompletableFuture<Bytes> querySerializable(Bytes query, Duration maxStaleness) {
+        return queries.run(() -> open().querySerializable(query, maxStaleness));
+    }
+
+    private Peer open() {
+        if (closed) {
+            throw new UnavailableException(UnavailableException.Reason.STOPPED);
+        }
+        return peer;
     }
 
     /** Transfers leadership, completes in-flight requests, and releases threads, ports and files. Idempotent. */
@@ -191,7 +227,7 @@ public final class CairnPeer implements AutoCloseable {
             return this;
         }
 
-        /** Sets the state machine for {@link CairnPeer#submit}. It must be the same on all peers of a cluster. */
+        /** Sets the state machine for commands and queries. It must be the same on all peers of a cluster. */
         public Builder stateMachine(StateMachine machine) {
             this.application = machine;
             return this;

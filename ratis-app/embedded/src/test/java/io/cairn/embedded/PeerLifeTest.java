@@ -1,11 +1,12 @@
 package io.cairn.embedded;
 
+import static io.cairn.embedded.SubmitAndQueryTest.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.client.CairnException.Kind;
 import io.cairn.common.Bytes;
 import io.cairn.embedded.examples.Counter;
 import io.cairn.testkit.Await;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -66,11 +66,9 @@ class PeerLifeTest {
                 "n1 is closed",
                 assertThrows(IllegalStateException.class, () -> peer.awaitReady(Duration.ofSeconds(1)))
                         .getMessage());
-        assertTrue(assertInstanceOf(
-                        SubmitException.class,
-                        assertThrows(ExecutionException.class, peer.submit(ONE)::get)
-                                .getCause())
-                .changedNothing());
+        assertFails(Kind.UNAVAILABLE, peer.submit(ONE));
+        assertFails(Kind.UNAVAILABLE, peer.query(ONE));
+        assertFails(Kind.UNAVAILABLE, peer.querySerializable(ONE));
         peer.close();
     }
 

@@ -1,11 +1,13 @@
 package io.cairn.embedded;
 
+import static io.cairn.embedded.SubmitAndQueryTest.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Kind;
 import io.cairn.common.Bytes;
 import io.cairn.embedded.examples.Counter;
 import io.cairn.statemachine.StateMachine;
@@ -15,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -65,11 +66,9 @@ class PoisonTest {
         return submitted.get(Await.LONG.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private static SubmitException assertRefused(String reason, CompletableFuture<Bytes> submitted) {
-        SubmitException refused = assertInstanceOf(
-                SubmitException.class,
-                assertThrows(ExecutionException.class, () -> result(submitted)).getCause());
-        assertTrue(refused.changedNothing() && refused.getMessage().contains(reason), refused.getMessage());
+    private static CairnException assertRefused(Kind kind, String reason, CompletableFuture<Bytes> submitted) {
+        CairnException refused = assertFails(kind, submitted);
+        assertTrue(refused.getMessage().contains(reason), refused.getMessage());
         return refused;
     }
 
@@ -80,8 +79,8 @@ class PoisonTest {
         CairnPeer without = start(members.get(1));
         with.awaitReady(Await.LONG);
 
-        assertRefused("was started without a state machine", with.submit(ONE));
-        assertRefused("n2 was started without a state machine", without.submit(ONE));
+        assertRefused(Kind.FAILED_PRECONDITION, "was started without a state machine", with.submit(ONE));
+        assertRefused(Kind.FAILED_PRECONDITION, "n2 was started without a state machine", without.submit(ONE));
 
         without.halt();
         start(members.get(1).stateMachine(new Counter())).awaitReady(Await.LONG);
@@ -102,7 +101,7 @@ class PoisonTest {
         }
         assertInstanceOf(
                 NumberFormatException.class,
-                assertRefused("For input string", peer.submit(Bytes.utf8("one")))
+                assertRefused(Kind.MACHINE_FAILED, "For input string", peer.submit(Bytes.utf8("one")))
                         .getCause());
     }
 
@@ -110,22 +109,22 @@ class PoisonTest {
     void shouldObeyMaxRequestBytesAndLetCommandsFreeSpace() throws Exception {
         StateMachine machine = (command, keys) -> {
             if (command.equals(ONE)) {
-                keys.delete(ONE);
+                keys.shared().delete(ONE);
             } else {
-                keys.put(ONE, command);
+                keys.shared().put(ONE, command);
             }
             return ONE;
         };
         CairnPeer peer = start(members("n1").get(0).stateMachine(machine).setting("max-request-bytes", "2048"));
         peer.awaitReady(Await.LONG);
-        assertRefused("TOO_LARGE", peer.submit(Bytes.unsafeWrap(new byte[2049])));
+        assertFails(Kind.TOO_LARGE, peer.submit(Bytes.unsafeWrap(new byte[2049])));
         result(peer.submit(Bytes.unsafeWrap(new byte[2048])));
 
         try (CairnClient client = CairnClient.connect(peer.endpoints().get(0))) {
             peer.faults().fillDisk(true);
             Await.until("NOSPACE", () -> !client.maintenance().alarms().alarms().isEmpty());
 
-            assertRefused("NO_SPACE", peer.submit(Bytes.utf8("put")));
+            assertFails(Kind.NO_SPACE, peer.submit(Bytes.utf8("put")));
             result(peer.submit(ONE));
             assertTrue(client.kv().get("1").isEmpty());
         }

@@ -41,7 +41,7 @@ final class OfflinePeer implements AutoCloseable {
     private long nowMillis;
 
     OfflinePeer(Supplier<? extends StateMachine> machines, Versions.Machine active, Instant now) {
-        machine = new TracedMachine(machines);
+        machine = new TracedMachine(active.name(), machines);
         nowMillis = now.toEpochMilli();
         store = open(resources);
         store.use(machine);

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes each call to the instance that a supplier gives it then, and notes what came of it. */
 final class TracedMachine implements StateMachine {
+    private final String name;
     private final Supplier<? extends StateMachine> machines;
     private final List<Call> calls = new ArrayList<>();
     private @Nullable AssertionError timerFailure;
 
-    TracedMachine(Supplier<? extends StateMachine> machines) {
+    TracedMachine(String name, Supplier<? extends StateMachine> machines) {
+        this.name = name;
         this.machines = machines;
     }
 
@@ -63,6 +65,11 @@ final class TracedMachine implements StateMachine {
                 query,
                 null,
                 () -> Objects.requireNonNull(machines.get().query(query, keys), "query returned null"));
+    }
+
+    @Override
+    public String name() {
+        return name;
     }
 
     /** Whatever is active: the tester has checked the machine's version. */

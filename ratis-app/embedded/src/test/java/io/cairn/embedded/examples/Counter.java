@@ -27,12 +27,7 @@ public final class Counter implements StateMachine {
             cluster.wipe(leader);
             cluster.start(leader);
             System.out.println(
-                    "counted to " + cluster.submit(Bytes.utf8("2")).get().text());
-            cluster.client()
-                    .kv()
-                    .get("count")
-                    .ifPresent(kv ->
-                            System.out.println("any client reads " + kv.value().text()));
+                    "counted to " + cluster.client().machine().submit("2").text());
         }
     }
 }

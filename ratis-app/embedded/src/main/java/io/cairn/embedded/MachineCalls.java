@@ -1,0 +1,109 @@
+package io.cairn.embedded;
+
+import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Timer;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.common.Bytes;
+import io.cairn.log.Reads;
+import io.cairn.log.UnavailableException;
+import io.cairn.log.application.NoStateMachineException;
+import io.cairn.log.metrics.BucketTimer;
+import io.cairn.log.metrics.MetricName;
+import io.cairn.statemachine.Rejection;
+import io.cairn.statemachine.command.Outcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/** Times one kind of call of the state machine, and reports its failures as the client does. Thread-safe. */
+final class MachineCalls {
+    private final boolean writes;
+    private final Timer latency;
+
+    private MachineCalls(String call, boolean writes, MetricRegistry metrics) {
+        this.writes = writes;
+        this.latency =
+                metrics.register(MetricName.of("cairn_embedded_call_seconds", "call", call), BucketTimer.forCalls());
+    }
+
+    static MachineCalls submits(MetricRegistry metrics) {
+        return new MachineCalls("submit", true, metrics);
+    }
+
+    static MachineCalls queries(MetricRegistry metrics) {
+        return new MachineCalls("query", false, metrics);
+    }
+
+    /** The future fails with a {@link CairnException}, also if the call throws. */
+    CompletableFuture<Bytes> run(Supplier<CompletableFuture<Outcome>> call) {
+        Timer.Context timing = latency.time();
+        CompletableFuture<Bytes> result = new CompletableFuture<>();
+        CompletableFuture.completedFuture(call).thenCompose(Supplier::get).whenComplete((outcome, failure) -> {
+            timing.stop();
+            if (outcome instanceof Outcome.ApplicationResult applied) {
+                result.complete(applied.result());
+            } else {
+                result.completeExceptionally(failure == null ? refused(outcome) : failed(failure));
+            }
+        });
+        return result;
+    }
+
+    private static CairnException refused(Outcome outcome) {
+        if (outcome instanceof Outcome.Failed failed) {
+            Throwable thrown = failed.cause();
+            return thrown instanceof Rejection rejection
+                    ? new CairnException(Kind.REJECTED, Applied.NO, rejection.reason(), null)
+                    : new CairnException(
+                            Kind.MACHINE_FAILED, Applied.NO, "the state machine failed: " + thrown, thrown);
+        }
+        Outcome.Reason reason = ((Outcome.Rejected) outcome).reason();
+        Kind kind = switch (reason) {
+            case NO_SPACE -> Kind.NO_SPACE;
+            case CORRUPT -> Kind.CORRUPT;
+            case TOO_LARGE -> Kind.TOO_LARGE;
+            case ENTRY_FULL -> Kind.OVERLOADED;
+            default -> Kind.INTERNAL;
+        };
+        return new CairnException(kind, Applied.NO, "the command was not applied: " + reason, null);
+    }
+
+    private CairnException failed(Throwable failure) {
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return failed(failure.getCause());
+        }
+        if (failure instanceof UnavailableException unavailable) {
+            return unavailable(unavailable.reason());
+        }
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof NoStateMachineException) {
+            return new CairnException(Kind.FAILED_PRECONDITION, Applied.NO, message, null);
+        }
+        if (failure instanceof Reads.TooStaleException) {
+            return new CairnException(Kind.UNAVAILABLE, Applied.NO, message, null);
+        }
+        return new CairnException(Kind.INTERNAL, writes ? Applied.UNKNOWN : Applied.NO, failure.toString(), failure);
+    }
+
+    private CairnException unavailable(UnavailableException.Reason reason) {
+        Kind kind = switch (reason) {
+            case NO_LEADER, NOT_SENT, LEADER_CHANGED -> Kind.NO_LEADER;
+            case TIMED_OUT -> Kind.TIMEOUT;
+            case TOO_MANY_REQUESTS -> Kind.OVERLOADED;
+            case STOPPED, NOT_READY -> Kind.UNAVAILABLE;
+            case NO_SPACE -> Kind.NO_SPACE;
+            case TOO_LARGE -> Kind.TOO_LARGE;
+            case OUTCOME_LOST -> Kind.RESPONSE_LOST;
+            case NOT_FINALIZED -> Kind.FAILED_PRECONDITION;
+        };
+        Applied applied = switch (reason) {
+            case TIMED_OUT, LEADER_CHANGED -> Applied.UNKNOWN;
+            case OUTCOME_LOST -> Applied.YES;
+            default -> Applied.NO;
+        };
+        return new CairnException(
+                kind, writes ? applied : Applied.NO, "the peer could not complete the call: " + reason, null);
+    }
+}
