@@ -42,7 +42,7 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // check() reports its own failures.
-    void start() {
+    synchronized void start() {
         long interval = rule.quiet().toNanos() / CHECKS;
         thread.scheduleWithFixedDelay(this::check, interval, interval, TimeUnit.NANOSECONDS);
         // Unlike the periodic task, this one runs even if the replica is closed at once.
@@ -73,7 +73,8 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
         }
     }
 
-    private void report(Throwable failure) {
+    /** Synchronized so that it cannot shut the thread down halfway through {@link #start}. */
+    private synchronized void report(Throwable failure) {
         Kind kind = failure instanceof CairnException known ? known.kind() : Kind.INTERNAL;
         switch (kind) {
             case WRONG_POSITION -> LOG.log(Level.DEBUG, "another replica is writing the snapshot of " + name);
