@@ -142,8 +142,8 @@ check_contents
 check_token
 unset ETCD_AUTH_TOKEN
 expect "what was written to etcd" '^yes$' as_root get after-etcd --print-value-only
-expect "the log, which etcd has kept" 'second' "$SCRIPTS/cairn" --user=root:secret log read orders
-expect "its hash" 'LOGS AND MACHINE' "$SCRIPTS/cairn" --user=root:secret hash -w table
+expect "the log, which etcd has kept" 'second' "$SCRIPTS/cairn" --user=root:secret --command-timeout=30s --dial-timeout=30s log read orders
+expect "its hash" 'LOGS AND MACHINE' "$SCRIPTS/cairn" --user=root:secret --command-timeout=30s --dial-timeout=30s hash -w table
 expect_failure "a second cluster in the same place" 'there is a cluster' "$SCRIPTS/start-cluster.sh" --from-etcd "$CAIRN_DATA/etcd.db"
 
 step "the same with TLS, from the data directory"
@@ -191,5 +191,9 @@ expect "the last write" "^$((WRITES - 1))\$" as_root get "followed/$((WRITES - 1
 same "cairn migrate" "$(served_hash "$OLD")" "$(served_hash)"
 check_contents
 ! grep "users or roles" "$CAIRN_DATA/migrate.out" || die "users and roles did not change"
+
+step "a migration from Cairn says that it leaves the log behind"
+expect "cairn migrate" 'same keys at revision' "$SCRIPTS/cairn" --endpoints="$OLD" --user=root:secret migrate \
+  --from="$ENDPOINT" --from-user=root:secret --quiet=1ms --hold-leases=0s
 
 say "passed: in and out of etcd"

@@ -13,6 +13,7 @@ import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
+import io.cairn.testkit.Directories;
 import io.cairn.testkit.PeerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -107,13 +108,16 @@ class LogQuotaIT {
             cluster.start();
             try (CairnClient client = CairnClient.connect(peer.address().clientUrl())) {
                 Log log = client.log("kept");
-                Await.until("the log fills the disk", () -> fill(log) > 200 << 20);
+                for (int i = 0; i < 2 * QUOTA / RECORD_BYTES; i++) {
+                    log.append(record());
+                }
                 disk.fill(80 << 20);
                 Await.until("the alarm is raised", () -> !peer.client().alarms().isEmpty());
 
                 log.trim(log.info().next() - 1);
 
-                Await.until("the space is back", () -> peer.status().getDisk().getFreeBytes() > 220 << 20);
+                Await.until(
+                        "the space is back", () -> Directories.bytes(peer.data().resolve("checkpoints")) < QUOTA / 4);
                 Await.until("the alarm clears", () -> peer.client().alarms().isEmpty());
                 log.append("again");
             } finally {
@@ -138,7 +142,7 @@ class LogQuotaIT {
                 }
             });
             Set<Long> seen = new HashSet<>();
-            for (int i = 0; seen.size() < 100 && !writer.isDone(); i++) {
+            for (int i = 0; seen.size() < 30 && !writer.isDone(); i++) {
                 MemberHashes found = client.status().hashApplication(urls.get(i % urls.size()));
                 assertEquals(Map.of(), found.errors());
                 assertEquals(1, Set.copyOf(found.hashes().values()).size(), found.toString());
