@@ -86,9 +86,9 @@ compile() {
     -sourcepath "$SOURCES" "$SOURCES"/{ClientProbe,EmbeddedProbe,JoinProbe,"$2"}.java >"$work/javac.log" 2>&1 || die "$1: $(<"$work/javac.log")"
 }
 
-# run MODULE CLASS ARGUMENT...: with the classes compiled for the same program's embedded module.
+# run MODULE CLASS ARGUMENT...: with the classes compiled for the same program's embedded module. seconds=0 lifts the time limit.
 run() {
-  timeout "$PROBE_SECONDS" "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -Xmx1g -Djava.io.tmpdir="$work" "${PEER_FLAGS[@]}" \
+  timeout "${seconds:-$PROBE_SECONDS}" "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -Xmx1g -Djava.io.tmpdir="$work" "${PEER_FLAGS[@]}" \
     -cp "$work/${1/%-client/-embedded}/classes:$(<"$work/$1/path")" "${@:2}"
 }
 
@@ -158,7 +158,7 @@ check_jars
 
 step "a peer for the clients, with the dependencies that docs/embedded.md gives for one platform"
 compile one-platform Server
-run one-platform Server "$work/endpoint" "$work/stop" >"$work/server.log" 2>&1 &
+seconds=0 run one-platform Server "$work/endpoint" "$work/stop" >"$work/server.log" 2>&1 &
 server=$!
 eventually test -s "$work/endpoint"
 
