@@ -29,7 +29,7 @@ class DocsTest {
     /** Names from etcd's Go code, java.lang, Ratis, Spring and Dropwizard Metrics, and those that shading makes. */
     private static final Pattern FOREIGN = Pattern.compile(
             "io\\.cairn\\.shaded.*|Test[A-Z]\\w*|WithRequireLeader|PeerAutoTLS|InitialCorruptCheck|CompactHashCheck"
-                    + "|VirtualMachineError|NullPointerException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl");
+                    + "|Error|RuntimeException|System|VirtualMachineError|NullPointerException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl");
 
     private static final Pattern LINK = Pattern.compile("\\]\\((?![a-z]+:)([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");

@@ -284,6 +284,11 @@ class ErrorTableTest {
                     t.put(key());
                 }),
                 unavailable("UNKNOWN etcdserver: too many requests", UnavailableException.Reason.TOO_MANY_REQUESTS),
+                unavailable(wire(EtcdError.NOT_FINALIZED), UnavailableException.Reason.NOT_FINALIZED),
+                row("FAILED_PRECONDITION cairn: the cluster has no state machine", t -> {
+                    t.run.server.peer.respondWith(new Outcome.Rejected(1, Outcome.Reason.NO_STATE_MACHINE));
+                    t.put(key());
+                }),
                 unavailable("UNAVAILABLE etcdserver: no leader", UnavailableException.Reason.NO_LEADER),
                 unavailable("UNAVAILABLE etcdserver: leader changed", UnavailableException.Reason.LEADER_CHANGED),
                 unavailable("UNAVAILABLE there is no connection available", UnavailableException.Reason.STOPPED),
