@@ -133,6 +133,7 @@ root=$work/peers
 found old
 "${JAVA[@]}" -cp "$(class_path old)" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
 pid[load]=$!
+eventually grep -q 'filled the log' load.log
 
 step "forwards; the first peer gets a snapshot of the previous build"
 replace new

@@ -7,16 +7,20 @@ import java.util.List;
 
 /** Load.java ENDPOINTS STOP-FILE: writes and reads until the file exists. Any error, lost write or repeated write ends it. */
 public final class Load {
-    /** Fills a log segment in seconds, so that logs are purged and snapshots are needed. */
-    private static final String PADDING = "x".repeat(16 << 10);
+    /** More than a log segment holds, so that logs can be purged and snapshots are needed. */
+    private static final int FILLER_MEGABYTES = 12;
 
     public static void main(String[] args) throws InterruptedException {
         long writes = 0;
         try (CairnClient client = CairnClient.builder(List.of(args[0].split(",")))
                 .requestTimeout(Duration.ofSeconds(60))
                 .build()) {
+            for (int i = 0; i < FILLER_MEGABYTES; i++) {
+                client.kv().put("filler", "x".repeat(1 << 20));
+            }
+            System.out.println("filled the log");
             while (!Files.exists(Path.of(args[1]))) {
-                long revision = client.kv().put("load", ++writes + PADDING).header().revision();
+                long revision = client.kv().put("load", Long.toString(++writes)).header().revision();
                 KeyValue read = client.kv().get("load").orElseThrow();
                 if (read.version() != writes || read.modRevision() != revision) {
                     throw new IllegalStateException("after " + writes + " writes, the key has version " + read.version());
