@@ -59,9 +59,9 @@ start() {
   pid[$2]=$!
 }
 
-# serving NAME...
+# serving NAME...: waits for the line in their logs that says so, or for the one in sign.
 serving() {
-  local name deadline=$((SECONDS + START_SECONDS)) sign='serves clients on'
+  local name deadline=$((SECONDS + START_SECONDS)) sign=${sign:-serves clients on}
   [[ -z ${embedded:-} ]] || sign='^counted [0-9]'
   for name in "$@"; do
     until grep -qs "$sign" "$name.log"; do
@@ -133,7 +133,7 @@ root=$work/peers
 found old
 "${JAVA[@]}" -cp "$(class_path old)" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
 pid[load]=$!
-eventually grep -q 'filled the log' load.log
+sign='filled the log' serving load
 
 step "forwards; the first peer gets a snapshot of the previous build"
 replace new
