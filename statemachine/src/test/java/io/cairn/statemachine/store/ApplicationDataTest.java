@@ -53,7 +53,7 @@ class ApplicationDataTest {
                 transaction.put(key, command);
             }
             transaction.schedule(key, transaction.time().plusSeconds(1));
-            return Bytes.EMPTY;
+            return command;
         }
 
         @Override
@@ -132,7 +132,6 @@ class ApplicationDataTest {
 
     @Test
     void shouldNotCountTheOutcomesThatASessionHasReplaced() {
-        fixture.store.use((command, transaction) -> command);
         fixture.apply(new OpenSession(7));
         for (int i = 1; i <= 200; i++) {
             fixture.apply(new SessionWrite(new RequestId(0, 7, i), submit("x".repeat(4000))));

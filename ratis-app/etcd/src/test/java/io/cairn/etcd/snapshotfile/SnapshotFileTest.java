@@ -17,6 +17,7 @@ import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
 import io.cairn.statemachine.Position;
+import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.AuthCommand.AddRole;
@@ -155,14 +156,15 @@ class SnapshotFileTest {
     @Test
     void shouldContainLogsAndTheStateMachine() throws Exception {
         Bytes longKey = Bytes.utf8("k".repeat(40_000));
-        store.use((command, transaction) -> {
+        StateMachine machine = (command, transaction) -> {
             transaction.put(longKey, command);
             transaction.schedule(command, Instant.ofEpochMilli(9000));
             return command;
-        });
+        };
+        store.use(machine);
         apply(
                 new Command.Upgrade(ClusterVersion.LATEST, null),
-                new Command.Upgrade(ClusterVersion.LATEST, new Versions.Machine("Mine", 1)));
+                new Command.Upgrade(ClusterVersion.LATEST, Versions.Machine.of(machine)));
         store.apply(new Position(1, ++last), 5000, List.of());
         try (View restored = read(save(), "without data")) {
             assertEquals(store.versions(), restored.versions());

@@ -72,6 +72,7 @@ class CorruptionCheckTest {
     void shouldCheckAfterACompaction() throws Exception {
         startAll("--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=100ms");
         diverge();
+        post("kv/put", "{\"key\":\"aw==\"}");
         post("kv/compaction", "{\"revision\":2}");
 
         awaitAlarm();
