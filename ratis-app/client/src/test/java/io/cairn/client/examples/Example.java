@@ -7,6 +7,7 @@ import io.cairn.client.Compare;
 import io.cairn.client.DeleteOptions;
 import io.cairn.client.KeyRange;
 import io.cairn.client.KeyValue;
+import io.cairn.client.Log;
 import io.cairn.client.Op;
 import io.cairn.client.Txn;
 import java.util.concurrent.CompletableFuture;
@@ -22,10 +23,14 @@ public final class Example {
             KeyValue length = client.kv().get("trail/length").orElseThrow();
             System.out.println(length.key().text() + " is " + length.value().text() + " at revision " + revision);
 
+            client.log("trail/sightings").append("a marmot");
             Txn claim = Txn.when(Compare.missing("trail/guide"))
-                    .then(Op.put("trail/guide", "ana"))
+                    .then(Op.put("trail/guide", "ana"), Op.append("trail/guides", "ana"))
                     .otherwise(Op.get("trail/guide"));
             System.out.println("became the guide: " + client.kv().commit(claim).succeeded());
+            client.log("trail/guides")
+                    .read(Log.OLDEST)
+                    .forEach(guide -> System.out.println(guide.value().text()));
 
             CompletableFuture<Integer> keys =
                     client.kv().async().getAll("trail/").thenApply(all -> all.size());
