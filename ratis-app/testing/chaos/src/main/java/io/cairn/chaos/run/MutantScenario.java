@@ -26,7 +26,7 @@ record MutantScenario(Mutant mutant, List<Mutant> stressors, List<String> faults
             scenario("watch-forgotten", "cut-install"),
             scenario("tombstone-dropped", "kill-all", "kill-follower"),
             scenario("serves-too-early", "purge-install"),
-            scenario("append-outside-session", "isolate-leader", "mute-leader"),
+            scenario("append-outside-session", "slow-fsync", "pause-follower"),
             scenario("guard-ignored", "transfer"),
             scenario("chunk-lost", "transfer"),
             scenario("query-served-locally", "isolate-leader", "isolate-follower"),
