@@ -144,7 +144,7 @@ final class Services {
                         backups),
                 new ClusterService(context, members),
                 new AuthService(context, passwords, tokens),
-                new MachineService(session.optionalSessions(), application),
+                new MachineService(session.optionalSessions(), application::query),
                 new HealthService(),
                 new TrafficService(context, traffic),
                 admin);

@@ -125,14 +125,13 @@ final class CommandTransaction implements Transaction {
         }
     }
 
-    /** Whether the command needs space. One that only replaces or deletes the machine's own data does not. */
-    boolean grows() {
+    boolean putsSharedKey() {
         for (Overlay.Change change : shared.changes.newest()) {
             if (!change.isDelete()) {
                 return true;
             }
         }
-        return entry.state().application().growth() > 0;
+        return false;
     }
 
     /** Makes the changes of shared keys part of the entry. */
@@ -186,8 +185,10 @@ final class CommandTransaction implements Transaction {
 
         @Override
         public void delete(Bytes key) {
-            charge(Execution.changeOf(key));
-            table.delete(ApplicationRows.MACHINE_KEY.key(key));
+            if (get(key) != null) {
+                charge(Execution.changeOf(key));
+                table.delete(ApplicationRows.MACHINE_KEY.key(key));
+            }
         }
     }
 

@@ -146,13 +146,16 @@ final class Execution {
     }
 
     private void fire(Timers queue, Consumer<Bytes> action) {
+        if (!queue.mayBeDue(nowMillis)) {
+            return;
+        }
         for (Timers.Timer timer : queue.due(nowMillis, TIMERS_PER_ENTRY_MAX)) {
             // Half of the budget is left to the clients.
             if (budget.used() > budget.limit().bytes() / 2 || !fire(queue, timer, action)) {
                 break;
             }
         }
-        queue.advance(nowMillis);
+        queue.advance();
     }
 
     /** Returns false if the entry has no space for the timer, which then stays due. */

@@ -2,6 +2,7 @@ package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.CallId;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
@@ -51,15 +52,18 @@ final class MachineRunner {
             Versions versions, String user, boolean mayGrow, BiFunction<StateMachine, Transaction, Bytes> method) {
         StateMachine own = require(versions);
         calls.accept(new CallId(index, ++called));
-        MachineCall call = new MachineCall(budget.limit().published());
+        MachineCall call = new MachineCall(budget.limit().published() || versions.cluster() >= ClusterVersion.LOGS);
         CommandTransaction transaction = new CommandTransaction(entry, versions, user, call);
-        Bytes result = call.run(() -> method.apply(own, transaction));
-        budget.takeIfPublished(result.length());
-        if (!mayGrow && transaction.grows()) {
-            throw new RejectionException(Outcome.Reason.NO_SPACE);
+        try (TableOverlay.Step changes = entry.state().application().step()) {
+            Bytes result = call.run(() -> method.apply(own, transaction));
+            budget.takeIfPublished(result.length());
+            // Replacing or deleting the machine's own data needs no space, since it has no history.
+            if (!mayGrow && (transaction.putsSharedKey() || changes.growth() > 0)) {
+                throw new RejectionException(Outcome.Reason.NO_SPACE);
+            }
+            transaction.commit();
+            return result;
         }
-        transaction.commit();
-        return result;
     }
 
     private StateMachine require(Versions versions) {

@@ -13,38 +13,39 @@ import org.jspecify.annotations.Nullable;
 
 /** One entry's pending changes to a table, layered over the database. */
 final class TableOverlay implements RowTable {
-    private final RowTable base;
-    /** Changes of completed commands; an empty value is a deletion. */
-    private final NavigableMap<Bytes, Optional<byte[]>> done = new TreeMap<>();
-    /** Changes of the current command. */
-    private final NavigableMap<Bytes, Optional<byte[]>> now = new TreeMap<>();
+    /** Changes of completed commands. */
+    private final Layer done;
+
+    /** Takes the changes: that of the current command, or of the innermost open {@link Step}. */
+    private Layer top;
 
     private final List<KeyRange> discarded = new ArrayList<>();
     private int discardedBefore;
 
     TableOverlay(RowTable base) {
-        this.base = base;
+        this.done = new Layer(base);
+        this.top = new Layer(done);
     }
 
     /** Begins a command, keeping the previous command's changes. */
     void begin() {
-        done.putAll(now);
-        now.clear();
+        done.changes.putAll(top.changes);
+        top.changes.clear();
         discardedBefore = discarded.size();
     }
 
     /** Discards the current command's changes. */
     void undo() {
-        now.clear();
+        top.changes.clear();
         discarded.subList(discardedBefore, discarded.size()).clear();
     }
 
     void put(Bytes key, byte[] row) {
-        now.put(key, Optional.of(row));
+        top.changes.put(key, Optional.of(row));
     }
 
     void delete(Bytes key) {
-        now.put(key, Optional.empty());
+        top.changes.put(key, Optional.empty());
     }
 
     /** Deletes a bounded range of any size at the end of the entry. It must never be read or written again. */
@@ -55,7 +56,7 @@ final class TableOverlay implements RowTable {
     /** The rows that the entry changed, as they are now; an empty one is deleted. */
     Map<Bytes, Optional<byte[]>> changes() {
         begin();
-        return done;
+        return done.changes;
     }
 
     /** To be deleted after the {@link #changes} are written. */
@@ -63,58 +64,96 @@ final class TableOverlay implements RowTable {
         return discarded;
     }
 
-    /** The bytes that the current command added, less those that it removed. Costs a lookup for each change. */
-    long growth() {
-        long bytes = 0;
-        for (Map.Entry<Bytes, Optional<byte[]>> change : now.entrySet()) {
-            Bytes key = change.getKey();
-            bytes += size(key, change.getValue().orElse(null)) - size(key, rowBefore(key));
-        }
-        return bytes;
-    }
-
-    private static long size(Bytes key, byte @Nullable [] row) {
-        return row == null ? 0 : (long) key.length() + row.length;
-    }
-
     @Override
     public byte @Nullable [] row(Bytes key) {
-        Optional<byte[]> changed = now.get(key);
-        return changed == null ? rowBefore(key) : changed.orElse(null);
-    }
-
-    private byte @Nullable [] rowBefore(Bytes key) {
-        Optional<byte[]> changed = done.get(key);
-        return changed == null ? base.row(key) : changed.orElse(null);
+        return top.row(key);
     }
 
     @Override
     public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
-        if (range.isEmpty()) {
-            return;
+        try (Step visiting = step()) {
+            visiting.before.scan(range, visitor);
         }
-        // A copy, since visitors change rows.
-        NavigableMap<Bytes, Optional<byte[]>> changed = new TreeMap<>(within(done, range));
-        changed.putAll(within(now, range));
-        Merge merge = new Merge(changed, visitor);
-        base.scan(range, merge::stored);
-        merge.visitChangesBefore(null);
     }
 
-    private static <V> NavigableMap<Bytes, V> within(NavigableMap<Bytes, V> rows, KeyRange range) {
-        Bytes end = range.end();
-        return end == null ? rows.tailMap(range.start(), true) : rows.subMap(range.start(), true, end, false);
+    /** Must be closed before the command ends, and before any step that began earlier. */
+    Step step() {
+        return new Step();
+    }
+
+    /** A part of the current command, whose changes are kept apart from the earlier ones until it is closed. */
+    final class Step implements AutoCloseable {
+        private final Layer before = top;
+
+        private Step() {
+            top = new Layer(before);
+        }
+
+        /** The bytes that it added, less those that it removed. Costs a lookup for each change. */
+        long growth() {
+            long bytes = 0;
+            for (Map.Entry<Bytes, Optional<byte[]>> change : top.changes.entrySet()) {
+                Bytes key = change.getKey();
+                bytes += size(key, change.getValue().orElse(null)) - size(key, before.row(key));
+            }
+            return bytes;
+        }
+
+        private static long size(Bytes key, byte @Nullable [] row) {
+            return row == null ? 0 : (long) key.length() + row.length;
+        }
+
+        @Override
+        public void close() {
+            before.changes.putAll(top.changes);
+            top = before;
+        }
+    }
+
+    /** Changes to the table below. They must not change during a scan, which costs only what it visits. */
+    private static final class Layer implements RowTable {
+        private final RowTable below;
+
+        /** An empty value is a deletion. */
+        private final NavigableMap<Bytes, Optional<byte[]>> changes = new TreeMap<>();
+
+        Layer(RowTable below) {
+            this.below = below;
+        }
+
+        @Override
+        public byte @Nullable [] row(Bytes key) {
+            Optional<byte[]> changed = changes.get(key);
+            return changed == null ? below.row(key) : changed.orElse(null);
+        }
+
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+            if (range.isEmpty()) {
+                return;
+            }
+            Bytes end = range.end();
+            Merge merge = new Merge(
+                    end == null
+                            ? changes.tailMap(range.start(), true)
+                            : changes.subMap(range.start(), true, end, false),
+                    visitor);
+            below.scan(range, merge::stored);
+            merge.visitChangesBefore(null);
+        }
     }
 
     /** Interleaves changes with the stored rows, which they replace. */
     private static final class Merge {
         private final NavigableMap<Bytes, Optional<byte[]>> changed;
         private final BiPredicate<Bytes, byte[]> visitor;
+        private Map.@Nullable Entry<Bytes, Optional<byte[]>> next;
         private boolean wanted = true;
 
         Merge(NavigableMap<Bytes, Optional<byte[]>> changed, BiPredicate<Bytes, byte[]> visitor) {
             this.changed = changed;
             this.visitor = visitor;
+            this.next = changed.firstEntry();
         }
 
         boolean stored(Bytes key, byte[] row) {
@@ -127,13 +166,10 @@ final class TableOverlay implements RowTable {
 
         /** @param end null for all */
         void visitChangesBefore(@Nullable Bytes end) {
-            while (wanted
-                    && !changed.isEmpty()
-                    && (end == null || changed.firstKey().compareTo(end) < 0)) {
-                Map.Entry<Bytes, Optional<byte[]>> change = changed.pollFirstEntry();
-                wanted = change.getValue()
-                        .map(row -> visitor.test(change.getKey(), row))
-                        .orElse(true);
+            while (wanted && next != null && (end == null || next.getKey().compareTo(end) < 0)) {
+                Bytes key = next.getKey();
+                wanted = next.getValue().map(row -> visitor.test(key, row)).orElse(true);
+                next = changed.higherEntry(key);
             }
         }
     }

@@ -64,10 +64,14 @@ final class Timers {
         }
     }
 
+    /** Costs one lookup, which is all that most entries spend on timers. */
+    boolean mayBeDue(long nowMillis) {
+        return nextDue(table, kind) <= nowMillis;
+    }
+
     /** The timers that are due, by time and then by id. */
     List<Timer> due(long nowMillis, int limit) {
-        long next = nextDue(table, kind);
-        return next > nowMillis ? List.of() : first(next, nowMillis + 1, limit);
+        return first(nowMillis + 1, limit);
     }
 
     /** Removes a due timer. Returns false if it has been cancelled or moved since it was listed. */
@@ -86,16 +90,13 @@ final class Timers {
     }
 
     /** Call after taking timers. */
-    void advance(long nowMillis) {
-        long next = nextDue(table, kind);
-        if (next <= nowMillis) {
-            List<Timer> first = first(next, NEVER, 1);
-            putTime(kind.key(NEXT), first.isEmpty() ? NEVER : first.get(0).dueMillis());
-        }
+    void advance() {
+        List<Timer> first = first(NEVER, 1);
+        putTime(kind.key(NEXT), first.isEmpty() ? NEVER : first.get(0).dueMillis());
     }
 
-    private List<Timer> first(long fromMillis, long beforeMillis, int limit) {
-        KeyRange range = new KeyRange(queueKey(fromMillis, Bytes.EMPTY), queueKey(beforeMillis, Bytes.EMPTY));
+    private List<Timer> first(long beforeMillis, int limit) {
+        KeyRange range = new KeyRange(queueKey(nextDue(table, kind), Bytes.EMPTY), queueKey(beforeMillis, Bytes.EMPTY));
         return table.first(range, limit).stream()
                 .map(row -> row.getKey().unsafeArray())
                 .map(key -> new Timer(

@@ -2,6 +2,7 @@ package io.cairn.statemachine.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
@@ -24,6 +25,7 @@ import io.cairn.statemachine.command.Outcome.Reason;
 import io.cairn.statemachine.command.Records;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +115,17 @@ class LogsTest {
 
         assertEquals(19_998, fixture.log("a").first());
         assertEquals(3, fixture.rows(ApplicationRows.LOG_CHUNK));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldApplyTheRetentionOfManyAppendsInOneEntryInLinearTime() {
+        fixture.apply(new Retain("a", new Retention(20_000, 0, 0)));
+        Txn appends = new Txn(List.of(), Collections.nCopies(40_000, Fixture.append("a", 0, "x")), List.of());
+
+        assertTimeout(Duration.ofSeconds(10), () -> fixture.apply(appends));
+
+        assertEquals(20_001, fixture.log("a").first());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
@@ -30,14 +31,18 @@ import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.Outcome.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -137,6 +142,22 @@ class MachineRunnerTest {
     }
 
     @Test
+    void shouldExportWhereTheKeysOfAMachineOfClusterVersion1AreOnceThatHasEnded(@TempDir Path other)
+            throws IOException {
+        fixture.apply(new Upgrade(ClusterVersion.LATEST, SCRIPTED));
+        try (View view = fixture.store.view();
+                ApplicationExport items = view.exportApplication();
+                StoreImport copy = StoreImport.into(other.resolve("store"))) {
+            copy.application(items.next());
+            copy.finish(-1);
+        }
+
+        try (Fixture imported = new Fixture(other.resolve("store"))) {
+            assertEquals(new Versions(ClusterVersion.LATEST, SCRIPTED, true), imported.store.versions());
+        }
+    }
+
+    @Test
     void shouldRejectAClientsCommandUntilAMachineIsActive() {
         fixture.upgraded();
 
@@ -190,6 +211,61 @@ class MachineRunnerTest {
         });
 
         assertEquals(List.of("a=b", "d=b", "e=b", "f=a", "g=b"), seen);
+    }
+
+    @Test
+    void shouldKeepWhatAVisitorChangedBeforeItThrew() {
+        activate();
+        submit(transaction -> {
+            transaction.put(A, A);
+            assertThrows(
+                    Rejection.class,
+                    () -> transaction.scan(KeyRange.all(), (key, value) -> {
+                        transaction.put(B, transaction.get(A));
+                        throw new Rejection("caught by the machine");
+                    }));
+            transaction.delete(A);
+        });
+
+        assertNull(stored(A));
+        assertEquals(A, stored(B));
+    }
+
+    @Test
+    void shouldRejectACommandThatCatchesTheLimitEvenIfNoneIsPublished() {
+        activate();
+        Bytes large = Bytes.unsafeWrap(new byte[1 << 20]);
+
+        Outcome outcome = submit(transaction -> assertThrows(RuntimeException.class, () -> {
+            while (true) {
+                transaction.put(A, large);
+            }
+        }));
+
+        assertEquals(new Outcome.Rejected(1, Reason.TOO_LARGE), outcome);
+    }
+
+    /** A peer's determinism check does not pass such deletes on, and a recovery replays the log without that check. */
+    @Test
+    void shouldChargeNothingForDeletingAKeyThatDoesNotExist() {
+        activate();
+        fixture.apply(new Command.PublishEntryLimit(Fixture.ORIGIN, 100_000));
+
+        Outcome outcome = submit(transaction -> IntStream.range(0, 1000).forEach(again -> transaction.delete(A)));
+
+        assertInstanceOf(Outcome.ApplicationResult.class, outcome);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldCheckTheGrowthOfManyCommandsInOneTransactionInLinearTime() {
+        activate();
+        Txn commands = new Txn(List.of(), Collections.nCopies(8000, new Submit(A)), List.of());
+        AtomicInteger keys = new AtomicInteger();
+        command = transaction -> transaction.put(Bytes.utf8("k" + keys.getAndIncrement() % 8000), A);
+        fixture.apply(commands, noSpace(true));
+
+        assertInstanceOf(Outcome.Txn.class, assertTimeout(Duration.ofSeconds(10), () -> fixture.applyOne(commands)));
     }
 
     @Test

@@ -9,32 +9,43 @@ import io.cairn.api.machine.QueryRequest;
 import io.cairn.api.machine.QueryResponse;
 import io.cairn.api.machine.SubmitRequest;
 import io.cairn.api.machine.SubmitResponse;
+import io.cairn.common.Bytes;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.RequestIds;
 import io.cairn.etcd.rpc.ServiceContext;
+import io.cairn.log.ClientId;
 import io.cairn.log.application.Application;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.Operation.Submit;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.RequiredPermission;
+import io.cairn.statemachine.store.View;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** cairn.v1.Machine: commands and queries for the application's state machine. Never blocks. */
 public final class MachineService implements MachineGrpc.AsyncService, BindableService {
     private static final RequiredPermission MAY_QUERY = RequiredPermission.read(KeyRange.single(Submit.PERMISSION_KEY));
 
     private final ServiceContext context;
-    private final Application application;
+    private final Querying machine;
+
+    /** See {@link Application#query}. */
+    @FunctionalInterface
+    public interface Querying {
+        CompletableFuture<Outcome> query(
+                Bytes query, CompletableFuture<View> after, ClientId client, Consumer<View> check);
+    }
 
     /** @param context its proposals honor {@link RequestIds} */
-    public MachineService(ServiceContext context, Application application) {
+    public MachineService(ServiceContext context, Querying machine) {
         this.context = context;
-        this.application = application;
+        this.machine = machine;
     }
 
     public static Submit operation(SubmitRequest request) {
@@ -70,7 +81,7 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
         EtcdError invalid = context.peer().isLearner() && !request.getSerializable() ? EtcdError.LEARNER : null;
         if (!context.rejectIfInvalid(call, invalid, request)) {
             Caller caller = Caller.ofCall();
-            CompletableFuture<Outcome> outcome = application.query(
+            CompletableFuture<Outcome> outcome = machine.query(
                     fromWire(request.getQuery()),
                     context.view(request.getSerializable()),
                     caller.client(),

@@ -3,6 +3,7 @@ package io.cairn.etcd.port;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.log.LogGrpc;
 import io.cairn.etcd.budget.Budget;
 import io.cairn.etcd.budget.PortBudgets;
 import io.cairn.etcd.rpc.EtcdError;
@@ -131,13 +132,17 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
             MethodDescriptor<?, ?> method = call.getMethodDescriptor();
             boolean retained = method.getType().clientSendsOneMessage();
             // Nothing would limit how long a lock or a stream holds the charge. Backups list many files, but are few.
-            boolean endless = OpenStreams.isStream(method) && !isBackup(method);
+            boolean endless = OpenStreams.isStream(method) && !isBackup(method) || isLongPoll(method);
             if (fieldBytes > budgets.requests().limit() || retained && endless) {
                 throw EtcdError.REQUEST_TOO_LARGE.exception();
             }
             if (retained && !chargeUntilHandled(bytes)) {
                 throw EtcdError.TOO_MANY_REQUESTS.exception();
             }
+        }
+
+        private static boolean isLongPoll(MethodDescriptor<?, ?> method) {
+            return method.getFullMethodName().equals(LogGrpc.getReadMethod().getFullMethodName());
         }
 
         private static boolean isBackup(MethodDescriptor<?, ?> method) {

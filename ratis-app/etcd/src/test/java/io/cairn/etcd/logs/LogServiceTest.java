@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmType;
 import io.cairn.api.etcd.AuthEnableRequest;
@@ -240,6 +241,20 @@ class LogServiceTest {
             assertEquals(
                     wire(EtcdError.REQUEST_TOO_LARGE), error(() -> small.logs().append(tiny)));
         }
+    }
+
+    /** Its fields would be charged to the budget of all requests for as long as it waits. */
+    @Test
+    void shouldRejectAReadThatIsPaddedWithFields() {
+        UnknownFieldSet.Builder padding = UnknownFieldSet.newBuilder();
+        IntStream.range(100, 200).forEach(field -> padding.mergeVarintField(field, 1));
+        ReadRequest padded = ReadRequest.newBuilder()
+                .setLog("l")
+                .setWaitMs(1)
+                .setUnknownFields(padding.build())
+                .build();
+
+        assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> logs.read(padded)));
     }
 
     @Test

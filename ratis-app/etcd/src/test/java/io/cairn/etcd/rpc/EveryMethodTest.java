@@ -17,6 +17,7 @@ import io.cairn.api.etcd.election.ElectionGrpc;
 import io.cairn.api.etcd.lock.LockGrpc;
 import io.cairn.api.health.HealthGrpc;
 import io.cairn.api.log.LogGrpc;
+import io.cairn.api.machine.MachineGrpc;
 import io.cairn.log.UnavailableException;
 import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
@@ -62,6 +63,7 @@ class EveryMethodTest {
                         AuthGrpc.getServiceDescriptor(),
                         LockGrpc.getServiceDescriptor(),
                         LogGrpc.getServiceDescriptor(),
+                        MachineGrpc.getServiceDescriptor(),
                         ElectionGrpc.getServiceDescriptor(),
                         HealthGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream());

@@ -29,6 +29,7 @@ import io.cairn.etcd.kv.KvService;
 import io.cairn.etcd.lease.LeaseService;
 import io.cairn.etcd.logs.Arrivals;
 import io.cairn.etcd.logs.LogService;
+import io.cairn.etcd.machine.MachineService;
 import io.cairn.etcd.maintenance.AuthorizedMembers;
 import io.cairn.etcd.maintenance.ClusterService;
 import io.cairn.etcd.maintenance.HealthService;
@@ -131,6 +132,12 @@ public final class TestServer implements AutoCloseable {
         List<BindableService> services = List.of(
                 new KvService(context, peer, new KvCounts(registry)),
                 new LogService(context, arrivals),
+                new MachineService(
+                        context,
+                        (query, after, caller, check) -> after.thenApply(view -> {
+                            view.close();
+                            throw EtcdError.NO_STATE_MACHINE.exception();
+                        })),
                 new LeaseService(context, peer, budgets.renewals()),
                 new LockService(context, peer, pump),
                 new ElectionService(context, peer, pump),

@@ -90,8 +90,7 @@ public final class Application implements AutoCloseable {
         log.register((index, batches) -> determinism.applied(index));
         determinism.start();
         Activation activation = new Activation(local, store::versions, features::query, log);
-        Submissions submissions = resources.push(new Submissions(
-                activation::obstacle, () -> !store.entryLimits().isEmpty(), messageBytesMax, Clock.SYSTEM));
+        Submissions submissions = resources.push(new Submissions(activation::obstacle, messageBytesMax, Clock.SYSTEM));
         Queries queries = resources.push(
                 new Queries(local.code(), log::local, messageBytesMax, Clock.SYSTEM, SharedScheduler.newScheduler()));
         Parts opened = new Parts(activation, submissions, queries, resources.push(SharedScheduler.newScheduler()));

@@ -12,7 +12,6 @@ import io.cairn.statemachine.command.Outcome;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,16 +27,13 @@ final class Submissions implements AutoCloseable {
             Bytes command, Proposals proposals, long deadlineNanos, CompletableFuture<Outcome> outcome) {}
 
     private final Supplier<@Nullable Obstacle> obstacle;
-    private final BooleanSupplier upgraded;
     private final int commandBytesMax;
     private final Clock clock;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
     private boolean closed;
 
-    /** @param upgraded whether all members support commands that may only delete */
-    Submissions(Supplier<@Nullable Obstacle> obstacle, BooleanSupplier upgraded, int commandBytesMax, Clock clock) {
+    Submissions(Supplier<@Nullable Obstacle> obstacle, int commandBytesMax, Clock clock) {
         this.obstacle = obstacle;
-        this.upgraded = upgraded;
         this.commandBytesMax = commandBytesMax;
         this.clock = clock;
     }
@@ -69,9 +65,7 @@ final class Submissions implements AutoCloseable {
     private CompletableFuture<Outcome> propose(Bytes command, Proposals proposals) {
         CompletableFuture<Outcome> outcome = proposals.propose(new ApplicationCommand(command));
         // Only applying the command shows whether it needs space.
-        return foundNoSpace(outcome) && upgraded.getAsBoolean()
-                ? proposals.propose(new ApplicationCommand(command, false))
-                : outcome;
+        return foundNoSpace(outcome) ? proposals.propose(new ApplicationCommand(command, false)) : outcome;
     }
 
     private static boolean foundNoSpace(CompletableFuture<Outcome> outcome) {

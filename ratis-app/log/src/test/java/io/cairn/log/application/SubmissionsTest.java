@@ -20,8 +20,8 @@ class SubmissionsTest {
     private final SimulatedTime time = new SimulatedTime();
     private static final Proposals NEVER = (command, requester) -> fail("proposed");
 
-    private final Submissions submissions = new Submissions(
-            () -> new Activation.Obstacle(new UnavailableException(Reason.NOT_SENT), false), () -> true, 100, time);
+    private final Submissions submissions =
+            new Submissions(() -> new Activation.Obstacle(new UnavailableException(Reason.NOT_SENT), false), 100, time);
 
     private static Reason reason(CompletableFuture<?> outcome) {
         Throwable failure = outcome.handle((result, thrown) -> thrown).getNow(null);
