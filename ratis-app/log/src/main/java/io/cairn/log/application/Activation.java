@@ -1,9 +1,13 @@
 package io.cairn.log.application;
 
+import static io.cairn.log.peer.MemberFeatures.describeMachine;
+import static io.cairn.log.peer.MemberFeatures.haveSameMachine;
+
 import io.cairn.log.LocalMachine;
 import io.cairn.log.Proposals;
 import io.cairn.log.Requester;
 import io.cairn.log.UnavailableException;
+import io.cairn.log.peer.MemberFeatures;
 import io.cairn.log.peer.MemberFeatures.Responses;
 import io.cairn.log.proto.FeaturesResponse;
 import io.cairn.statemachine.ClusterVersion;
@@ -36,7 +40,7 @@ final class Activation {
         }
     }
 
-    private final LocalMachine own;
+    private final FeaturesResponse own;
     private final Supplier<Versions> versions;
     private final Supplier<CompletableFuture<Responses>> features;
     private final Proposals proposals;
@@ -50,7 +54,7 @@ final class Activation {
             Supplier<Versions> versions,
             Supplier<CompletableFuture<Responses>> features,
             Proposals proposals) {
-        this.own = own;
+        this.own = MemberFeatures.ofThisBuild(own);
         this.versions = versions;
         this.features = features;
         this.proposals = proposals;
@@ -70,7 +74,7 @@ final class Activation {
         }
         int cluster = versions.get().cluster();
         return cluster >= ClusterVersion.LOGS && disagreement(responses) == null
-                ? proposals.propose(new Command.Upgrade(cluster, own.id()), Requester.CLUSTER)
+                ? proposals.propose(new Command.Upgrade(cluster, MemberFeatures.machine(own)), Requester.CLUSTER)
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -92,7 +96,7 @@ final class Activation {
     }
 
     private @Nullable Obstacle disagreement(Responses responses) {
-        Obstacle different = first(responses, theirs -> !isOwn(theirs));
+        Obstacle different = first(responses, theirs -> !haveSameMachine(theirs, own));
         return different != null
                 ? different
                 : responses.members().stream()
@@ -100,15 +104,6 @@ final class Activation {
                         .map(member -> new Obstacle(name(member) + " does not respond", false))
                         .findFirst()
                         .orElse(null);
-    }
-
-    private boolean isOwn(FeaturesResponse theirs) {
-        String checksum = theirs.getMachineChecksum();
-        return theirs.getMachineName().equals(own.id().name())
-                && theirs.getMachineVersion() == own.id().version()
-                && (checksum.equals(own.checksum())
-                        || checksum.isEmpty()
-                        || own.checksum().isEmpty());
     }
 
     private @Nullable Obstacle first(Responses responses, Predicate<FeaturesResponse> inTheWay) {
@@ -125,12 +120,7 @@ final class Activation {
         if (theirs.getLacksStateMachine()) {
             return " was started without a state machine";
         }
-        return " has " + describe(theirs.getMachineName(), theirs.getMachineVersion(), theirs.getMachineChecksum())
-                + ", and this peer has " + describe(own.id().name(), own.id().version(), own.checksum());
-    }
-
-    private static String describe(String name, int version, String checksum) {
-        return name + " version " + version + (checksum.isEmpty() ? "" : " (SHA-256 " + checksum + ")");
+        return " has " + describeMachine(theirs) + ", and this peer has " + describeMachine(own);
     }
 
     private static String name(Participant member) {

@@ -12,6 +12,7 @@ import io.cairn.statemachine.Versions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -34,6 +35,11 @@ public final class MemberFeatures implements PeerService.Call {
         this.ownId = ownId;
         this.members = members;
         this.calls = calls;
+        this.own = ofThisBuild(machine);
+    }
+
+    /** What a peer of this build responds. */
+    public static FeaturesResponse ofThisBuild(@Nullable LocalMachine machine) {
         FeaturesResponse.Builder features = FeaturesResponse.newBuilder()
                 .setClusterVersion(ClusterVersion.LATEST)
                 .setSessions(true)
@@ -44,7 +50,7 @@ public final class MemberFeatures implements PeerService.Call {
                     .setMachineVersion(machine.id().version())
                     .setMachineChecksum(machine.checksum());
         }
-        this.own = features.build();
+        return features.build();
     }
 
     /** @param received by member id; has this peer's own features, and lacks those of members that did not respond */
@@ -78,6 +84,22 @@ public final class MemberFeatures implements PeerService.Call {
         return features.getMachineVersion() == 0
                 ? null
                 : new Versions.Machine(features.getMachineName(), features.getMachineVersion());
+    }
+
+    /** A machine of an embedding program has no checksum. */
+    public static boolean haveSameMachine(FeaturesResponse one, FeaturesResponse other) {
+        String first = one.getMachineChecksum();
+        String second = other.getMachineChecksum();
+        return Objects.equals(machine(one), machine(other))
+                && (first.equals(second) || first.isEmpty() || second.isEmpty());
+    }
+
+    public static String describeMachine(FeaturesResponse features) {
+        String checksum = features.getMachineChecksum();
+        return machine(features) == null
+                ? "no state machine"
+                : features.getMachineName() + " version " + features.getMachineVersion()
+                        + (checksum.isEmpty() ? "" : " (SHA-256 " + checksum + ")");
     }
 
     /** Queries all members. Never fails. */

@@ -1,5 +1,7 @@
 package io.cairn.log.version;
 
+import static io.cairn.log.peer.MemberFeatures.describeMachine;
+import static io.cairn.log.peer.MemberFeatures.haveSameMachine;
 import static io.cairn.log.peer.MemberFeatures.machine;
 
 import io.cairn.log.UpgradeControl.Plan;
@@ -75,22 +77,6 @@ record UpgradePlanner(Versions active, List<Member> listed, Responses responses)
         return Objects.equals(target.machine(), active.machine()) || haveSameMachine(theirs, newest)
                 ? null
                 : "runs " + describeMachine(theirs) + "; give it " + describeMachine(newest);
-    }
-
-    /** A machine of an embedding program has no checksum. */
-    private static boolean haveSameMachine(FeaturesResponse one, FeaturesResponse other) {
-        String first = one.getMachineChecksum();
-        String second = other.getMachineChecksum();
-        return Objects.equals(machine(one), machine(other))
-                && (first.equals(second) || first.isEmpty() || second.isEmpty());
-    }
-
-    private static String describeMachine(FeaturesResponse features) {
-        String checksum = features.getMachineChecksum();
-        return machine(features) == null
-                ? "no state machine"
-                : features.getMachineName() + " version " + features.getMachineVersion()
-                        + (checksum.isEmpty() ? "" : " (SHA-256 " + checksum + ")");
     }
 
     private String name(long id) {
