@@ -69,8 +69,9 @@ class FaultsTest {
     @Test
     void shouldApplyAWriteOnceWhoseOnlyPeerWasKilled() throws Exception {
         CompletableFuture<Bytes> held = new CompletableFuture<>();
-        StateMachine machine = (command, keys) ->
-                command.isEmpty() ? held.join() : Objects.requireNonNullElse(keys.get(command), Bytes.EMPTY);
+        StateMachine machine = (command, keys) -> command.isEmpty()
+                ? held.join()
+                : Objects.requireNonNullElse(keys.shared().get(command), Bytes.EMPTY);
         try (CairnCluster cluster = CairnCluster.builder().stateMachine(machine).start();
                 CairnClient client = patient(cluster.endpoints()).build()) {
             // The first command waits until the members' features are known.
@@ -134,7 +135,7 @@ class FaultsTest {
 
         @Override
         public Bytes apply(Bytes command, Transaction keys) {
-            keys.put(command, Bytes.utf8(ran.getAndSet(true) ? "usual" : "odd"));
+            keys.shared().put(command, Bytes.utf8(ran.getAndSet(true) ? "usual" : "odd"));
             return command;
         }
     }
