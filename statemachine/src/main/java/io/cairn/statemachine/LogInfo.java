@@ -3,7 +3,7 @@ package io.cairn.statemachine;
 import io.cairn.common.Bytes;
 
 /**
- * The extent of a log. Positions start at 1, have no gaps, and are never reused. A log that was never written is empty.
+ * The extent of a log. Positions start at 1, have no gaps, and outlast trims. A log that was never written is empty.
  *
  * @param first position of the oldest record that is not trimmed; equal to {@code next} if there is none
  * @param next position that the next record gets

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * An append-only sequence of records. Positions start at 1, have no gaps, and are never reused. A log needs the same
+ * An append-only sequence of records. Positions start at 1, have no gaps, and are not reused after a trim. A log needs the same
  * permissions as the key of the same name. Thread-safe; calls block and fail as those of {@link Kv} do.
  *
  * <p>A client sends one request at a time to each log, with all the appends that have queued up meanwhile, in the order of

@@ -29,30 +29,30 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class KvErrorsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
-    private static final Map<UnavailableException.Reason, String> UNAVAILABLE = Map.of(
-            UnavailableException.Reason.NO_LEADER,
-            "UNAVAILABLE etcdserver: no leader",
-            UnavailableException.Reason.NOT_SENT,
-            "DEADLINE_EXCEEDED context deadline exceeded",
-            UnavailableException.Reason.TIMED_OUT,
-            "UNAVAILABLE etcdserver: request timed out",
-            UnavailableException.Reason.LEADER_CHANGED,
-            "UNAVAILABLE etcdserver: leader changed",
-            UnavailableException.Reason.TOO_MANY_REQUESTS,
-            "UNKNOWN etcdserver: too many requests",
-            UnavailableException.Reason.STOPPED,
-            "UNAVAILABLE there is no connection available",
-            UnavailableException.Reason.NO_SPACE,
-            "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded",
-            UnavailableException.Reason.TOO_LARGE,
-            "INVALID_ARGUMENT etcdserver: request is too large",
-            UnavailableException.Reason.OUTCOME_LOST,
-            "UNAVAILABLE etcdserver: request timed out, possibly due to previous leader failure",
-            UnavailableException.Reason.NOT_READY,
-            "UNAVAILABLE etcdserver: request timed out, waiting for the applied index took too long");
+    private static final Map<UnavailableException.Reason, String> UNAVAILABLE = Map.ofEntries(
+            Map.entry(UnavailableException.Reason.NO_LEADER, "UNAVAILABLE etcdserver: no leader"),
+            Map.entry(UnavailableException.Reason.NOT_SENT, "DEADLINE_EXCEEDED context deadline exceeded"),
+            Map.entry(UnavailableException.Reason.TIMED_OUT, "UNAVAILABLE etcdserver: request timed out"),
+            Map.entry(UnavailableException.Reason.LEADER_CHANGED, "UNAVAILABLE etcdserver: leader changed"),
+            Map.entry(UnavailableException.Reason.TOO_MANY_REQUESTS, "UNKNOWN etcdserver: too many requests"),
+            Map.entry(UnavailableException.Reason.STOPPED, "UNAVAILABLE there is no connection available"),
+            Map.entry(
+                    UnavailableException.Reason.NO_SPACE,
+                    "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded"),
+            Map.entry(UnavailableException.Reason.TOO_LARGE, "INVALID_ARGUMENT etcdserver: request is too large"),
+            Map.entry(
+                    UnavailableException.Reason.OUTCOME_LOST,
+                    "UNAVAILABLE etcdserver: request timed out, possibly due to previous leader failure"),
+            Map.entry(
+                    UnavailableException.Reason.NOT_READY,
+                    "UNAVAILABLE etcdserver: request timed out, waiting for the applied index took too long"),
+            Map.entry(
+                    UnavailableException.Reason.NOT_FINALIZED,
+                    "FAILED_PRECONDITION cairn: this needs a higher cluster version; upgrade all members, then run `cairn upgrade finalize`"));
     private static final String INTERNAL =
             "UNKNOWN etcdserver: internal error, the request changed nothing; see the log of the server";
     private static final Map<Reason, String> REJECTED = Map.ofEntries(
+            Map.entry(Reason.NO_STATE_MACHINE, "FAILED_PRECONDITION cairn: the cluster has no state machine"),
             Map.entry(Reason.KEY_NOT_FOUND, "INVALID_ARGUMENT etcdserver: key not found"),
             Map.entry(Reason.LEASE_NOT_FOUND, "NOT_FOUND etcdserver: requested lease not found"),
             Map.entry(Reason.LEASE_EXISTS, "FAILED_PRECONDITION etcdserver: lease already exists"),

@@ -29,6 +29,8 @@ class ListenerPromotionTest {
     private static final long LISTENER = 0x11573;
 
     private static final long TERM = 1;
+    /** The forged leader sends no further heartbeats, and the new voter must not campaign during the test. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     Path directory;
@@ -43,9 +45,7 @@ class ListenerPromotionTest {
                         new Participant(LISTENER, "127.0.0.1:" + port, false)),
                 List.of());
         RatisServer server = delivered.log(
-                new RatisServer.Options(directory, LISTENER, "127.0.0.1", port, Duration.ofSeconds(1)),
-                CLUSTER,
-                members);
+                new RatisServer.Options(directory, LISTENER, "127.0.0.1", port, ELECTION_TIMEOUT), CLUSTER, members);
         try (server) {
             server.start(CLUSTER);
             server.acceptRaftCalls();
