@@ -1,4 +1,5 @@
 import io.cairn.client.CairnClient;
+import io.cairn.client.Log;
 import io.cairn.client.concurrency.HeldLock;
 import io.cairn.client.concurrency.Locks;
 import java.util.UUID;
@@ -11,8 +12,15 @@ final class ClientProbe {
                 use(client);
                 Host.named(args[0]).run(args[1]);
                 use(client);
+                useMachine(client);
             }
         });
+    }
+
+    static void useMachine(CairnClient client) {
+        String value = UUID.randomUUID().toString();
+        client.machine().submit(value);
+        Host.check(value, client.machine().query("").text());
     }
 
     static void use(CairnClient client) throws Exception {
@@ -21,5 +29,9 @@ final class ClientProbe {
             client.kv().put("key", value);
         }
         Host.check(value, client.kv().get("key").orElseThrow().value().text());
+        Log log = client.log("log");
+        try (Log.Follower follower = log.follow(log.append(value))) {
+            Host.check(value, follower.next().value().text());
+        }
     }
 }

@@ -22,11 +22,12 @@ final class EmbeddedProbe {
     public static void main(String[] args) {
         Host.exitAfter(() -> {
             continueWith(Path.of(args[1]));
-            try (CairnCluster cluster = CairnCluster.start(3)) {
+            try (CairnCluster cluster = CairnCluster.builder().peers(3).stateMachine(new Register()).start()) {
                 ClientProbe.use(cluster.client());
                 Host.named(args[0]).run(cluster.endpoints().get(0));
                 readAsJson(cluster.endpoints().get(0));
                 replaceLeader(cluster);
+                ClientProbe.useMachine(cluster.client());
             }
             logInOverTls();
             // Without their native libraries, peers would only be slower.

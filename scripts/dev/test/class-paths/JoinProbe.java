@@ -33,6 +33,7 @@ final class JoinProbe {
                 .setting("listen-client-urls", "http://127.0.0.1:" + EmbeddedProbe.freePort())
                 .setting("initial-cluster", members)
                 .setting("initial-cluster-state", "existing")
+                .stateMachine(new Register())
                 .start()) {
             peer.awaitReady(Duration.ofMinutes(1));
             try (CairnClient local = CairnClient.connect(peer.endpoints().get(0))) {

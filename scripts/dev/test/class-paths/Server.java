@@ -6,7 +6,7 @@ import java.time.Duration;
 /** Runs a peer, writes its endpoint to one file, and ends when another exists: Server ENDPOINT_FILE STOP_FILE */
 final class Server {
     public static void main(String[] args) throws Exception {
-        try (CairnCluster cluster = CairnCluster.start(1)) {
+        try (CairnCluster cluster = CairnCluster.builder().stateMachine(new Register()).start()) {
             // Enough to purge the start of the log, so that a peer that joins needs a snapshot.
             for (int i = 0; i < 40; i++) {
                 cluster.client().kv().put("large/" + i, "x".repeat(1 << 20));
