@@ -148,6 +148,8 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
                 .setOut(new PrintWriter(console.out(), false, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(console.err(), false, StandardCharsets.UTF_8))
                 .setAbbreviatedOptionsAllowed(false)
+                // Records, commands and values may begin with @.
+                .setExpandAtFiles(false)
                 .setParameterExceptionHandler(errors)
                 .setExecutionExceptionHandler(errors);
         HelpLayout.apply(command);

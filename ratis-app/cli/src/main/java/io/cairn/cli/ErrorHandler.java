@@ -32,6 +32,7 @@ record ErrorHandler(Console console) implements IParameterExceptionHandler, IExe
             return switch (call.kind()) {
                 case WRONG_POSITION -> ExitCode.WRONG_POSITION;
                 case TRIMMED -> ExitCode.TRIMMED;
+                case REJECTED -> ExitCode.REJECTED;
                 default -> ExitCode.ERROR;
             };
         }

@@ -201,6 +201,13 @@ class LogCommandTest {
     }
 
     @Test
+    void shouldNotTakeARecordForTheNameOfAFile() {
+        out("", "append l @pom.xml @@ana");
+
+        assertEquals("@pom.xml\n@@ana\n", out("", "read l"));
+    }
+
+    @Test
     void shouldShowTheRetention() {
         assertEquals(
                 "{\"name\":\"l\",\"first\":1,\"next\":1,\"bytes\":0,\"retention\":{\"records\":0,\"bytes\":2097152,\"age_ms\":60000}}\n",

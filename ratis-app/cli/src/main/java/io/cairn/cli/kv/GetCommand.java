@@ -2,6 +2,7 @@ package io.cairn.cli.kv;
 
 import static io.cairn.cli.text.CliException.badArguments;
 
+import io.cairn.cli.command.Consistency;
 import io.cairn.cli.command.GlobalOptions.Format;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
@@ -12,25 +13,15 @@ import io.cairn.client.GetOptions.SortBy;
 import io.cairn.client.KeyRange;
 import io.cairn.client.Kv.GetResult;
 import io.cairn.client.Op;
-import java.time.Duration;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "get", description = "Gets the key or a range of keys")
 public final class GetCommand extends KeyRangeCommand implements TxnCommand.Operation {
-    @Option(
-            names = "--consistency",
-            paramLabel = "l|s",
-            description = "linearizable (l) or serializable (s); default: l")
-    private String consistency = "l";
-
-    @Option(
-            names = "--max-staleness",
-            paramLabel = "DURATION",
-            description = "with --consistency=s: read only from a peer that is at most this stale; default: no bound")
-    private @Nullable Duration maxStaleness;
+    @Mixin
+    private final Consistency consistency = new Consistency();
 
     @Option(names = "--order", paramLabel = "ORDER", description = "ASCEND or DESCEND; default: ASCEND")
     private String order = "";
@@ -61,7 +52,7 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
 
     @Override
     public Op op() {
-        if (maxStaleness != null) {
+        if (consistency.maxStaleness().isPresent()) {
             throw new CliException(ExitCode.INVALID_INPUT, "--max-staleness is not supported in transactions");
         }
         return Op.get(range(), options());
@@ -98,15 +89,10 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
         GetOptions options = sorted(GetOptions.DEFAULTS.limit(limit).revision(revision));
         options = keysOnly ? options.keysOnly() : options;
         options = countOnly ? options.countOnly() : options;
-        Duration bound = maxStaleness;
-        if (bound != null && (bound.isNegative() || !consistency.equals("s"))) {
-            throw badArguments("--max-staleness requires --consistency=s and must not be negative");
-        }
-        return switch (consistency) {
-            case "l" -> options;
-            case "s" -> bound == null ? options.serializable() : options.serializable(bound);
-            default -> throw badFeature("unknown consistency flag \"" + consistency + "\"");
-        };
+        consistency.check();
+        return consistency.isSerializable()
+                ? consistency.maxStaleness().map(options::serializable).orElseGet(options::serializable)
+                : options;
     }
 
     private GetOptions sorted(GetOptions options) {

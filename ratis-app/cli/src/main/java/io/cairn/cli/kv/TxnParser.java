@@ -36,7 +36,9 @@ public final class TxnParser {
             default -> throw invalid(line);
         };
         try {
-            new CommandLine(command).parseArgs(words.subList(1, words.size()).toArray(String[]::new));
+            new CommandLine(command)
+                    .setExpandAtFiles(false)
+                    .parseArgs(words.subList(1, words.size()).toArray(String[]::new));
         } catch (CommandLine.ParameterException e) {
             throw invalid(line);
         }

@@ -27,8 +27,7 @@ abstract class MachineCommand extends ClientCommand {
     protected void check() {
         rejectTableFormat();
         if (words.isEmpty() && !console().hasInput()) {
-            throw new CliException(
-                    ExitCode.INVALID_INPUT, "nothing to send: give it as arguments or on standard input");
+            throw CliException.badArguments("nothing to send: give it as arguments or on standard input");
         }
     }
 
