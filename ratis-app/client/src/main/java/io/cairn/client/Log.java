@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * <p>A client sends one request at a time to each log, with all the appends that have queued up meanwhile, in the order of
  * their calls. If a request fails, its appends fail, and those behind it are still sent. An append whose outcome is
  * {@link CairnException.Applied#UNKNOWN UNKNOWN} is applied at most once, and never after a later append of this client to
- * the same log. That order needs {@link CairnClient.Builder#exactlyOnce}, which is the default.
+ * the same log, other than one in a transaction. That order needs {@link CairnClient.Builder#exactlyOnce}, which is the
+ * default. Closing the client fails the appends that are still queued.
  *
  * <pre>{@code
  * Log orders = client.log("orders");
@@ -169,7 +170,7 @@ public final class Log {
      * @throws IllegalArgumentException if there are no records, or the position is less than 1
      */
     public long appendAt(long position, List<Bytes> records) {
-        return Calls.await(async.appendAt(position, records));
+        return Calls.await(calls.append(name, checkPosition(position), records, true));
     }
 
     /**
@@ -220,7 +221,7 @@ public final class Log {
     /**
      * The calls of {@link Log} under the contract of {@link Kv.Async}, with one exception: while the client's queue of appends
      * is full, an append blocks its caller. It fails with OVERLOADED if the request timeout passes that way, or at once in a
-     * callback or on a network thread.
+     * callback. A blocking append in a callback throws {@link IllegalStateException}.
      */
     public final class Async {
         private Async() {}

@@ -1,6 +1,5 @@
 package io.cairn.client;
 
-import io.cairn.api.channel.Endpoint;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.WatchRequest;
@@ -9,7 +8,6 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Watches.WatchEvents;
 import io.cairn.client.Watches.WatchListener;
-import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Connections;
 import io.cairn.client.internal.Errors;
 import io.grpc.CallOptions;
@@ -193,8 +191,7 @@ public final class Watch implements AutoCloseable {
                 reopen();
                 return;
             }
-            Endpoint endpoint = connections.endpoints().get(position);
-            CairnException why = Errors.of(Calls.lost(status), true, false, endpoint.text());
+            CairnException why = connections.failureAt(position, status, true, false);
             if (why.isTransient()) {
                 connections.failOver(position);
                 reopen();

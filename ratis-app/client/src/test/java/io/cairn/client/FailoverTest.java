@@ -62,6 +62,22 @@ class FailoverTest {
     }
 
     @Test
+    void shouldPassOverALearnerUnlessItIsTheOnlyEndpoint() throws IOException {
+        Status refusal = Status.FAILED_PRECONDITION.withDescription("etcdserver: rpc not supported for learner");
+        try (FakeServer learner = FakeServer.failing(refusal);
+                FakeServer voter = FakeServer.responding();
+                CairnClient alone = client(learner.endpoint())) {
+            while (learner.calls() == 0) {
+                try (CairnClient client = client(learner.endpoint(), voter.endpoint())) {
+                    assertEquals(2, client.kv().put("a", "1").header().revision());
+                }
+            }
+
+            assertEquals(Kind.FAILED_PRECONDITION, put(alone).kind());
+        }
+    }
+
+    @Test
     void shouldNotRepeatAWriteThatMayHaveBeenApplied() throws IOException {
         try (FakeServer one = FakeServer.failing(UNAVAILABLE);
                 FakeServer two = FakeServer.failing(UNAVAILABLE);

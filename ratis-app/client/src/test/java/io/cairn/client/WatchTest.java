@@ -121,7 +121,10 @@ class WatchTest {
             stream = next(streams);
             stream.onNext(at(12).setCreated(true).build());
             stream.onNext(at(20).build());
-            stream.onError(Status.UNAVAILABLE.asRuntimeException());
+            stream.onError(Status.FAILED_PRECONDITION
+                    .withDescription("etcdserver: rpc not supported for learner")
+                    .asRuntimeException());
+
             assertEquals(21, next(starts), "progress counts");
             next(streams);
             watch.close();

@@ -13,8 +13,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -36,6 +38,9 @@ public final class AppendQueues {
 
     /** The longest wait for threads that are about to append again; see {@link LogQueue#gather}. */
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** As many as the cluster has sessions. A program may use each name once, so that no later append ends the doubt. */
+    private static final int IN_DOUBT_MAX = 16_384;
 
     /** Whether this thread is running the callbacks of appends. */
     private static final ThreadLocal<Boolean> IN_CALLBACK = ThreadLocal.withInitial(() -> false);
@@ -61,8 +66,11 @@ public final class AppendQueues {
     private final Lock lock = new ReentrantLock();
     private final Condition space = lock.newCondition();
 
-    /** The logs with a batch in flight, or with one whose outcome is unknown. */
+    /** The logs with a batch in flight. */
     private final Map<String, LogQueue> queues = new HashMap<>();
+
+    /** The idle logs with a batch that may still be applied, oldest first. */
+    private final Map<String, SessionPool.Series> inDoubt = new LinkedHashMap<>();
 
     private long queuedBytes;
 
@@ -87,10 +95,14 @@ public final class AppendQueues {
      *
      * @param expected 0 for any position
      * @param blocking whether the calling thread will wait for the result
+     * @throws IllegalStateException if it must not
      */
     public CompletableFuture<Long> add(String log, long expected, List<Bytes> records, boolean blocking) {
         if (records.isEmpty()) {
             throw new IllegalArgumentException("an append needs at least one record");
+        }
+        if (blocking && !mayBlock()) {
+            throw new IllegalStateException("a callback must not wait for an append; use async()");
         }
         long bytes = 0;
         for (Bytes record : records) {
@@ -112,19 +124,24 @@ public final class AppendQueues {
         try {
             awaitSpace(append.deadline);
             queuedBytes += append.bytes;
-            return queues.computeIfAbsent(log, LogQueue::new).add(append);
+            boolean idle = !queues.containsKey(log);
+            LogQueue queue = queues.computeIfAbsent(log, LogQueue::new);
+            Runnable rest = queue.add(append);
+            return idle ? queue::drain : rest;
         } finally {
             lock.unlock();
         }
     }
 
-    /** A network thread or a callback must not wait: its thread may be the one that makes space. */
+    /** A network thread or a callback must not wait: its thread may be the one that sends the next batch. */
+    private static boolean mayBlock() {
+        return !(Thread.currentThread() instanceof FastThreadLocalThread) && !IN_CALLBACK.get();
+    }
+
     private void awaitSpace(Deadline deadline) {
         try {
             while (queuedBytes >= BATCHES_MAX * batchBytes) {
-                if (Thread.currentThread() instanceof FastThreadLocalThread
-                        || IN_CALLBACK.get()
-                        || space.awaitNanos(deadline.left().toNanos()) <= 0) {
+                if (!mayBlock() || space.awaitNanos(deadline.left().toNanos()) <= 0) {
                     throw CallQueue.overloaded();
                 }
             }
@@ -146,9 +163,8 @@ public final class AppendQueues {
 
     private final class LogQueue {
         private final String log;
-        private final SessionPool.Series series = newSeries.get();
+        private final SessionPool.Series series;
         private final Deque<Append> waiting = new ArrayDeque<>();
-        private boolean draining;
 
         /** The threads that the last batch has woken and that have not appended again. */
         private int awaited;
@@ -157,15 +173,12 @@ public final class AppendQueues {
 
         LogQueue(String log) {
             this.log = log;
+            this.series = Objects.requireNonNullElseGet(inDoubt.remove(log), newSeries);
         }
 
         /** Call with the lock held, and run the result without it. */
         Runnable add(Append append) {
             waiting.add(append);
-            if (!draining) {
-                draining = true;
-                return this::drain;
-            }
             CompletableFuture<Void> all = gathered;
             return append.blocking && awaited > 0 && --awaited == 0 ? () -> all.complete(null) : () -> {};
         }
@@ -200,7 +213,7 @@ public final class AppendQueues {
             }
         }
 
-        /** Removes the next batch. If there is none, the queue becomes idle. */
+        /** Removes the next batch. If there is none, the queue ends. */
         private List<Append> take() {
             lock.lock();
             try {
@@ -215,13 +228,22 @@ public final class AppendQueues {
                     }
                 }
                 space.signalAll();
-                draining = !batch.isEmpty();
-                if (!draining && !series.isInDoubt()) {
-                    queues.remove(log);
+                if (batch.isEmpty()) {
+                    retire();
                 }
                 return batch;
             } finally {
                 lock.unlock();
+            }
+        }
+
+        private void retire() {
+            queues.remove(log);
+            if (series.isInDoubt()) {
+                inDoubt.put(log, series);
+            }
+            if (inDoubt.size() > IN_DOUBT_MAX) {
+                inDoubt.remove(inDoubt.keySet().iterator().next());
             }
         }
 

@@ -2,6 +2,9 @@ package io.cairn.client.internal;
 
 import io.cairn.api.channel.Endpoint;
 import io.cairn.api.channel.Tls;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
 import io.cairn.client.CallObserver;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
@@ -31,6 +34,8 @@ public final class Connections implements AutoCloseable {
 
     /** gRPC alone would wait up to two minutes before it reconnects to an endpoint that was down for long. */
     private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(500);
+
+    private static final String LEARNER_TEXT = "etcdserver: rpc not supported for learner";
 
     private final List<Endpoint> endpoints;
     private final Duration connectTimeout;
@@ -86,6 +91,18 @@ public final class Connections implements AutoCloseable {
         }
         login.forget();
         return true;
+    }
+
+    /**
+     * The exception for a call that failed at an endpoint; see {@link Errors#of}. A learner's refusal is transient if there
+     * is another endpoint to ask, as in etcd's client.
+     */
+    public CairnException failureAt(int position, Status status, boolean sent, boolean write) {
+        if (endpoints.size() > 1 && LEARNER_TEXT.equals(status.getDescription())) {
+            return new CairnException(Kind.UNAVAILABLE, Applied.NO, LEARNER_TEXT, null);
+        }
+        return Errors.of(
+                Calls.lost(status), sent, write, endpoints.get(position).text());
     }
 
     /** Moves on to the next endpoint, unless another call has already done so, and reconnects broken connections. */

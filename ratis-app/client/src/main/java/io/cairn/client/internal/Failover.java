@@ -138,8 +138,7 @@ public final class Failover<Q, A> {
         }
         attempts.incrementAndGet();
         reachedOne |= attempt.sent();
-        String endpoint = connections.endpoints().get(position).text();
-        CairnException failure = Errors.of(Calls.lost(status), attempt.sent(), effect != Effect.NONE, endpoint);
+        CairnException failure = connections.failureAt(position, status, attempt.sent(), effect != Effect.NONE);
         if (failure.kind() == CairnException.Kind.NO_SPACE
                 && method.getFullMethodName().startsWith("cairn.")) {
             // Only etcd applies the write that crosses the quota.

@@ -59,7 +59,7 @@ final class HeapState<S extends MemoryState> {
         try {
             Bytes result = current.state().apply(command);
             return () -> result;
-        } catch (RuntimeException refusal) {
+        } catch (Exception refusal) { // Kotlin, for one, throws checked exceptions without declaring them.
             return () -> {
                 throw refusal;
             };
@@ -140,9 +140,13 @@ final class HeapState<S extends MemoryState> {
         }
     }
 
-    /** Fails all calls from now on. The first reason counts. */
+    /** Fails all new calls. The first reason counts. Takes no lock, which the application's code may hold for ever. */
     void stop(Throwable reason) {
         stopReason.compareAndSet(null, reason);
+    }
+
+    /** After {@link #stop}, fails the calls that wait. */
+    void wake() {
         change(() -> {});
     }
 

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * Keeps an object on the heap up to date with a log, every record of which is a command. Any number of processes may each
- * have a replica of the same log. Thread-safe.
+ * have a replica of the same log, if they can load each other's snapshots. Thread-safe.
  *
  * <p>Replicas store snapshots in the logs {@code NAME/snapshot-0} and {@code NAME/snapshot-1} and trim the commands behind
  * them. Nobody else may write to those two, trim the commands, or give them a retention.
@@ -99,7 +99,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
 
     /**
      * Runs a query on a state that includes every command acknowledged before this call. Commands and other reads wait
-     * meanwhile. The query must neither change the state nor return a mutable part of it.
+     * meanwhile, without a timeout. The query must neither change the state nor return a mutable part of it.
      *
      * @throws CairnException if the cluster cannot tell where the log ends; TIMEOUT if the replica is behind and applies
      *     nothing for 30 s; CANCELLED if it stops meanwhile
@@ -129,6 +129,8 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
             if (!closed) {
                 LOG.log(Level.ERROR, "the replica of " + name + " has stopped", e);
             }
+        } finally {
+            local.wake();
         }
     }
 

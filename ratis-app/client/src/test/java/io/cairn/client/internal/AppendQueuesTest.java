@@ -15,6 +15,7 @@ import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -151,6 +152,37 @@ class AppendQueuesTest {
         acknowledge(1);
 
         assertEquals("OVERLOADED NO", failure(chained));
+    }
+
+    /** The next batch is sent only after the callbacks, so it would wait for ever. */
+    @Test
+    void shouldRefuseABlockingAppendInACallback() {
+        CompletableFuture<Void> chained = append("a").thenRun(() -> queues.add("l", 0, List.of(Bytes.EMPTY), true));
+
+        acknowledge(1);
+
+        assertThrows(IllegalStateException.class, () -> Calls.await(chained));
+        assertEquals(0, sent.size());
+    }
+
+    @Test
+    void shouldKeepOnlyTheNewestSessionsInDoubt() {
+        CairnException unknown = new CairnException(Kind.TIMEOUT, Applied.UNKNOWN, "scripted", null);
+        List<Boolean> continued = new ArrayList<>();
+        queues = queues(Await.LONG, (request, series, deadline) -> {
+            continued.add(series.isInDoubt());
+            series.release(new SessionPool.Session("s", 1), unknown);
+            return CompletableFuture.failedFuture(unknown);
+        });
+        for (int i = 0; i <= 16_384; i++) {
+            queues.add("l" + i, 0, List.of(Bytes.EMPTY), false);
+        }
+        continued.clear();
+
+        queues.add("l1", 0, List.of(Bytes.EMPTY), false);
+        queues.add("l0", 0, List.of(Bytes.EMPTY), false);
+
+        assertEquals(List.of(true, false), continued);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
@@ -34,6 +35,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -323,6 +325,46 @@ class LogReplicaTest {
             Throwable stopped = assertThrows(IllegalStateException.class, () -> replica.read(Words::text));
             assertInstanceOf(StackOverflowError.class, stopped.getCause());
         }
+    }
+
+    /** Kotlin has no checked exceptions. */
+    @Test
+    void shouldTakeACheckedExceptionForARefusal() {
+        Supplier<Words> refusing = () -> new Words() {
+            @Override
+            public Bytes apply(Log.Entry command) {
+                return command.position() == 1 ? sneak(new IOException("no")) : super.apply(command);
+            }
+        };
+        try (LogReplica<Words> replica = LogReplica.open(client, name, refusing)) {
+            assertThrows(IOException.class, () -> replica.submit("a"));
+            assertEquals("1 b", replica.submit("b").text());
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> Bytes sneak(Exception checked) throws E {
+        throw (E) checked;
+    }
+
+    @Test
+    void shouldCloseWhileApplyIsStuck() throws Exception {
+        CompletableFuture<Void> stuck = new CompletableFuture<>();
+        Supplier<Words> hanging = () -> new Words() {
+            @Override
+            public Bytes apply(Log.Entry command) {
+                stuck.complete(null);
+                while (!Thread.currentThread().isInterrupted()) {
+                    LockSupport.park();
+                }
+                return Bytes.EMPTY;
+            }
+        };
+        LogReplica<Words> replica = LogReplica.open(client, name, hanging);
+        log.append("a");
+        Await.result(stuck);
+
+        assertTimeoutPreemptively(Duration.ofMinutes(1), replica::close);
     }
 
     @Test
