@@ -1,4 +1,4 @@
-/** A state machine of an embedding program: admits its commands, and detects when it diverges between peers. */
+/** The application's state machine: loads and activates it, runs its queries, and detects when it diverges between peers. */
 @NullMarked
 package io.cairn.log.application;
 
