@@ -33,9 +33,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -354,9 +354,7 @@ class LogReplicaTest {
             @Override
             public Bytes apply(Log.Entry command) {
                 stuck.complete(null);
-                while (!Thread.currentThread().isInterrupted()) {
-                    LockSupport.park();
-                }
+                assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
                 return Bytes.EMPTY;
             }
         };
