@@ -36,9 +36,19 @@ expect "with backups" 'valid: 6 objects' check StatefulSet backup.enabled=true b
   backup.storage.className=cheap tls.secret=mine 'env[0].name=CAIRN_USER' 'env[0].value=root'
 expect "to restore" 'valid: 7 objects' check Job bootstrap.method=restore bootstrap.from=s3://backups/shop backup.secret=s3
 expect "to recover" 'valid: 7 objects' check Job bootstrap.method=recover 'bootstrap.from=data-old-3/old-3 data-old-4/old-4'
-expect "with the values of an older chart" 'valid: 5 objects' check StatefulSet bootstrap=null storage.claimPrefix=null
+expect "with the values of an older chart" 'valid: 5 objects' check StatefulSet bootstrap=null storage.claimPrefix=null stateMachine=null
+expect "with a state machine" 'valid: 5 objects' check StatefulSet stateMachine.configMap=jobs-1
+expect "to recover with one" 'valid: 7 objects' check Job stateMachine.configMap=jobs-1 tls.secret=mine bootstrap.method=recover bootstrap.from=data-old-3/old-3
 expect_failure "nonsense" 'StatefulSet.*many' check StatefulSet resources.limits=many
 expect_failure "nonsense for cert-manager" 'Certificate.*colour' check Certificate tls.issuer.name=ca tls.issuer.colour=red
+
+step "the peers and a recovery get the state machine"
+for template in peers bootstrap; do
+  for line in '(CAIRN_STATE_MACHINE, value: |--state-machine=)/machine/machine.jar' 'name: machine, mountPath: /machine,' 'name: machine, configMap: .name: "jobs-1"'; do
+    expect "$template" "$line" helm template shop "$CHART" --show-only="templates/$template.yaml" \
+      --set=stateMachine.configMap=jobs-1,bootstrap.method=recover,bootstrap.from=data-old-3/old-3
+  done
+done
 
 step "an invalid restore is rejected, and does not become an empty cluster"
 expect_failure "a misspelled value" 'boostrap' notes boostrap.method=restore

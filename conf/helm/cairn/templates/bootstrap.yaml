@@ -70,7 +70,7 @@ spec:
             - --data-dir=/var/lib/cairn/{{ $name }}-0
             - --initial-cluster={{ $name }}-0={{ include "cairn.scheme" . }}://{{ $name }}-0.{{ $domain }}:2380
             - --initial-cluster-token={{ $domain }}
-            {{- if and .Values.stateMachine.configMap (eq .Values.bootstrap.method "recover") }}
+            {{- if and (.Values.stateMachine).configMap (eq .Values.bootstrap.method "recover") }}
             - --state-machine=/machine/machine.jar
             {{- end }}
             {{- if not $sourceClaims }}
@@ -89,7 +89,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/cairn}
             - {name: staging, mountPath: /staging}
-            {{- with .Values.stateMachine.configMap }}
+            {{- with (.Values.stateMachine).configMap }}
             - {name: machine, mountPath: /machine, readOnly: true}
             {{- end }}
             {{- if $s3 }}
@@ -101,7 +101,7 @@ spec:
       volumes:
         - {name: data, persistentVolumeClaim: {claimName: {{ $peerClaims }}-0}}
         - {name: staging, emptyDir: {}}
-        {{- with .Values.stateMachine.configMap }}
+        {{- with (.Values.stateMachine).configMap }}
         - {name: machine, configMap: {name: {{ . | quote }}}}
         {{- end }}
         {{- with $s3 }}

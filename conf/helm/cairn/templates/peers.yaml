@@ -55,7 +55,7 @@ spec:
             - {name: CAIRN_PEER_CERT_ALLOWED_HOSTNAME, value: {{ include "cairn.domain" . }}}
             {{- include "cairn.client" . | nindent 12 }}
             {{- end }}
-            {{- with .Values.stateMachine.configMap }}
+            {{- with (.Values.stateMachine).configMap }}
             - {name: CAIRN_STATE_MACHINE, value: /machine/machine.jar}
             {{- end }}
             {{- with .Values.env }}
@@ -80,12 +80,12 @@ spec:
             {{- if $secret }}
             - {name: tls, mountPath: /tls, readOnly: true}
             {{- end }}
-            {{- with .Values.stateMachine.configMap }}
+            {{- with (.Values.stateMachine).configMap }}
             - {name: machine, mountPath: /machine, readOnly: true}
             {{- end }}
-      {{- if or $secret .Values.stateMachine.configMap }}
+      {{- if or $secret (.Values.stateMachine).configMap }}
       volumes:
-        {{- with .Values.stateMachine.configMap }}
+        {{- with (.Values.stateMachine).configMap }}
         - {name: machine, configMap: {name: {{ . | quote }}}}
         {{- end }}
         {{- if $secret }}
