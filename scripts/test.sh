@@ -74,7 +74,7 @@ case $tier in
     rm -f "$CAIRN_HOME/target/jacoco.exec"
     chaos=(--minutes "${CHAOS_MINUTES:-45}")
     scripts_beside=(readme logs state-machines secure disk host-names etcd-snapshot from-etcd image)
-    scripts_after=(debian page outage backup memory upgrade)
+    scripts_after=(debian page outage backup memory)
     ;;
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
   *) die "unknown argument $tier; $USAGE" 2 ;;
@@ -105,6 +105,9 @@ if [[ $tier != --quick ]]; then
   if [[ $tier == --all ]]; then
     section "coverage"
     coverage_report
+    # Not in a private network: Maven may have to download what the previous build needs.
+    section "an upgrade from the previous cluster version"
+    "$DEV/test/upgrade.sh"
     section "Cairn on the class paths of other programs"
     "$DEV/test/class-paths.sh" --installed
     section "the release artifacts"

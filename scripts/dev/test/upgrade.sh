@@ -26,7 +26,7 @@ if [[ -z ${PREVIOUS_BUILD:-} && ! -e ${home[old]}/built ]]; then
   step "building $PREVIOUS_COMMIT"
   mkdir -p "${home[old]}"
   git -C "$CAIRN_HOME" archive "$PREVIOUS_COMMIT" | tar -x -C "${home[old]}" || die "this needs the commit $PREVIOUS_COMMIT; is the clone shallow?"
-  (cd "${home[old]}" && mvn -B -q -Dmaven.test.skip -DskipPackages -pl '!ratis-app/spring,!ratis-app/testing/conformance' package && touch built)
+  (require_maven && cd "${home[old]}" && mvn -B -q -Dmaven.test.skip -DskipPackages -pl '!ratis-app/spring,!ratis-app/testing/conformance' package && touch built)
 fi
 
 work=$(realpath "$(mktemp -d)")
