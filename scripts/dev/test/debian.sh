@@ -6,6 +6,8 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=bank.sh
+source "$CAIRN_HOME/scripts/dev/test/bank.sh"
 
 readonly UNIT=/lib/systemd/system/cairn.service
 package=$(compgen -G "$CAIRN_HOME/ratis-app/target/cairn_*_all.deb") || die "no package to try; build it: mvn -q -DskipTests package"
@@ -50,6 +52,8 @@ if command -v systemd-analyze >/dev/null; then
 fi
 
 step "the peer starts as the unit says, and notifies systemd when it is ready"
+bank_jar "$root/etc/cairn/bank.jar"
+say state-machine=/etc/cairn/bank.jar >>"$root/etc/cairn/peer.properties"
 mapfile -t environment < <(of_unit Environment)
 read -r -a command < <(of_unit ExecStart)
 # Stands in for systemd: prints the first notification it receives.
@@ -67,6 +71,7 @@ chroot "$root" env -i PATH="$PATH" "${environment[@]}" NOTIFY_SOCKET=/run/notify
 peer=$!
 eventually grep -qx READY=1 "$work/notice.out"
 expect "put" '^OK$' inside cairn put installed yes
+expect "a command" '^ana has 10$' inside cairn submit deposit ana 10
 expect "doctor" '^no problems found: 1 members, leader n1' inside cairn doctor
 
 step "it stops cleanly, and its data outlives the package"

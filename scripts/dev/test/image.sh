@@ -6,6 +6,8 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=bank.sh
+source "$CAIRN_HOME/scripts/dev/test/bank.sh"
 
 readonly SELF=$CAIRN_HOME/scripts/dev/test/image.sh
 readonly DOMAIN=cairn-peers.test.svc
@@ -120,8 +122,11 @@ network single 9
 variables=("${run[@]:0:${#run[@]}-2}")
 # Make a mismatched class archive fail the start instead of merely slowing it down.
 [[ ! -e $root/usr/share/cairn/peer.archive ]] || run=("CAIRN_JAVA_OPTS=-XX:+IgnoreUnrecognizedVMOptions -XX:AOTMode=on" "${run[@]}")
-contain single "${run[@]}"
+mkdir "$root/machine"
+bank_jar "$root/machine/machine.jar"
+contain single CAIRN_STATE_MACHINE=/machine/machine.jar "${run[@]}"
 serving single
+expect "a command" '^ana has 10$' inside single cairn submit deposit ana 10
 expect "put" '^OK$' inside single cairn put greeting hello
 expect "a backup, as the chart makes it" verified inside single cairn backup schedule /var/lib/cairn/backups --once
 expect_failure "the library for S3" 'cannot reach' inside single bash -c \
