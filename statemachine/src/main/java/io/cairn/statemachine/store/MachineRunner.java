@@ -67,13 +67,13 @@ final class MachineRunner {
     }
 
     private StateMachine require(Versions versions) {
-        if (machine == null) {
-            throw new FaultException(
-                    "the log has a command for a state machine, and this peer was started without its state machine");
-        }
         String mismatch = versions.mismatchWith(machine);
         if (mismatch != null) {
             throw new FaultException(mismatch);
+        }
+        if (machine == null) {
+            throw new FaultException(
+                    "the log has a command for a state machine, and this peer was started without its state machine");
         }
         return machine;
     }

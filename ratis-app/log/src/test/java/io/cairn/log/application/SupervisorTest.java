@@ -33,7 +33,8 @@ class SupervisorTest {
         @Override
         public Bytes apply(Bytes command, Transaction transaction) {
             for (int i = 0; i < Integer.parseInt(command.text()); i++) {
-                CompletableFuture.runAsync(supervisor::check, task -> new Thread(task).start()).join();
+                CompletableFuture.runAsync(supervisor::check, task -> new Thread(task).start())
+                        .join();
             }
             return command;
         }
