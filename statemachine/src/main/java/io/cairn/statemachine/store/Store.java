@@ -464,9 +464,9 @@ public final class Store implements ReplicatedState, AutoCloseable {
         }
     }
 
-    /** The size of the tables that hold the {@link #usage}, including what is trimmed or overwritten. */
-    public long applicationTableBytes() {
-        return sum(TABLE_BYTES, APPLICATION);
+    /** The part of {@link #bytesOnDisk} that holds the {@link #usage}, including what is trimmed or overwritten. */
+    public long applicationBytesOnDisk() {
+        return sum(TABLE_BYTES, APPLICATION) + sum(MEMTABLE_BYTES, APPLICATION);
     }
 
     private long sum(String property, Set<Family> families) {

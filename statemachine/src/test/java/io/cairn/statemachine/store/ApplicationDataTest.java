@@ -145,12 +145,12 @@ class ApplicationDataTest {
             fixture.apply(appendLarge());
         }
         fixture.store.defragmentApplication();
-        assertTrue(fixture.store.applicationTableBytes() > 50 * RECORD_BYTES);
+        assertTrue(fixture.store.applicationBytesOnDisk() > 50 * RECORD_BYTES);
 
         fixture.apply(new Trim("large", 50));
         fixture.store.defragmentApplication();
 
-        assertTrue(fixture.store.applicationTableBytes() < 2 * RECORD_BYTES);
+        assertTrue(fixture.store.applicationBytesOnDisk() < 2 * RECORD_BYTES);
         assertEquals(1, fixture.read("large", 50).size());
     }
 

@@ -38,7 +38,7 @@ final class Reclaimer implements AutoCloseable {
 
     private void poll() {
         long live = log.store().usage().bytes();
-        long tables = log.store().applicationTableBytes();
+        long tables = log.store().applicationBytesOnDisk();
         DiskHeadroom disk = log.replica().disk();
         if (rule.isDue(live, tables, disk.isLow())
                 && System.nanoTime() - nextNanos >= 0

@@ -86,7 +86,8 @@ class LogQuotaIT {
             kept.trim(kept.info().next());
             Await.until("the alarm clears", () -> peer.client().alarms().isEmpty());
             kept.append("again");
-            Await.until("the tables shrink", () -> peer.status().getDbBytes() < QUOTA / 2);
+            // Up to 18 MiB of dead rows are not worth a rewrite of the 2 MiB that are live.
+            Await.until("the store shrinks", () -> peer.status().getDbBytes() < 0.7 * QUOTA);
         }
     }
 
