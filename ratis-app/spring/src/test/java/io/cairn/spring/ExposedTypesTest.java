@@ -39,6 +39,8 @@ class ExposedTypesTest {
                 Set.of(
                         "io.cairn.common.Bytes",
                         "io.cairn.statemachine.KeyRange",
+                        "io.cairn.statemachine.Keys",
+                        "io.cairn.statemachine.MutableKeys",
                         "io.cairn.statemachine.StateMachine",
                         "io.cairn.statemachine.Transaction"),
                 exposed);

@@ -176,6 +176,7 @@ class LogReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSnapshotAndTrimByThemselvesWhileTwoWritersCompete() {
         try (LogReplica<Words> one = LogReplica.open(client, name, Words::new, EAGER);
                 LogReplica<Words> other = LogReplica.open(client, name, Words::new, EAGER)) {
@@ -249,6 +250,7 @@ class LogReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFallBackFromADamagedSnapshotAndOverwriteThatOne() {
         snapshotAfter("a", "b");
         SnapshotLog newest = snapshots.survey().get(0);
@@ -381,6 +383,7 @@ class LogReplicaTest {
 
     /** The second cluster stands for a restored one: it has another ID and other records, and its log is the longer. */
     @Test
+    @Tag("slow")
     void shouldOutlastAnOutageAndStartOverInARestoredCluster(CairnCluster shared) throws Exception {
         try (CairnCluster restored = CairnCluster.start(1)) {
             restored.client()
