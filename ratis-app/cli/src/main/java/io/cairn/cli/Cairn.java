@@ -49,6 +49,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -142,6 +143,13 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
 
     /** Runs one command and returns its exit code. */
     static int run(Console console, String... args) {
+        // The JVM has replaced what it could not decode, so a key or record would be stored wrongly.
+        if (Arrays.stream(args).anyMatch(argument -> argument.contains("\uFFFD"))) {
+            console.error(
+                    "Error: an argument is not valid text in this locale; set LC_ALL=C.UTF-8, or pass binary data on standard input");
+            console.flush();
+            return ExitCode.BAD_ARGS;
+        }
         ErrorHandler errors = new ErrorHandler(console);
         CommandLine command = new CommandLine(new Cairn(console))
                 .registerConverter(Duration.class, Cairn::duration)

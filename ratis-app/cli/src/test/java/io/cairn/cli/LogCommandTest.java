@@ -15,6 +15,7 @@ import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.cli.text.Console;
+import io.cairn.cli.text.ExitCode;
 import io.cairn.testkit.Await;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -205,6 +206,13 @@ class LogCommandTest {
         out("", "append l @pom.xml @@ana");
 
         assertEquals("@pom.xml\n@@ana\n", out("", "read l"));
+    }
+
+    @Test
+    void shouldNotStoreAnArgumentThatTheJvmCouldNotDecode() {
+        assertEquals(ExitCode.BAD_ARGS, log("", "append l caf\uFFFD").exitCode());
+
+        assertEquals(List.of(), records);
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -66,6 +67,28 @@ class MachineCallsTest {
         assertEquals(kind, failure.kind(), failure.toString());
         assertEquals(CairnException.Applied.NO, failure.applied());
         assertTrue(String.valueOf(failure.getMessage()).endsWith(message), failure.toString());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNotTakeAnEndlessQueryFromPeerToPeer() throws Exception {
+        try (CairnCluster cluster = CairnCluster.builder()
+                        .peers(3)
+                        .stateMachine(new Awkward())
+                        .start();
+                CairnClient client = CairnClient.builder(cluster.endpoints())
+                        .requestTimeout(Duration.ofSeconds(5))
+                        .build()) {
+            client.machine().submit("a");
+
+            assertFails(
+                    Kind.MACHINE_FAILED,
+                    "timed out after 2 s",
+                    () -> client.machine().query("stuck"));
+            assertEquals(1, stuck.getQueueLength());
+        } finally {
+            stuck.release(3 * KEYS);
+        }
     }
 
     @Test

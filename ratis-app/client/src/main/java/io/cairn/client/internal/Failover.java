@@ -1,6 +1,7 @@
 package io.cairn.client.internal;
 
 import io.cairn.api.channel.Endpoint;
+import io.cairn.api.machine.MachineGrpc;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.grpc.Metadata;
@@ -117,10 +118,12 @@ public final class Failover<Q, A> {
         long left = Math.max(1, deadlineNanos - System.nanoTime());
         int endpoints = connections.endpoints().size();
         int untried = endpoints - attempts.get() % endpoints;
+        long most = untried == 1 ? left : left / 3 * 2;
         return switch (effect) {
-            case NONE -> left / untried;
+            // A query that never ends must time out at its peer, or it would occupy a thread on each of them.
+            case NONE -> method.equals(MachineGrpc.getQueryMethod()) ? most : left / untried;
             // A retry also goes through the log, so on a slow cluster it is no faster than the first attempt.
-            case ONCE -> untried == 1 ? left : left / 3 * 2;
+            case ONCE -> most;
             case EACH_TIME -> left;
         };
     }

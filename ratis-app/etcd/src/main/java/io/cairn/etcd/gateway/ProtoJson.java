@@ -65,14 +65,18 @@ final class ProtoJson {
                 .asRuntimeException();
     }
 
-    /** Like etcd, skips unknown fields; the lenient parser alone would also skip unknown names of enum constants. */
+    /**
+     * Like etcd, skips unknown fields; the lenient parser alone would also skip unknown names of enum constants. Cairn's
+     * own requests have no such tradition, and a misspelled condition must not be dropped.
+     */
     private static Message parse(String json, Message prototype) throws InvalidProtocolBufferException {
         Message.Builder strict = prototype.newBuilderForType();
         try {
             STRICT.merge(json, strict);
             return strict.build();
         } catch (InvalidProtocolBufferException e) {
-            if (e.getMessage() == null || !e.getMessage().startsWith(UNKNOWN_FIELD)) {
+            boolean own = prototype.getDescriptorForType().getFullName().startsWith("cairn.");
+            if (own || e.getMessage() == null || !e.getMessage().startsWith(UNKNOWN_FIELD)) {
                 throw e;
             }
             Message.Builder lenient = prototype.newBuilderForType();

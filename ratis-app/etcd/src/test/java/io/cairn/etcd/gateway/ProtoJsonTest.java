@@ -12,6 +12,7 @@ import io.cairn.api.etcd.LeaseKeepAliveRequest;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.ResponseHeader;
+import io.cairn.api.log.LogGrpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -126,5 +127,13 @@ class ProtoJsonTest {
         Route route = routes.find(path);
         assertNotNull(route, path);
         return route;
+    }
+
+    /** A misspelled condition would make the append unconditional. */
+    @Test
+    void shouldRejectAnUnknownFieldInARequestOfCairn() {
+        Route append = Route.to(LogGrpc.getAppendMethod());
+
+        assertThrows(StatusRuntimeException.class, () -> ProtoJson.requests(append, "{\"log\": \"l\", \"expect\": 7}"));
     }
 }

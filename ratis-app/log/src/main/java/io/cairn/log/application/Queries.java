@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * query that exceeds its time loses its keys and its place, and is left to run on. Thread-safe.
  */
 final class Queries implements AutoCloseable {
-    /** Shorter than the time that the client gives one of three peers, so that it does not take the query to the next. */
+    /** Shorter than the time that the client gives its first attempt, so that it does not take the query to the next. */
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** Each may hold a result and a page of keys outside of any budget. */
