@@ -148,7 +148,7 @@ public final class Application implements AutoCloseable {
      * @param check runs first, on the state that the query reads; what it throws fails the result
      * @return {@link Outcome.ApplicationResult}, or {@link Outcome.Failed} with what the machine threw or with a
      *     {@link QueryLimitException}. Fails as {@code after} does, with an {@link UnavailableException}, a
-     *     {@link NoStateMachineException}, or the store's {@link FaultException}
+     *     {@link NoStateMachineException}, or the store's {@link io.cairn.statemachine.FaultException}
      */
     public CompletableFuture<Outcome> query(
             Bytes query, CompletableFuture<View> after, ClientId client, Consumer<View> check) {
