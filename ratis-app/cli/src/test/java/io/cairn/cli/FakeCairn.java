@@ -41,7 +41,9 @@ import io.cairn.api.etcd.MoveLeaderResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
+import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
+import io.cairn.testkit.Ports;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -84,7 +86,8 @@ final class FakeCairn implements AutoCloseable {
         this.revisions = revisions;
         this.hashes = hashes;
         for (int i = 0; i < revisions.length; i++) {
-            Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+            // Not an ephemeral port: once this peer is stopped, a test in another fork could respond there.
+            Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", Ports.free()))
                     .addService(new Admin(i))
                     .addService(new Cluster(i))
                     .addService(new Maintenance(i))
@@ -156,7 +159,8 @@ final class FakeCairn implements AutoCloseable {
     }
 
     void stop(int peer) {
-        servers.get(peer).shutdownNow();
+        Server server = servers.get(peer).shutdownNow();
+        Await.until("the peer has stopped", server::isTerminated);
     }
 
     @Override
