@@ -121,7 +121,7 @@ final class ModelExecution implements ModelState {
             case REQUEST_PUT -> response.setResponsePut(put(op.getRequestPut()));
             case REQUEST_DELETE_RANGE -> response.setResponseDeleteRange(delete(op.getRequestDeleteRange()));
             case REQUEST_TXN -> response.setResponseTxn(txn(op.getRequestTxn()));
-            case REQUEST_NOT_SET -> throw new IllegalArgumentException("a txn with an empty operation");
+            default -> throw new IllegalArgumentException("not an operation on keys: " + op.getRequestCase());
         }
         return response.build();
     }
