@@ -52,7 +52,7 @@ final class Responses {
             case RESPONSE_PUT -> bare.getResponsePutBuilder().clearHeader();
             case RESPONSE_DELETE_RANGE -> bare.getResponseDeleteRangeBuilder().clearHeader();
             case RESPONSE_TXN -> bare.setResponseTxn(bare(op.getResponseTxn()));
-            case RESPONSE_NOT_SET -> {}
+            default -> {}
         }
         return bare.build();
     }
