@@ -2,8 +2,8 @@
 # Measures the speed of logs: bench.sh logs [--nats] [--short]
 # Runs three peers and three etcd members (from CAIRN_ETCD_BIN, or else built with Go), warms them, and runs three rounds of appends
 # and puts, each through another server. Then it reads a log of 10 million records. Prints every figure, then the tables of
-# docs/benchmarks.md. Takes about 3 minutes.
-# --nats adds three servers of NATS JetStream (from NATS_BIN, or else built with Go), and a minute.
+# docs/benchmarks.md.
+# --nats adds three servers of NATS JetStream (from NATS_BIN, or else built with Go); the run then takes about 5 minutes.
 # --short only shows that everything runs. Stop your local cluster first: the peers use its ports.
 set -euo pipefail
 export LC_ALL=C
