@@ -106,8 +106,9 @@ if [[ $tier != --quick ]]; then
     section "coverage"
     coverage_report
     # Not in a private network: Maven may have to download what the previous build needs.
-    section "an upgrade from the previous cluster version"
-    "$DEV/test/upgrade.sh"
+    section "upgrades from the earlier cluster versions"
+    "$DEV/test/upgrade.sh" 1
+    "$DEV/test/upgrade.sh" 2
     section "Cairn on the class paths of other programs"
     "$DEV/test/class-paths.sh" --installed
     section "the release artifacts"

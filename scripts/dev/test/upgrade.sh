@@ -1,16 +1,19 @@
 #!/usr/bin/env bash
-# Rolls a cluster from the build of the previous cluster version to this one, back, and forwards again, while a client of
-# the previous build writes; then finalizes. Follows docs/operations.md#upgrades. Needs the ports 2379 to 2381 on loopback
+# Rolls a cluster from the build of an earlier cluster version to this one, back, and forwards again, while a client of
+# that build writes; then finalizes. Follows docs/operations.md#upgrades. Needs the ports 2379 to 2381 on loopback
 # addresses, a built checkout, and the git history.
-#   PREVIOUS_BUILD  a built checkout of the previous cluster version; by default one is built in target/
+# Usage: upgrade.sh [VERSION]   the earlier cluster version; by default the previous one
+#   PREVIOUS_BUILD  a built checkout of that version; by default one is built in target/
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
-# The last commit whose highest cluster version is FROM.
-readonly PREVIOUS_COMMIT=dcf7f1c4 FROM=1 TO=2
+# The last commit of each cluster version.
+readonly LAST_COMMITS=([1]=dcf7f1c4 [2]=64b97b17) TO=3
+readonly FROM=${1:-$((TO - 1))}
+readonly PREVIOUS_COMMIT=${LAST_COMMITS[FROM]:?is not an earlier cluster version}
 readonly PROGRAMS=$CAIRN_HOME/scripts/dev/test/upgrade
 readonly MEMBERS=n1=http://127.0.1.1:2380,n2=http://127.0.1.2:2380,n3=http://127.0.1.3:2380
 readonly START_SECONDS=180
@@ -140,11 +143,13 @@ replace new
 cairn leader transfer n1 >/dev/null
 expect_failure "a plan" "n3 runs a build of cluster version $FROM" cairn --endpoints=127.0.1.1:2379 upgrade finalize --plan
 expect_failure "an early finalize" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.1:2379 upgrade finalize
-expect_failure "a finalize at the previous build" "cluster version $FROM: n2, n3" cairn --endpoints=127.0.1.2:2379 upgrade finalize
+refusal="nothing was finalized: n2 runs a build"
+((FROM > 1)) || refusal="cluster version $FROM: n2, n3"
+expect_failure "a finalize at the previous build" "$refusal" cairn --endpoints=127.0.1.2:2379 upgrade finalize
 restart new n2 n3
 expect_failure "doctor" 'the upgrade is not finalized' cairn doctor
 expect "a plan" "^All members are ready" cairn upgrade finalize --plan
-expect_failure "a newer command" 'cairn upgrade finalize' cairn log append orders early
+((FROM > 1)) || expect_failure "a newer command" 'cairn upgrade finalize' cairn log append orders early
 cairn backup save backups >/dev/null
 
 step "back; the first peer gets a snapshot of this build, and the second crashes"
@@ -162,7 +167,7 @@ expect "the log" 'first' cairn log read orders
 
 step "the previous build is refused: after a crash, on its own data, and as a new member"
 signal=KILL stop n1
-refused n1 "UnknownCommandException: entry version|this build knows up to $FROM"
+refused n1 "UnknownCommandException: entry version|this build knows (up to )?$FROM"
 start new n1
 serving n1
 stop n1
@@ -190,7 +195,12 @@ restart old n1
 stop n1
 unset members
 
-step "a state machine of the previous build keeps its data"
+if ((FROM > 1)); then
+  say "passed: upgrades from version $FROM"
+  exit
+fi
+
+step "a state machine of version 1 keeps its data among the shared keys"
 root=$work/embedded
 embedded=yes
 "$JAVA_HOME/bin/javac" -proc:none -d classes -cp "$(class_path old)" "$PROGRAMS/CountingPeer.java"
@@ -206,4 +216,4 @@ after=$(sed -n '/^counted /{s///p;q}' n1.log)
 (($(cairn get count --print-value-only) >= after)) || die "the machine's key is no longer among the shared keys"
 ! grep 'counted nothing' n?.log || die "a command failed"
 
-say "passed: upgrades"
+say "passed: upgrades from version $FROM"

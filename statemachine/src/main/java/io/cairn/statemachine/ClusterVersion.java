@@ -20,8 +20,11 @@ public final class ClusterVersion {
     /** Adds the time in each entry, logs, timers, and commands that clients submit. */
     public static final int LOGS = 2;
 
+    /** Stores a value once: the latest row of a key refers to its row in the history. */
+    public static final int REFERENCES = 3;
+
     /** The highest version that this build can run at. */
-    public static final int LATEST = LOGS;
+    public static final int LATEST = REFERENCES;
 
     private ClusterVersion() {}
 
