@@ -1,8 +1,10 @@
 package io.cairn.embedded;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.client.CairnException;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Transaction;
 import io.cairn.testkit.Await;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -43,6 +46,16 @@ class MachineQuotaTest {
         }
     }
 
+    private static boolean acceptsPut(CairnCluster cluster) {
+        try {
+            cluster.client().kv().put("again", "v");
+            return true;
+        } catch (CairnException e) {
+            assertEquals(CairnException.Kind.NO_SPACE, e.kind(), e::toString);
+            return false;
+        }
+    }
+
     @Test
     void shouldCountWhatTheMachineHoldsButNotItsHistory(@TempDir Path directory) {
         try (CairnCluster cluster = CairnCluster.builder()
@@ -55,18 +68,13 @@ class MachineQuotaTest {
             }
 
             int farTooMany = 20 * QUOTA / VALUE_BYTES;
-            Throwable refused =
-                    assertThrows(CompletionException.class, () -> submitAll(cluster, farTooMany, i -> "+" + i));
+            AtomicInteger keys = new AtomicInteger();
+            Throwable refused = assertThrows(
+                    CompletionException.class, () -> submitAll(cluster, farTooMany, i -> "+" + keys.getAndIncrement()));
             assertTrue(refused.getMessage().matches("(?i).*space.*"), refused.getMessage());
-            long keys = cluster.client()
-                    .status()
-                    .peer(cluster.endpoints().get(0))
-                    .application()
-                    .machineKeys();
-            System.out.println("stopped at " + keys * VALUE_BYTES + " bytes of a quota of " + QUOTA);
 
-            submitAll(cluster, (int) keys, i -> "-" + i);
-            Await.passes(() -> cluster.client().kv().put("again", "v"));
+            submitAll(cluster, keys.get(), i -> "-" + i);
+            Await.until("every peer has cleared its alarm", () -> acceptsPut(cluster));
         }
     }
 }

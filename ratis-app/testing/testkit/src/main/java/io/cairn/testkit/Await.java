@@ -157,7 +157,8 @@ public final class Await {
 
     /**
      * Retries the assertions until they pass, and reports the last failure on timeout. For conditions that hold only
-     * eventually: when the machine stalls, leaders change and peers lag.
+     * eventually: when the machine stalls, leaders change and peers lag. An unreachable server counts as a failed
+     * assertion; any other exception ends the wait at once.
      */
     public static void passes(Assertions assertions) {
         AtomicReference<AssertionError> last = new AtomicReference<>();
