@@ -7,9 +7,11 @@ import io.cairn.log.FailStop;
 import io.cairn.log.Proposals;
 import io.cairn.log.Replica;
 import io.cairn.log.ReplicatedLog;
+import io.cairn.log.Requester;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.View;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +45,7 @@ public final class Housekeeping implements AutoCloseable {
         defragmenter = new Defragmenter(store, proposals, failStop);
         reclaimer = new Reclaimer(log, defragmenter);
         Quota.Inputs inputs = new Quota.Inputs(
-                size, () -> read(View::compactedRevision), store::alarms, replica.disk(), this::isDown, defragmenter);
+                size, () -> read(View::compactedRevision), store::alarms, replica.disk(), this::isDown, this::reclaim);
         quota = new Quota(replica.memberId(), quotaBytes, inputs, proposals, Clock.SYSTEM, failStop);
         autoCompactor = compaction.mode() == AutoCompaction.Mode.OFF
                 ? null
@@ -57,6 +59,12 @@ public final class Housekeeping implements AutoCloseable {
                         proposals);
         // A peer that is still joining applies compactions too.
         garbage.start();
+    }
+
+    /** Rewriting the files before the compacted rows are deleted would keep those rows. */
+    private CompletableFuture<Void> reclaim() {
+        return garbage.done(read(View::compactedRevision), Requester.CLUSTER)
+                .thenCompose(deleted -> defragmenter.defragment());
     }
 
     private long read(ToLongFunction<View> field) {

@@ -39,9 +39,7 @@ final class Quota implements Proposals, AutoCloseable {
     /** Minimum interval between defragmentations. */
     private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(5);
 
-    private static final Duration RECLAIM_TIMEOUT = Duration.ofHours(1);
-
-    /** Limits defragmentation to a twentieth of the time. */
+    /** Limits defragmentation to a twentieth of the time, unless a compaction calls for it. */
     static final int RECLAIM_PAUSE = 20;
 
     /** Space for the new files, and as much again for concurrent writes. */
@@ -66,7 +64,11 @@ final class Quota implements Proposals, AutoCloseable {
     private volatile boolean overflowed;
     private volatile boolean closed;
     private boolean logged;
-    private long nextReclaim;
+    private long reclaimStart;
+
+    /** When the last defragmentation ended, with or without success. */
+    private CompletableFuture<Long> reclaimEnd;
+
     private long reclaimedRevision = -1;
 
     /**
@@ -91,7 +93,8 @@ final class Quota implements Proposals, AutoCloseable {
         this.inputs = inputs;
         this.proposals = proposals;
         this.clock = clock;
-        this.nextReclaim = clock.nanoTime();
+        this.reclaimStart = clock.nanoTime() - RECLAIM_INTERVAL.toNanos();
+        this.reclaimEnd = CompletableFuture.completedFuture(reclaimStart);
         this.failStop = failStop;
         this.thread = DaemonThreads.of("quota", this::run);
     }
@@ -195,14 +198,6 @@ final class Quota implements Proposals, AutoCloseable {
     }
 
     private void reclaimSpace() throws InterruptedException {
-        if (mayReclaim() && clock.nanoTime() - nextReclaim >= 0) {
-            reclaimedRevision = inputs.compacted().getAsLong();
-            long start = clock.nanoTime();
-            await(inputs.defragmentation().defragment(), RECLAIM_TIMEOUT);
-            long took = clock.nanoTime() - start;
-            nextReclaim = clock.nanoTime() + Math.max(RECLAIM_INTERVAL.toNanos(), RECLAIM_PAUSE * took);
-            used = inputs.size().bytes();
-        }
         if (rule.isClear(used) && !inputs.disk().rejectsWrites()) {
             LOG.warn(
                     "the store has {} bytes of its quota of {}, and the disk has free space: clearing the NOSPACE alarm",
@@ -210,7 +205,27 @@ final class Quota implements Proposals, AutoCloseable {
                     rule.bytes());
             logged = false;
             set(ownId, false);
+        } else if (mayReclaim() && isPauseOver()) {
+            reclaimedRevision = inputs.compacted().getAsLong();
+            reclaimStart = clock.nanoTime();
+            // Not awaited: it can take minutes, and a trim frees space without it.
+            reclaimEnd = inputs.defragmentation().defragment().handle((done, failure) -> clock.nanoTime());
         }
+    }
+
+    /** A compaction ends the long pause: there is something to gain now, and clients are waiting for it. */
+    private boolean isPauseOver() {
+        if (!reclaimEnd.isDone()) {
+            return false;
+        }
+        long end = reclaimEnd.join();
+        long paused = clock.nanoTime() - end;
+        return paused >= RECLAIM_INTERVAL.toNanos()
+                && (hasNewCompaction() || paused >= RECLAIM_PAUSE * (end - reclaimStart));
+    }
+
+    private boolean hasNewCompaction() {
+        return inputs.compacted().getAsLong() != reclaimedRevision;
     }
 
     /**
@@ -219,21 +234,14 @@ final class Quota implements Proposals, AutoCloseable {
      */
     private boolean mayReclaim() {
         return inputs.disk().hasFree(FILES_TWICE * inputs.size().bytesOnDisk())
-                && (inputs.disk().rejectsWrites()
-                        ? inputs.compacted().getAsLong() != reclaimedRevision
-                        : !rule.isClear(used));
+                && (inputs.disk().rejectsWrites() ? hasNewCompaction() : !rule.isClear(used));
     }
 
     /** A failure is harmless: the next check retries. */
     private void set(long member, boolean active) throws InterruptedException {
-        await(
-                proposals.propose(new SetAlarm(new Alarm(member, Alarm.Type.NOSPACE, true), active), Requester.CLUSTER),
-                REQUEST_TIMEOUT);
-    }
-
-    private static void await(CompletableFuture<?> future, Duration timeout) throws InterruptedException {
+        Command command = new SetAlarm(new Alarm(member, Alarm.Type.NOSPACE, true), active);
         try {
-            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            proposals.propose(command, Requester.CLUSTER).get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("failed; the next check retries", e);
         }

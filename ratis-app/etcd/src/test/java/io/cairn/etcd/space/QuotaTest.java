@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class QuotaTest {
     private static final long ME = 7;
@@ -42,6 +43,7 @@ class QuotaTest {
     private volatile long used;
     private volatile long usedAfterDefragmentation = -1;
     private volatile int defragmented;
+    private volatile CompletableFuture<Void> defragmentation = CompletableFuture.completedFuture(null);
     private volatile boolean diskRefuses;
     private volatile long diskFree = 1 << 20;
     private volatile int polls;
@@ -112,7 +114,7 @@ class QuotaTest {
     private CompletableFuture<Void> defragment() {
         defragmented++;
         used = usedAfterDefragmentation < 0 ? used : usedAfterDefragmentation;
-        return CompletableFuture.completedFuture(null);
+        return defragmentation;
     }
 
     private boolean takes(Command command) {
@@ -216,6 +218,36 @@ class QuotaTest {
         used = QUOTA;
         assertSoon(() -> defragmented == 1 && alarms.isEmpty());
         assertTrue(takes(PUT));
+    }
+
+    /** Trimming a log frees space at once, whereas rewriting a large store takes minutes. */
+    @Test
+    @Timeout(60)
+    void shouldClearTheAlarmDuringADefragmentation() throws Exception {
+        defragmentation = new CompletableFuture<>();
+        used = QUOTA;
+        run(Duration.ofMinutes(1));
+        assertEquals(1, defragmented);
+        assertFalse(takes(PUT));
+
+        used = 0;
+        assertSoon(() -> takes(PUT));
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldPauseAfterALongDefragmentationOnlyUntilACompaction() throws Exception {
+        CompletableFuture<Void> fruitless = new CompletableFuture<>();
+        defragmentation = fruitless;
+        used = QUOTA;
+        run(Duration.ofMinutes(2));
+        fruitless.complete(null);
+        run(Duration.ofMinutes(10));
+        assertEquals(1, defragmented);
+
+        usedAfterDefragmentation = 0;
+        compacted = 7;
+        assertSoon(() -> takes(PUT));
     }
 
     @Test
