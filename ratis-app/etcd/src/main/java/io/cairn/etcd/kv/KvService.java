@@ -70,7 +70,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         Function<View, RangeResponse> response = view -> range(caller, range, view);
         boolean lookup = range.range().isSingle() && range.revision() <= 0;
         if (!lookup || MaxStaleness.ofCall() != null) {
-            replies.encode(context.view(request.getSerializable()), call, (view, attempt, out) -> {
+            replies.encode(context.view(request.getSerializable(), range.revision()), call, (view, attempt, out) -> {
                 caller.check(view, new RequiredPermission.Execute(range));
                 counts.add(new RangeEncoder(view, attempt, context).range(range, out));
             });
@@ -98,7 +98,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         Caller caller = Caller.ofCall();
         if (request.getCountOnly()) {
             replies.respond(
-                    context.view(request.getSerializable()),
+                    context.view(request.getSerializable(), range.revision()),
                     replies.reader(),
                     call,
                     view -> RangeStreamResponse.newBuilder()
@@ -109,7 +109,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         ServerCallStreamObserver<RangeStreamResponse> observer = (ServerCallStreamObserver<RangeStreamResponse>) call;
         RangeStream stream = new RangeStream(context, caller, range, observer);
         observer.setOnReadyHandler(stream::ready);
-        stream.begin(context.view(request.getSerializable()));
+        stream.begin(context.view(request.getSerializable(), range.revision()));
     }
 
     @Override
@@ -141,10 +141,11 @@ public final class KvService extends KVGrpc.KVImplBase {
         if (readOnly) {
             boolean serializable = TxnValidation.isSerializable(request);
             Caller caller = Caller.ofCall();
-            replies.encode(context.view(serializable), call, (view, attempt, out) -> {
-                caller.check(view, new RequiredPermission.Execute(txn));
-                counts.add(new RangeEncoder(view, attempt, context).txn(txn, out));
-            });
+            replies.encode(
+                    context.view(serializable, TxnValidation.highestRevision(request)), call, (view, attempt, out) -> {
+                        caller.check(view, new RequiredPermission.Execute(txn));
+                        counts.add(new RangeEncoder(view, attempt, context).txn(txn, out));
+                    });
         } else {
             write(txn, call, responses::txn);
         }

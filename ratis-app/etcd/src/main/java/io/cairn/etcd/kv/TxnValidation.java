@@ -32,6 +32,19 @@ final class TxnValidation {
         return onlySerializable(request.getSuccessList()) && onlySerializable(request.getFailureList());
     }
 
+    /** The highest revision that a range of a read-only transaction names, in either branch; 0 if none does. */
+    static long highestRevision(TxnRequest request) {
+        return Math.max(highestRevision(request.getSuccessList()), highestRevision(request.getFailureList()));
+    }
+
+    private static long highestRevision(List<RequestOp> branch) {
+        long highest = 0;
+        for (RequestOp op : branch) {
+            highest = Math.max(highest, op.getRequestRange().getRevision());
+        }
+        return highest;
+    }
+
     private static @Nullable EtcdError checkOps(TxnRequest request, int budget, int depth) {
         int longest =
                 Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));

@@ -35,6 +35,7 @@ import io.cairn.log.LeaderTransfer;
 import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.HashResult;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -86,6 +87,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> call) {
         scan(
+                0,
                 call,
                 view -> HashResponse.newBuilder()
                         .setHeader(context.header(view.revision()))
@@ -95,7 +97,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> call) {
-        scan(call, view -> hash(view, request.getRevision()));
+        scan(request.getRevision(), call, view -> hash(view, request.getRevision()));
     }
 
     @Override
@@ -137,10 +139,22 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         call.onError((wellFormed ? EtcdError.DOWNGRADE_TARGET : EtcdError.DOWNGRADE_FORMAT).exception());
     }
 
-    /** Reads the whole state on a thread of its own, so that other reads do not wait behind it. */
-    private <R> void scan(StreamObserver<R> call, Function<View, R> response) {
-        replies.respond(
-                context.reads()::local, replies.lane(Lane.SCAN, Caller.ofCall().client()), call, response);
+    /**
+     * Reads the whole state on a thread of its own, so that other reads do not wait behind it.
+     *
+     * @param revision the one that the call names, or 0
+     */
+    private <R> void scan(long revision, StreamObserver<R> call, Function<View, R> response) {
+        Executor lane = replies.lane(Lane.SCAN, Caller.ofCall().client());
+        context.view(true, revision).whenComplete((view, failure) -> {
+            if (failure != null) {
+                replies.fail(call, failure);
+                return;
+            }
+            // A scan may be queued for long, and must not hold a view meanwhile.
+            view.close();
+            replies.respond(context.reads()::local, lane, call, response);
+        });
     }
 
     private StatusResponse status(View view) {

@@ -4,7 +4,10 @@ import com.google.protobuf.MessageLite;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.log.Proposals;
 import io.cairn.log.Reads;
+import io.cairn.log.Reads.TooStaleException;
 import io.cairn.statemachine.store.View;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +50,36 @@ public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, Re
             return reads.linearizable();
         }
         return atMost != null ? reads.fresh(atMost) : CompletableFuture.completedFuture(reads.local());
+    }
+
+    /**
+     * Like {@link #view(boolean)}, for a read that names a revision. If the view lacks that revision, it was not
+     * committed when the call began: a client may have learned it from a peer that is ahead of this one. Fails with
+     * UNAVAILABLE if this peer cannot make sure.
+     *
+     * @param revision the highest that the read names; 0 or less for none
+     */
+    public CompletableFuture<View> view(boolean serializable, long revision) {
+        CompletableFuture<View> view = view(serializable);
+        return serializable && revision > 0 ? view.thenCompose(local -> catchUp(local, revision)) : view;
+    }
+
+    private CompletableFuture<View> catchUp(View local, long revision) {
+        if (local.revision() >= revision) {
+            return CompletableFuture.completedFuture(local);
+        }
+        local.close();
+        // As strong as a linearizable read, but gives up sooner, so that the client can try another peer.
+        return reads.fresh(Duration.ZERO)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Failures.unwrapped(failure) instanceof TooStaleException ? unconfirmed(revision) : failure));
+    }
+
+    private static StatusRuntimeException unconfirmed(long revision) {
+        return Status.UNAVAILABLE
+                .withDescription("cairn: this peer has not applied revision " + revision
+                        + " and cannot tell whether it exists; ask another peer")
+                .asRuntimeException();
     }
 
     /** Responds on a read thread, from a view that includes every write acknowledged so far. */

@@ -54,6 +54,16 @@ class StalenessIT {
                 .toStringUtf8();
     }
 
+    private static String readAt(PeerProcess through, long revision) {
+        return EtcdClient.only(through.client()
+                        .kv()
+                        .range(EtcdClient.range("k", true).toBuilder()
+                                .setRevision(revision)
+                                .build()))
+                .getValue()
+                .toStringUtf8();
+    }
+
     private PeerProcess learner(PeerProcess leader, Cluster cluster) {
         PeerProcess learner = cluster.joiner(directory);
         leader.client()
@@ -81,7 +91,7 @@ class StalenessIT {
     void shouldServeReadsOnALearnerOnlyWithinTheRequestedStaleness() {
         Cluster cluster = clusters.of(1, directory, "--max-learners=2").start();
         PeerProcess leader = cluster.awaitLeader();
-        leader.client().put("k", "old");
+        long old = leader.client().put("k", "old").getHeader().getRevision();
         PeerProcess learner = learner(leader, cluster);
         Await.until(
                 "as new as a linearizable read",
@@ -99,6 +109,13 @@ class StalenessIT {
                 refused.getStatus().getDescription());
         assertEquals("old", read(learner, ANY), "it was up to date within the last hour");
         assertEquals("old", readAnything(learner));
+        assertEquals("old", readAt(learner, old));
+        assertEquals(
+                Status.Code.UNAVAILABLE,
+                assertThrows(StatusRuntimeException.class, () -> readAt(learner, old + 1))
+                        .getStatus()
+                        .getCode(),
+                "it cannot know whether that revision exists");
         leader.resume();
         Await.until("it can prove it again", () -> read(learner, BOUND).equals("old"));
 
