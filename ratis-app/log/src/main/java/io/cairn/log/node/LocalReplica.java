@@ -6,7 +6,9 @@ import io.cairn.log.LogStatus;
 import io.cairn.log.Replica;
 import io.cairn.log.Role;
 import io.cairn.log.SnapshotControl;
+import io.cairn.log.UnavailableException;
 import io.cairn.log.peer.PeerNetwork;
+import io.cairn.log.propose.ProposalLimits;
 import io.cairn.log.raft.AppliedIndex;
 import io.cairn.log.ratis.RatisLog;
 import io.cairn.log.read.ReadIndex;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -70,7 +73,17 @@ record LocalReplica(
 
     @Override
     public CompletableFuture<Long> confirmLeadership() {
-        return readIndex.index();
+        return readIndex.index().thenCompose(this::applied);
+    }
+
+    /** An index that was committed early may never be reached if this peer has lost its leadership since. */
+    private CompletableFuture<Long> applied(long index) {
+        return appliedIndex()
+                .reach(index)
+                .thenApply(reached -> index)
+                .orTimeout(ProposalLimits.REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(late -> CompletableFuture.failedFuture(
+                        new UnavailableException(UnavailableException.Reason.LEADER_CHANGED)));
     }
 
     @Override

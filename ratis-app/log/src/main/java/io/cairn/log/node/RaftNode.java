@@ -57,6 +57,7 @@ import io.cairn.log.transport.EventLoops;
 import io.cairn.log.version.Finalizer;
 import io.cairn.log.version.FirstVersion;
 import io.cairn.log.version.VersionGate;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.PublishEntryLimit;
@@ -226,7 +227,11 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                             tls,
                             options.memory()),
                     new RatisServer.Connections(
-                            core.log(), applier, core.network().service(), storage.pressure()::rejectsEntries),
+                            core.log(),
+                            applier,
+                            core.network().service(),
+                            storage.pressure()::rejectsEntries,
+                            () -> clusterVersion() >= ClusterVersion.REFERENCES),
                     identity.clusterId(),
                     identity.begin(view.configuration()));
         }

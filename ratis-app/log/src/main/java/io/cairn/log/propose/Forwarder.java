@@ -5,9 +5,11 @@ import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.ProposeRequest;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.raft.ProposalLog;
+import io.cairn.log.raft.Proposed;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -19,6 +21,8 @@ public final class Forwarder {
     private final PeerCalls calls;
     private final Scheduler timer;
     private final Runnable wake;
+
+    private volatile long reportedRoundTripNanos;
 
     /** @param wake wakes the proposer, shortly after a copy was rejected or lost */
     public Forwarder(long ownId, ProposalLog log, PeerCalls calls, Scheduler timer, Runnable wake) {
@@ -33,21 +37,27 @@ public final class Forwarder {
         return log.leader() != 0;
     }
 
+    /** The network's part in the latency of this peer's writes, as the last leader reported it; 0 if none did. */
+    long roundTripNanos() {
+        return log.leader() == ownId ? log.roundTripNanos(ownId) : reportedRoundTripNanos;
+    }
+
     /**
      * Sends a copy if the leader has none.
      *
+     * @param after see {@link Proposed#after}
      * @return nanoseconds until the next check
      */
-    long send(InFlight batch) {
-        log.pump();
+    long send(InFlight batch, long after) {
         long term = log.term();
         long leader = log.leader();
         if (leader == 0 || !batch.needsCopyFor(term)) {
             return ProposalLimits.POLL_INTERVAL.toNanos();
         }
         int copy = batch.sending(term);
+        Proposed proposed = new Proposed(term, after, batch.batch(), batch.bytes());
         if (leader == ownId) {
-            log.append(term, batch.batch(), batch.bytes()).whenComplete((done, rejected) -> {
+            log.append(proposed).whenComplete((done, rejected) -> {
                 if (rejected == null) {
                     batch.appended(copy);
                 } else {
@@ -58,12 +68,9 @@ public final class Forwarder {
                     ? ProposalLimits.RETRY_AFTER.toNanos()
                     : ProposalLimits.POLL_INTERVAL.toNanos();
         }
-        PeerRequest.Builder request = PeerRequest.newBuilder()
-                .setPropose(ProposeRequest.newBuilder()
-                        .setTerm(term)
-                        .setBatch(UnsafeByteOperations.unsafeWrap(batch.bytes())));
-        forward(leader, request, batch.bytes().length).whenComplete((response, failure) -> {
+        forward(leader, proposed).whenComplete((response, failure) -> {
             if (failure == null) {
+                reportedRoundTripNanos = response.getPropose().getRoundTripNanos();
                 batch.appended(copy);
             } else {
                 batch.failed(copy);
@@ -73,7 +80,13 @@ public final class Forwarder {
         return ProposalLimits.POLL_INTERVAL.toNanos();
     }
 
-    private CompletableFuture<?> forward(long leader, PeerRequest.Builder request, int bytes) {
+    private CompletableFuture<PeerResponse> forward(long leader, Proposed proposed) {
+        PeerRequest.Builder request = PeerRequest.newBuilder()
+                .setPropose(ProposeRequest.newBuilder()
+                        .setTerm(proposed.term())
+                        .setAfter(proposed.after())
+                        .setBatch(UnsafeByteOperations.unsafeWrap(proposed.bytes())));
+        int bytes = proposed.bytes().length;
         Duration timeout = ProposalLimits.forwardTimeout(bytes);
         return bytes <= ProposalLimits.QUICK_BATCH_BYTES_MAX
                 ? calls.quickCall(leader, request, timeout)

@@ -3,8 +3,10 @@ package io.cairn.log.propose;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.MemoryPlan;
+import io.cairn.log.propose.BatchQueue.Waiting;
 import io.cairn.log.raft.EntryLog;
 import io.cairn.log.raft.ProposalLog;
+import io.cairn.log.raft.Proposed;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.command.Batch;
@@ -14,58 +16,33 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongUnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the queued batches of all peers into one entry in the leader's log, with one entry in flight at a time. Each
- * entry has a fixed cost on every peer, so the next one fills while the current one replicates. Thread-safe.
+ * Combines the queued batches of all peers into entries of the leader's log. Each entry has a fixed cost on every peer,
+ * so the next one fills until the {@link Window} lets it go. Thread-safe; one thread appends at a time, outside the lock.
  */
 public final class GroupCommit implements ProposalLog {
-    private record PendingBatch(long term, Batch batch, byte[] bytes, CompletableFuture<Void> appended) {
-        int commands() {
-            return batch.commands().size();
-        }
-
-        void reject(RefusedException.Reason reason) {
-            appended.completeExceptionally(new RefusedException(reason));
-        }
-    }
-
-    /** The entry in flight, compared by identity. A new leader's entries do not wait for those of an old term. */
-    private static final class Flight {
-        final long term;
-
-        Flight(long term) {
-            this.term = term;
-        }
-    }
-
     private final EntryLog log;
     private final EntryStamps stamps;
-    private final long bytesMax;
     private final LongUnaryOperator holdNanos;
     private final Clock clock;
     private final Scheduler timer;
     private final Runnable pumper;
-    private final ConcurrentLinkedQueue<PendingBatch> queue = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger count = new AtomicInteger();
-    private final AtomicLong bytesWaiting = new AtomicLong();
-    private final AtomicInteger commandsWaiting = new AtomicInteger();
-    private final Linger linger = new Linger();
-    private final AtomicBoolean timerSet = new AtomicBoolean();
-    private final AtomicReference<@Nullable Flight> flight = new AtomicReference<>();
+    private final BatchQueue queue;
 
+    /** Of {@link #windowTerm}. A new leader's entries do not wait for those of an old term. */
+    private Window window = new Window();
+
+    private long windowTerm;
+    private boolean appending;
+    private long heldUntilNanos;
+    private long timerNanos;
     /** The peers whose batches were in the last entry. */
-    private volatile List<Long> lastOrigins = List.of();
+    private final List<Long> lastOrigins = new ArrayList<>();
 
     /**
-     * @param holdNanos maps an entry's size to how long it stays in flight after the log has completed it
+     * @param holdNanos maps an entry's size to how long the next one must wait
      * @param pumper wakes a thread to call {@link #pump}; the apply thread completes entries but must not append
      */
     public GroupCommit(
@@ -78,11 +55,13 @@ public final class GroupCommit implements ProposalLog {
             Runnable pumper) {
         this.log = log;
         this.stamps = stamps;
-        this.bytesMax = memory.batchBytes();
         this.holdNanos = holdNanos;
         this.clock = clock;
         this.timer = timer;
         this.pumper = pumper;
+        this.queue = new BatchQueue(memory.batchBytes());
+        this.heldUntilNanos = clock.nanoTime();
+        this.timerNanos = heldUntilNanos;
     }
 
     @Override
@@ -96,130 +75,128 @@ public final class GroupCommit implements ProposalLog {
     }
 
     @Override
-    public CompletableFuture<Void> append(long term, Batch batch, byte[] bytes) {
-        CompletableFuture<Void> appended = new CompletableFuture<>();
-        PendingBatch pending = new PendingBatch(term, batch, bytes, appended);
-        commandsWaiting.addAndGet(pending.commands());
-        int batches = count.incrementAndGet();
-        if (bytesWaiting.addAndGet(bytes.length) > bytesMax || batches > ProposalLimits.WAITING_BATCHES_MAX) {
-            dequeued(pending);
-            return CompletableFuture.failedFuture(new RefusedException(RefusedException.Reason.TOO_BUSY));
-        }
-        queue.add(pending);
-        pump();
-        return appended;
+    public long roundTripNanos(long origin) {
+        return log.roundTripNanos(origin);
     }
 
-    private void dequeued(PendingBatch pending) {
-        count.decrementAndGet();
-        commandsWaiting.addAndGet(-pending.commands());
-        bytesWaiting.addAndGet(-pending.bytes().length);
+    @Override
+    public CompletableFuture<Void> append(Proposed proposed) {
+        Waiting waiting = new Waiting(proposed, clock.nanoTime(), new CompletableFuture<>());
+        if (offer(waiting)) {
+            pump();
+        } else {
+            waiting.reject(RefusedException.Reason.TOO_BUSY);
+        }
+        return waiting.appended();
+    }
+
+    private synchronized boolean offer(Waiting waiting) {
+        return queue.offer(waiting);
     }
 
     @Override
     public void pump() {
-        while (!queue.isEmpty()) {
-            long term = log.term();
-            Flight before = flight.get();
-            Flight own = new Flight(term);
-            if ((before != null && before.term >= term) || lingers() || !flight.compareAndSet(before, own)) {
-                return;
-            }
-            List<PendingBatch> next = take(term);
-            if (next.isEmpty() || !append(own, next)) {
-                flight.compareAndSet(own, null);
+        for (List<Waiting> next = beginAppend(); !next.isEmpty(); next = beginAppend()) {
+            try {
+                append(next);
+            } catch (RefusedException rejected) {
+                next.forEach(waiting -> waiting.reject(rejected.reason()));
+            } finally {
+                endAppend();
             }
         }
     }
 
-    /** Whether the next entry should wait for more batches; if so, {@link #pump} is called again in time. */
-    private boolean lingers() {
-        long left = linger.remaining(commandsWaiting.get(), bytesWaiting.get(), clock.nanoTime());
-        if (left == 0 || allOriginsAreBack()) {
-            return false;
+    /** Returns the batches of an entry that is due, or none. Whoever gets some must call {@link #endAppend}. */
+    private synchronized List<Waiting> beginAppend() {
+        if (appending || queue.isEmpty()) {
+            return List.of();
         }
-        if (timerSet.compareAndSet(false, true)) {
-            timer.schedule(Duration.ofNanos(left), () -> {
-                timerSet.set(false);
-                wakePumper();
-            });
+        long term = log.term();
+        long now = clock.nanoTime();
+        if (term != windowTerm) {
+            windowTerm = term;
+            window = new Window();
+        }
+        queue.rejectStale(term, now);
+        long wait = Math.max(remaining(now), heldUntilNanos - now);
+        if (wait > 0) {
+            pumpAfter(wait, now);
+            return List.of();
+        }
+        List<Waiting> next = queue.poll();
+        appending = !next.isEmpty();
+        return next;
+    }
+
+    private synchronized void endAppend() {
+        appending = false;
+    }
+
+    private long remaining(long now) {
+        int commands = allOriginsAreBack() ? Integer.MAX_VALUE : queue.commands();
+        return window.remaining(log.roundTripNanos(log.leader()), commands, queue.bytes(), now);
+    }
+
+    /** Nearby peers have one batch in flight each, so then there is nothing left to linger for. */
+    private boolean allOriginsAreBack() {
+        for (long origin : lastOrigins) {
+            if (!queue.hasBatchOf(origin)) {
+                return false;
+            }
         }
         return true;
     }
 
-    /** Each peer has one batch in flight, so then there is nothing left to wait for. */
-    private boolean allOriginsAreBack() {
-        return queue.stream().map(pending -> pending.batch().origin()).toList().containsAll(lastOrigins);
-    }
-
-    private boolean append(Flight own, List<PendingBatch> next) {
-        linger.sent(next.stream().mapToInt(PendingBatch::commands).sum(), clock.nanoTime());
-        lastOrigins = next.stream().map(pending -> pending.batch().origin()).toList();
-        // The next wait may end sooner than the last one would have.
-        timerSet.set(false);
-        try {
-            List<Batch> batches = next.stream().map(PendingBatch::batch).toList();
-            Entry entry = new Entry(stamps.timeMillis(batches), batches);
-            byte[] bytes = EntryCodec.encode(
-                    entry.timeMillis(), next.stream().map(PendingBatch::bytes).toList());
-            CrashPoint.ENTRY_MADE.reached();
-            CompletableFuture<?> settled = log.append(own.term, entry, bytes);
-            CrashPoint.ENTRY_APPENDED.reached();
-            next.forEach(w -> w.appended().complete(null));
-            settled.whenComplete((done, failure) -> finishAfter(own, holdNanos.applyAsLong(bytes.length)));
-            return true;
-        } catch (RefusedException rejected) {
-            next.forEach(w -> w.reject(rejected.reason()));
-            return false;
+    private void pumpAfter(long wait, long now) {
+        boolean timerSuffices = timerNanos - now > 0 && timerNanos - now <= wait;
+        if (wait != Window.FULL && !timerSuffices) {
+            timerNanos = now + wait;
+            timer.schedule(Duration.ofNanos(wait), this::wakePumper);
         }
     }
 
-    private void finishAfter(Flight own, long nanos) {
-        if (nanos == 0) {
-            finish(own);
-        } else {
-            timer.schedule(Duration.ofNanos(nanos), () -> finish(own));
+    private void append(List<Waiting> next) throws RefusedException {
+        long term = next.get(0).proposed().term();
+        List<Batch> batches = new ArrayList<>(next.size());
+        List<byte[]> encoded = new ArrayList<>(next.size());
+        for (Waiting waiting : next) {
+            batches.add(waiting.batch());
+            encoded.add(waiting.proposed().bytes());
         }
+        long since = clock.nanoTime();
+        Entry entry = new Entry(stamps.timeMillis(batches), batches);
+        byte[] bytes = EntryCodec.encode(entry.timeMillis(), encoded);
+        CrashPoint.ENTRY_MADE.reached();
+        CompletableFuture<?> settled = log.append(term, entry, bytes);
+        CrashPoint.ENTRY_APPENDED.reached();
+        int size = bytes.length;
+        Window sentIn = sent(term, next, size, since);
+        next.forEach(waiting -> waiting.appended().complete(null));
+        settled.whenComplete((done, failure) -> completed(sentIn, size, since));
     }
 
-    private void finish(Flight own) {
-        if (flight.get() == own) {
-            linger.responded(commandsWaiting.get(), clock.nanoTime());
+    private synchronized Window sent(long term, List<Waiting> entry, int bytes, long now) {
+        int commands = 0;
+        lastOrigins.clear();
+        for (Waiting waiting : entry) {
+            commands += waiting.batch().commands().size();
+            lastOrigins.add(waiting.batch().origin());
         }
-        if (flight.compareAndSet(own, null)) {
-            wakePumper();
-        }
+        queue.appended(term, entry);
+        heldUntilNanos = now + holdNanos.applyAsLong(bytes);
+        window.sent(commands, bytes, now);
+        return window;
     }
 
-    private void wakePumper() {
-        if (flight.get() == null && !queue.isEmpty()) {
+    private synchronized void completed(Window sentIn, int bytes, long sentNanos) {
+        sentIn.completed(bytes, sentNanos, queue.commands(), clock.nanoTime());
+        wakePumper();
+    }
+
+    private synchronized void wakePumper() {
+        if (!queue.isEmpty()) {
             pumper.run();
         }
-    }
-
-    /**
-     * Rejects batches from other terms; their proposers will learn of the new term. May run concurrently with a thread
-     * from the previous term.
-     */
-    private List<PendingBatch> take(long term) {
-        List<PendingBatch> next = new ArrayList<>();
-        int bytes = 0;
-        PendingBatch first;
-        while ((first = queue.peek()) != null) {
-            if (!next.isEmpty() && bytes + first.bytes().length > ProposalLimits.ENTRY_BYTES_GOAL) {
-                break;
-            }
-            if (!queue.remove(first)) {
-                continue; // Another thread took it; recheck the new head before removing it.
-            }
-            dequeued(first);
-            if (first.term() != term) {
-                first.reject(RefusedException.Reason.WRONG_TERM);
-            } else {
-                next.add(first);
-                bytes += first.bytes().length;
-            }
-        }
-        return next;
     }
 }

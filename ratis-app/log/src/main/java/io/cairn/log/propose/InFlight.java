@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The single batch in flight. Its sequence number and bytes stay the same across retries. Only its execution decides
+ * A batch in flight. Its sequence number and bytes stay the same across retries. Only its execution decides
  * the outcome: a leader's response, or lack of one, says nothing about the copies already sent.
  */
 final class InFlight {
@@ -34,6 +34,7 @@ final class InFlight {
     private final List<WriteTrace> traces = new ArrayList<>();
     private final long sinceNanos;
     private final AtomicReference<Copy> copy = new AtomicReference<>(new Copy(State.UNSENT, 0, 0));
+    private volatile int waitingAtEnd;
     private volatile boolean done;
 
     InFlight(Batch batch, byte[] bytes, List<PendingCommand> waiting, long sinceNanos) {
@@ -56,6 +57,10 @@ final class InFlight {
 
     byte[] bytes() {
         return bytes;
+    }
+
+    long sequence() {
+        return batch.sequence();
     }
 
     /** When its commands left the queue. */
@@ -114,7 +119,14 @@ final class InFlight {
         return new Copy(State.UNSENT, c.term(), c.number());
     }
 
-    void executed(List<Outcome> outcomes) {
+    /** The commands that had queued up when it was executed, before its own clients could send again. */
+    int waitingAtEnd() {
+        return waitingAtEnd;
+    }
+
+    /** @param queued the number of commands that wait for later batches */
+    void executed(List<Outcome> outcomes, int queued) {
+        waitingAtEnd = queued;
         done = true;
         traces.forEach(WriteTrace::applied);
         for (int i = 0; i < outcomes.size(); i++) {

@@ -6,7 +6,7 @@ package io.cairn.log.propose;
  * and every peer would pay for a log entry per group. Commands that arrive independently of responses gain nothing
  * from waiting, so lingering pauses when it keeps running out of time.
  *
- * <p>Used for a peer's batches and for the leader's entries. Times are monotonic nanoseconds. Thread-safe.
+ * <p>Used for a peer's batches and for the leader's entries. Times are monotonic nanoseconds. Not thread-safe.
  */
 final class Linger {
     /** How many commands are worth waiting for; 0 for none. */
@@ -22,7 +22,7 @@ final class Linger {
     private long pausedNanos;
 
     /** Records that commands have left. */
-    synchronized void sent(int commands, long nowNanos) {
+    void sent(int commands, long nowNanos) {
         if (expected > 0) {
             misses = commands < expected && nowNanos - deadlineNanos >= 0 ? misses + 1 : Math.max(0, misses - 1);
             pausedNanos = nowNanos;
@@ -37,7 +37,7 @@ final class Linger {
      *
      * @param waiting the number of commands that have queued up since
      */
-    synchronized void responded(int waiting, long nowNanos) {
+    void responded(int waiting, long nowNanos) {
         int clients = sentCommands + waiting;
         if (clients >= ProposalLimits.LINGER_FROM && !isPaused(nowNanos)) {
             // Not for the last eighth, or every straggler would hold up the rest.
@@ -58,12 +58,12 @@ final class Linger {
     }
 
     /** Whether this many waiting commands and bytes are enough to leave before the deadline. */
-    synchronized boolean isEnough(int commands, long bytes) {
+    private boolean isEnough(int commands, long bytes) {
         return commands >= expected || bytes >= ProposalLimits.LINGER_BYTES_MAX;
     }
 
     /** How much longer these commands should wait, in nanoseconds; 0 if they should leave now. */
-    synchronized long remaining(int commands, long bytes, long nowNanos) {
+    long remaining(int commands, long bytes, long nowNanos) {
         return isEnough(commands, bytes) ? 0 : Math.max(0, deadlineNanos - nowNanos);
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.log.propose;
 
+import io.cairn.log.raft.Pipelining;
 import java.time.Duration;
 
 /** Limits and timeouts of the write path. */
@@ -52,11 +53,14 @@ public final class ProposalLimits {
     /** About a hundred entries, so that few writes pay for the next attempt. */
     static final Duration LINGER_PAUSE = Duration.ofMillis(250);
 
+    /** Intervals between batches grow with their latency up to this many round trips; beyond that, it was a stall. */
+    static final int PACED_ROUND_TRIPS_MAX = 4;
+
     /** Target entry size when combining batches. */
     static final int ENTRY_BYTES_GOAL = 2 << 20;
 
-    /** Maximum batches queued on the leader. Each peer has one in flight but may have sent it several times. */
-    static final int WAITING_BATCHES_MAX = 64;
+    /** Maximum batches queued on the leader. Half of it holds the full windows of eight peers. */
+    static final int WAITING_BATCHES_MAX = 16 * Pipelining.DEPTH_MAX;
 
     /** Maximum encoded command size; above the largest that the API accepts (10 MiB). */
     static final int COMMAND_BYTES_MAX = 21 << 19;

@@ -7,6 +7,7 @@ import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.ProposeResponse;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.raft.ProposalLog;
+import io.cairn.log.raft.Proposed;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.command.Batch;
@@ -25,13 +26,16 @@ public final class ProposeService implements PeerService.Call {
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         long term = request.getPropose().getTerm();
         byte[] bytes = request.getPropose().getBatch().toByteArray();
-        return log.append(term, decode(bytes), bytes).handle((done, failure) -> {
+        Proposed proposed = new Proposed(term, request.getPropose().getAfter(), decode(bytes), bytes);
+        return log.append(proposed).handle((done, failure) -> {
             if (failure instanceof RefusedException rejected) {
                 throw new PeerRefusalException(reason(rejected.reason()), String.valueOf(rejected.getMessage()));
             }
             CrashPoint.BATCH_TAKEN.reached();
             return PeerResponse.newBuilder()
-                    .setPropose(ProposeResponse.newBuilder().setTerm(term));
+                    .setPropose(ProposeResponse.newBuilder()
+                            .setTerm(term)
+                            .setRoundTripNanos(log.roundTripNanos(request.getSender())));
         });
     }
 

@@ -20,11 +20,12 @@ import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.DedupEntry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups commands into batches, one in flight at a time, and retries each across leader changes. The proposer thread
- * owns the in-flight batch; the apply thread reports its execution.
+ * Groups commands into batches, and retries each across leader changes. Each batch names the one in flight before it, so
+ * they are executed in order. The proposer thread owns the batches in flight; the apply thread reports their execution.
  */
 public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     private static final long TIMEOUT_NANOS = ProposalLimits.REQUEST_TIMEOUT.toNanos();
@@ -37,13 +38,14 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     private final WriteTrace.Source traces;
     private final Clock clock;
     private final StepLoop loop;
-    private final Linger linger = new Linger();
+    private final Window window = new Window();
     private final WaitingQueue queue;
-    private volatile @Nullable InFlight inFlight;
-    private volatile boolean closed;
+    /** Oldest first. Only the proposer thread changes it. */
+    private final List<InFlight> inFlight = new CopyOnWriteArrayList<>();
 
-    /** While this is set, new commands wake the proposer only once there are enough of them. */
-    private volatile boolean lingering;
+    private volatile boolean closed;
+    /** Whether the proposer wakes by itself when the window opens. Until then, commands need not wake it. */
+    private volatile boolean paced;
 
     private long sequence;
 
@@ -92,57 +94,66 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
             // The command may have been queued after the final drain.
             queue.failAll(Reason.STOPPED);
         }
-        if (inFlight == null && (!lingering || linger.isEnough(queue.size(), queue.bytes()))) {
+        if (!paced || remaining(clock.nanoTime()) == 0) {
             loop.wake();
         }
         return outcome;
     }
 
+    private long remaining(long now) {
+        return window.remaining(forwarder.roundTripNanos(), queue.size(), queue.bytes(), now);
+    }
+
     /** Does what is due without blocking, and returns how long nothing else will be. */
     private long step() {
-        InFlight current = inFlight;
         if (closed) {
-            if (current != null && !current.done()) {
-                current.stop();
-            }
+            inFlight.stream().filter(batch -> !batch.done()).forEach(InFlight::stop);
             queue.failAll(Reason.STOPPED);
             return StepLoop.DONE;
         }
-        if (current != null) {
-            long now = clock.nanoTime();
-            explain(
-                    current.expire(now),
-                    current.copies() == 0 ? NO_LEADER : "sent, but not committed and applied here");
-            expire(now, forwarder.knowsLeader() ? Reason.TIMED_OUT : Reason.NOT_SENT);
-            // After the first send, client timeouts do not stop the retries, because a copy may be in some log.
-            if (!current.done()) {
-                return forwarder.send(current);
+        // Batches of other peers are appended even while this peer's own are held.
+        forwarder.pump();
+        return Math.min(resend(), sendNext());
+    }
+
+    /** After the first send, client timeouts do not stop the retries, because a copy may be in some log. */
+    private long resend() {
+        long now = clock.nanoTime();
+        long wait = ProposalLimits.IDLE_POLL_INTERVAL.toNanos();
+        long after = 0;
+        for (InFlight batch : inFlight) {
+            explain(batch.expire(now), batch.copies() == 0 ? NO_LEADER : "sent, but not committed and applied here");
+            if (batch.done()) {
+                inFlight.remove(batch);
+                window.completed(batch.bytes().length, batch.sinceNanos(), batch.waitingAtEnd(), now);
+            } else {
+                wait = Math.min(wait, forwarder.send(batch, after));
+                after = batch.sequence();
             }
-            inFlight = null;
         }
-        return sendNext();
+        return wait;
     }
 
     private long sendNext() {
-        long now = clock.nanoTime();
-        Reason held = hold();
-        long lingerNanos = held == null ? linger.remaining(queue.size(), queue.bytes(), now) : 0;
-        lingering = lingerNanos > 0;
-        if (lingerNanos > 0) {
-            return idle(lingerNanos);
+        long wait = ProposalLimits.IDLE_POLL_INTERVAL.toNanos();
+        paced = false;
+        while (true) {
+            long now = clock.nanoTime();
+            Reason held = hold();
+            expire(now, held == null ? Reason.TIMED_OUT : held);
+            long remaining = held == null ? remaining(now) : ProposalLimits.POLL_INTERVAL.toNanos();
+            if (remaining > 0) {
+                paced = held == null;
+                return Math.min(wait, remaining);
+            }
+            List<PendingCommand> commands = queue.takeBatch();
+            if (commands.isEmpty()) {
+                return wait;
+            }
+            long after =
+                    inFlight.isEmpty() ? 0 : inFlight.get(inFlight.size() - 1).sequence();
+            wait = Math.min(wait, forwarder.send(begin(commands), after));
         }
-        expire(now, held == null ? Reason.TIMED_OUT : held);
-        if (held != null) {
-            return idle(ProposalLimits.POLL_INTERVAL.toNanos());
-        }
-        List<PendingCommand> batch = queue.takeBatch();
-        return batch.isEmpty() ? idle(ProposalLimits.IDLE_POLL_INTERVAL.toNanos()) : forwarder.send(begin(batch));
-    }
-
-    /** Only local commands wait; batches forwarded by other peers are still appended. */
-    private long idle(long nanos) {
-        forwarder.pump();
-        return nanos;
     }
 
     /** Without a leader, commands stay queued, where they expire individually and are known not to have been sent. */
@@ -169,26 +180,23 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
         List<Command> commands = waiting.stream().map(PendingCommand::command).toList();
         Batch batch = new Batch(identity.id(), identity.incarnation(), identity.nonce(), ++sequence, commands);
         InFlight next = new InFlight(batch, BatchCodec.encode(batch), waiting, clock.nanoTime());
-        linger.sent(commands.size(), next.sinceNanos());
-        inFlight = next;
+        window.sent(commands.size(), next.bytes().length, next.sinceNanos());
+        inFlight.add(next);
         CrashPoint.BATCH_MADE.reached();
         return next;
     }
 
     @Override
     public void applied(Batch batch, BatchResult applied) {
-        InFlight current = inFlight;
-        if (current == null
-                || !identity.made(batch)
-                || batch.sequence() != current.batch().sequence()) {
+        InFlight current = identity.made(batch) ? pending(batch.sequence()) : null;
+        if (current == null) {
             return;
         }
         if (applied instanceof BatchResult.Executed executed) {
-            linger.responded(queue.size(), clock.nanoTime());
-            current.executed(executed.outcomes());
+            current.executed(executed.outcomes(), queue.size());
             explain(current);
         } else if (applied instanceof BatchResult.Skipped skipped) {
-            skipped(current, skipped.reason());
+            current.giveUp(failure(skipped.reason()));
         }
         loop.wake();
     }
@@ -204,36 +212,38 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
                         + " to commit and apply; copies sent: " + done.copies());
     }
 
-    private static void skipped(InFlight current, BatchResult.SkipReason reason) {
-        switch (reason) {
-            // A duplicate of an executed batch, or a batch already covered by a snapshot.
-            case DUPLICATE, COVERED -> {
-                if (!current.done()) {
-                    current.giveUp(Reason.OUTCOME_LOST);
-                }
+    private @Nullable InFlight pending(long number) {
+        for (InFlight batch : inFlight) {
+            if (batch.sequence() == number && !batch.done()) {
+                return batch;
             }
-            // This peer is not, or no longer, in the configuration: its batches will never be executed.
-            case UNKNOWN_ORIGIN -> current.giveUp(Reason.STOPPED);
-            case OLD_INCARNATION, CLONED -> current.giveUp(Reason.STOPPED);
         }
+        return null;
+    }
+
+    private static Reason failure(BatchResult.SkipReason reason) {
+        return switch (reason) {
+            // It was executed in an entry that a snapshot has replaced.
+            case DUPLICATE, COVERED -> Reason.OUTCOME_LOST;
+            // This process is not, or no longer, a member: its batches will never be executed.
+            case UNKNOWN_ORIGIN, OLD_INCARNATION, CLONED -> Reason.STOPPED;
+        };
     }
 
     @Override
     public void reachedTerm(long term) {
-        InFlight current = inFlight;
-        if (current != null && !current.done()) {
-            current.reachedTerm(term);
+        for (InFlight batch : inFlight) {
+            batch.reachedTerm(term);
         }
     }
 
     @Override
     public void installed(@Nullable DedupEntry row) {
-        InFlight current = inFlight;
-        if (current != null
-                && row != null
-                && row.incarnation() == identity.incarnation()
-                && row.sequence() >= current.batch().sequence()) {
-            current.giveUp(Reason.OUTCOME_LOST);
+        long executed = row != null && row.incarnation() == identity.incarnation() ? row.sequence() : 0;
+        for (InFlight batch : inFlight) {
+            if (batch.sequence() <= executed) {
+                batch.giveUp(Reason.OUTCOME_LOST);
+            }
         }
         loop.wake();
     }

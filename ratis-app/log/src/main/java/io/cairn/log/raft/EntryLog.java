@@ -12,6 +12,12 @@ public interface EntryLog {
     long leader();
 
     /**
+     * On the leader: the network's round trip to a majority, or to this peer if that is longer. 0 if it is unknown, and
+     * while the cluster version allows no pipelining.
+     */
+    long roundTripNanos(long peer);
+
+    /**
      * Appends one entry to the local log. This peer must be the leader.
      *
      * @param term the term in which the proposers believe this peer is the leader

@@ -16,6 +16,12 @@ public interface LogState {
     /** Last index known here to be committed. */
     long commit();
 
+    /**
+     * On the leader: the last index that a follower may have committed before this peer; 0 if there is none. It may
+     * never be committed if the term ends.
+     */
+    long earlyCommit();
+
     /** The latest configuration in the local log, committed or not. */
     Configuration configuration();
 

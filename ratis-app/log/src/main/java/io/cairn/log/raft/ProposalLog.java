@@ -1,6 +1,5 @@
 package io.cairn.log.raft;
 
-import io.cairn.statemachine.command.Batch;
 import java.util.concurrent.CompletableFuture;
 
 /** Accepts proposals on the leader. Thread-safe; never blocks. */
@@ -14,12 +13,12 @@ public interface ProposalLog {
     /**
      * Appends a batch to the local log. This peer must be the leader. Completes on append, before commit; fails with
      * {@link RefusedException}.
-     *
-     * @param term the term in which the proposer believes this peer is the leader
-     * @param bytes the encoded batch
      */
-    CompletableFuture<Void> append(long term, Batch batch, byte[] bytes);
+    CompletableFuture<Void> append(Proposed proposed);
 
-    /** Appends the queued batches unless an entry is in flight. */
+    /** See {@link EntryLog#roundTripNanos}. */
+    long roundTripNanos(long origin);
+
+    /** Appends the queued batches that are due. */
     void pump();
 }

@@ -7,7 +7,7 @@ import io.cairn.log.raft.MemberChanges;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.log.ratis.convert.RaftGroups;
 import io.cairn.log.ratis.convert.RaftIds;
-import io.cairn.log.ratis.rpc.RaftRpc;
+import io.cairn.log.ratis.rpc.Replicators;
 import io.cairn.log.ratis.storage.ConfigurationDurability;
 import io.cairn.log.ratis.storage.LogFiles;
 import io.cairn.log.ratis.storage.PurgeableLog;
@@ -55,7 +55,11 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
     private record Converted(RaftConfiguration from, Configuration to) {}
 
     /** The parts of a running log. */
-    record Running(Division division, RaftRpc rpc, FollowerMonitor followers, ConfigurationDurability configurations) {}
+    record Running(
+            Division division,
+            Replicators replicators,
+            FollowerMonitor followers,
+            ConfigurationDurability configurations) {}
 
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
@@ -242,8 +246,20 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
     public void expediteCommit(long follower, long index) {
         Running current = running;
         if (current != null) {
-            current.rpc().expedite(follower, index - 1);
+            current.replicators().expedite(follower, index);
         }
+    }
+
+    @Override
+    public long earlyCommit() {
+        Running current = running;
+        return current == null ? 0 : current.replicators().earlyCommit(term());
+    }
+
+    @Override
+    public long roundTripNanos(long peer) {
+        Running current = running;
+        return current == null ? 0 : current.replicators().roundTripNanos(peer, configuration());
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.cairn.log.ratis.rpc.PeerTraffic;
 import io.cairn.log.ratis.rpc.RaftRpc;
 import io.cairn.log.ratis.rpc.RaftRpcType;
 import io.cairn.log.ratis.rpc.RaftService;
+import io.cairn.log.ratis.rpc.Replicators;
 import io.cairn.log.ratis.storage.ConfigurationDurability;
 import io.cairn.log.ratis.storage.LogFileDurability;
 import io.cairn.log.ratis.storage.TermDurability;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -73,8 +75,14 @@ public final class RatisServer implements AutoCloseable {
      * @param log shows Ratis' state once there is a cluster
      * @param handler serves the calls on the peer port that are not Raft's
      * @param paused whether a peer, this one included, accepts no entries for lack of disk space; called for every message
+     * @param pipelining whether all members accept requests that overlap; called for every message
      */
-    public record Connections(RatisLog log, LogConsumer consumer, PeerHandler handler, LongPredicate paused) {}
+    public record Connections(
+            RatisLog log,
+            LogConsumer consumer,
+            PeerHandler handler,
+            LongPredicate paused,
+            BooleanSupplier pipelining) {}
 
     private final Options options;
     private final RatisLog log;
@@ -83,6 +91,7 @@ public final class RatisServer implements AutoCloseable {
     private final ConfigurationDurability configurations = new ConfigurationDurability();
     private final EntryPause pause;
     private final RaftCallGuard guard;
+    private final Replicators replicators;
     private final RaftRpc rpc;
     private final PeerTraffic traffic;
 
@@ -104,6 +113,7 @@ public final class RatisServer implements AutoCloseable {
         LogFileDurability logFiles = new LogFileDurability(durability.sync());
         traffic = new PeerTraffic(options.id());
         guard = new RaftCallGuard(log::division, durability, install, order, () -> pause.isPaused(options.id()));
+        replicators = new Replicators(pause, connections.pipelining(), Clock.SYSTEM);
         rpc = new RaftRpc(
                 options.listen(),
                 options.tls(),
@@ -113,7 +123,7 @@ public final class RatisServer implements AutoCloseable {
                         new DeadLeader(new Followed(), options.electionTimeout()),
                         traffic),
                 new VoteRequests(durability, order, consumer),
-                pause,
+                replicators,
                 traffic);
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(RaftIds.peerId(options.id()))
@@ -179,7 +189,7 @@ public final class RatisServer implements AutoCloseable {
         configurations.known(division.getRaftConf().getLogEntryIndex());
         ApplySignal.install(division);
         FollowerMonitor followers = new FollowerMonitor(division, pause, successor -> log.transfer(successor, timeout));
-        log.open(new RatisLog.Running(division, rpc, followers, configurations));
+        log.open(new RatisLog.Running(division, replicators, followers, configurations));
         new QuorumWatchdog(followers, timeout, Clock.SYSTEM).start(timers);
         ElectionTimer started = new ElectionTimer(division, timeout, Clock.SYSTEM);
         started.start(timers);

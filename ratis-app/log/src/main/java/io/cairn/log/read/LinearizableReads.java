@@ -134,6 +134,8 @@ public final class LinearizableReads implements Reads, AutoCloseable {
 
     private void poll() {
         failExpired();
+        long term = readIndex.term();
+        inProgress.stream().filter(round -> round.isOutdated(term)).toList().forEach(this::retry);
         polling.set(false);
         if (count.get() > 0) {
             schedulePoll();
@@ -141,7 +143,7 @@ public final class LinearizableReads implements Reads, AutoCloseable {
     }
 
     private void run(List<WaitingRead> reads) {
-        ReadRound round = new ReadRound(reads, clock.nanoTime());
+        ReadRound round = new ReadRound(reads, readIndex.term(), clock.nanoTime());
         inProgress.add(round);
         if (closed) {
             // The close may have come while these reads were neither queued nor in progress.

@@ -11,14 +11,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Computes a read index on the leader that covers every acknowledged write. It reads the term, checks readiness, reads
  * the commit index, and only then asks all voters for their terms. If a majority reports the same term, no other leader
- * can have committed anything before the request.
+ * can have committed anything before the request. The index includes what followers may have committed early, so it
+ * may be beyond the leader's own commit index, and may not be reached if the term ends.
  */
 public final class ReadIndex {
+    private record Commit(long own, long early) {}
+
     private final long self;
     private final LogState log;
     private final ApplyProgress progress;
@@ -31,6 +35,10 @@ public final class ReadIndex {
         this.log = log;
         this.progress = progress;
         this.calls = calls;
+    }
+
+    long term() {
+        return log.term();
     }
 
     /** An index that covers every write acknowledged before the call, on any peer. Fails if no leader confirms it. */
@@ -50,7 +58,7 @@ public final class ReadIndex {
                 .thenApply(response -> response.getBarrier().getIndex());
     }
 
-    /** The last change at or below the confirmed commit index; fails with {@link UnavailableException}. Any thread. */
+    /** The read index of this peer as the leader; fails with {@link UnavailableException}. Any thread. */
     public CompletableFuture<Long> index() {
         CompletableFuture<Long> index = new CompletableFuture<>();
         rounds.waiting().add(index);
@@ -67,28 +75,34 @@ public final class ReadIndex {
         if (senderTerm != term || !log.leadsReady()) {
             return index();
         }
-        long commit = log.commit();
+        Commit commit = commit();
         TermTally tally = new TermTally(log.configuration(), self);
         tally.record(sender, true);
         if (!tally.won() || log.term() != term) {
             return index();
         }
         CompletableFuture<Long> index = new CompletableFuture<>();
-        whenApplied(commit, () -> index.complete(progress.lastChange()));
+        whenApplied(commit, index::complete);
         return index;
     }
 
-    private void whenApplied(long commit, Runnable then) {
-        progress.appliedIndex().reach(commit).thenRun(then);
+    private Commit commit() {
+        return new Commit(log.commit(), log.earlyCommit());
+    }
+
+    private void whenApplied(Commit commit, LongConsumer then) {
+        progress.appliedIndex()
+                .reach(commit.own())
+                .thenRun(() -> then.accept(Math.max(progress.lastChange(), commit.early())));
     }
 
     private void run(List<CompletableFuture<Long>> joined) {
         long term = log.term();
         if (!log.leadsReady()) {
-            finish(joined, term, 0, UnavailableException.Reason.NO_LEADER);
+            finish(joined, term, new Commit(0, 0), UnavailableException.Reason.NO_LEADER);
             return;
         }
-        long commit = log.commit();
+        Commit commit = commit();
         TermTally tally = new TermTally(log.configuration(), self);
         List<Long> others = tally.others(self);
         if (others.isEmpty()) {
@@ -130,14 +144,14 @@ public final class ReadIndex {
     private void finish(
             List<CompletableFuture<Long>> joined,
             long term,
-            long commit,
+            Commit commit,
             UnavailableException.@Nullable Reason failure) {
         rounds.finished();
         if (failure != null || log.term() != term) {
             UnavailableException.Reason reason = failure == null ? UnavailableException.Reason.LEADER_CHANGED : failure;
             joined.forEach(j -> j.completeExceptionally(new UnavailableException(reason)));
         } else {
-            whenApplied(commit, () -> joined.forEach(j -> j.complete(progress.lastChange())));
+            whenApplied(commit, index -> joined.forEach(j -> j.complete(index)));
         }
         rounds.startNext();
     }

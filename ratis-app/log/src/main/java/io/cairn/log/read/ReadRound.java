@@ -10,11 +10,13 @@ import java.util.concurrent.CompletableFuture;
 /** Reads that share one read index request. Each read is taken by exactly one caller, which must complete it. */
 final class ReadRound {
     private List<WaitingRead> left;
+    private final long term;
     private final long requestedNanos;
     private volatile long indexNanos;
     private volatile boolean indexKnown;
 
-    ReadRound(List<WaitingRead> joined, long requestedNanos) {
+    ReadRound(List<WaitingRead> joined, long term, long requestedNanos) {
+        this.term = term;
         this.requestedNanos = requestedNanos;
         this.left = joined;
     }
@@ -23,6 +25,11 @@ final class ReadRound {
     void receivedIndex(long nowNanos) {
         indexNanos = nowNanos;
         indexKnown = true;
+    }
+
+    /** Whether it waits for an index from a former leader, which the next one's log may be too short to reach. */
+    boolean isOutdated(long currentTerm) {
+        return indexKnown && term < currentTerm;
     }
 
     UnavailableException.Reason whyLate() {

@@ -9,8 +9,9 @@ public enum RpcMethod {
     CALL,
     /** One of Cairn's own calls that is small and served from memory. */
     QUICK_CALL,
+    /** Entries, or a commit index that must not overtake them. */
     APPEND_ENTRIES,
-    /** An AppendEntries request without entries. */
+    /** An AppendEntries request without entries that may overtake others. */
     HEARTBEAT,
     REQUEST_VOTE,
     INSTALL_SNAPSHOT,

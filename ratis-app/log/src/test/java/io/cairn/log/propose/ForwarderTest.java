@@ -51,7 +51,7 @@ class ForwarderTest {
     private Duration pauseAfter(Consumer<Sent> answer) throws Exception {
         Batch batch = new Batch(SELF, 7, 99, 1, List.of(PUT));
         InFlight current = new InFlight(batch, BatchCodec.encode(batch), List.of(), 0);
-        forwarder.send(current);
+        forwarder.send(current, 0);
         assertFalse(current.needsCopyFor(TERM), "one is on its way");
         long answered = time.nanoTime();
         answer.accept(transport.next());

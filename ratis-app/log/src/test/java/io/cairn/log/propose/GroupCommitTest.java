@@ -11,6 +11,7 @@ import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.MemoryPlan;
 import io.cairn.log.raft.EntryLog;
+import io.cairn.log.raft.Proposed;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
@@ -39,6 +40,7 @@ class GroupCommitTest {
         private record Appended(long term, List<Batch> batches, byte[] bytes, CompletableFuture<Void> settled) {}
 
         private long term = 5;
+        private Duration roundTrip = Duration.ZERO;
         private RefusedException.Reason refusal;
         private final List<Appended> entries = new ArrayList<>();
 
@@ -50,6 +52,11 @@ class GroupCommitTest {
         @Override
         public long leader() {
             return 1;
+        }
+
+        @Override
+        public long roundTripNanos(long peer) {
+            return roundTrip.toNanos();
         }
 
         @Override
@@ -85,6 +92,11 @@ class GroupCommitTest {
         }
 
         @Override
+        public long roundTripNanos(long peer) {
+            return 0;
+        }
+
+        @Override
         public CompletableFuture<?> append(long inTerm, Entry entry, byte[] bytes) {
             return CompletableFuture.completedFuture(null);
         }
@@ -110,7 +122,7 @@ class GroupCommitTest {
     }
 
     private CompletableFuture<Void> append(long term, Batch batch) {
-        return commit.append(term, batch, BatchCodec.encode(batch));
+        return commit.append(new Proposed(term, 0, batch, BatchCodec.encode(batch)));
     }
 
     @Test
@@ -144,7 +156,7 @@ class GroupCommitTest {
     private void appendTens(long... origins) {
         for (long origin : origins) {
             Batch ten = new Batch(origin, 1, 1, 1, Collections.nCopies(10, Put.of(Bytes.utf8("k"), Bytes.EMPTY)));
-            commit.append(5, ten, BatchCodec.encode(ten));
+            commit.append(new Proposed(5, 0, ten, BatchCodec.encode(ten)));
         }
     }
 
@@ -166,7 +178,7 @@ class GroupCommitTest {
         appendTens(1);
         time.advance(ROUND_TRIP);
         log.land(0);
-        commit.append(5, batch(1, 1), BatchCodec.encode(batch(1, 1)));
+        commit.append(new Proposed(5, 0, batch(1, 1), BatchCodec.encode(batch(1, 1))));
         assertEquals(2, log.entries.size());
     }
 
@@ -278,13 +290,13 @@ class GroupCommitTest {
         append(5, batch(1, 1));
         byte[] large = new byte[8 << 20];
         int taken = 0;
-        while (!commit.append(5, batch(2, 1), large).isDone()) {
+        while (!commit.append(new Proposed(5, 0, batch(2, 1), large)).isDone()) {
             taken++;
         }
         assertEquals(MemoryPlan.DEFAULT.batchBytes() / large.length, taken);
         log.land(0);
         commit.pump();
-        assertFalse(commit.append(5, batch(2, 1), large).isDone(), "there is room again");
+        assertFalse(commit.append(new Proposed(5, 0, batch(2, 1), large)).isDone(), "there is room again");
     }
 
     /** A thread from the previous term may still be draining the queue when one from the next term starts. */
@@ -314,7 +326,7 @@ class GroupCommitTest {
     private static List<CompletableFuture<Void>> appendMany(GroupCommit commit, Batch batch) {
         byte[] bytes = BatchCodec.encode(batch);
         return IntStream.range(0, 50_000)
-                .mapToObj(i -> commit.append(commit.term(), batch, bytes))
+                .mapToObj(i -> commit.append(new Proposed(commit.term(), 0, batch, bytes)))
                 .toList();
     }
 

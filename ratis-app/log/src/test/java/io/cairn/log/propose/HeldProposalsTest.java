@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.Bytes;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.propose.Proposer.Admission;
+import io.cairn.log.raft.Proposed;
 import io.cairn.log.raft.ScriptedLog;
-import io.cairn.log.raft.ScriptedLog.Appended;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Outcome;
@@ -81,7 +81,7 @@ class HeldProposalsTest {
         assertFalse(first.isDone() || second.isDone(), "nor refused");
         hold = null;
         peer.time.advance(ProposalLimits.POLL_INTERVAL);
-        Appended sent = log.appended.poll();
+        Proposed sent = log.appended.poll();
         assertNotNull(sent, "sent when there is room");
         assertEquals(2, sent.batch().commands().size(), "all that waited, in one batch");
     }

@@ -74,7 +74,7 @@ class InFlightTest {
         inFlight.expire(100);
         assertTrue(client.outcome().isCompletedExceptionally());
         assertFalse(inFlight.done());
-        inFlight.executed(List.of(new Outcome.Put(1, null)));
+        inFlight.executed(List.of(new Outcome.Put(1, null)), 0);
         assertTrue(inFlight.done());
         assertTrue(client.outcome().isCompletedExceptionally(), "an answer is final");
     }
@@ -93,7 +93,7 @@ class InFlightTest {
     @Test
     void shouldHandOutItsOutcomes() {
         Outcome outcome = new Outcome.Put(4, null);
-        inFlight.executed(List.of(outcome));
+        inFlight.executed(List.of(outcome), 0);
         inFlight.giveUp(UnavailableException.Reason.STOPPED);
         assertEquals(outcome, client.outcome().join());
     }

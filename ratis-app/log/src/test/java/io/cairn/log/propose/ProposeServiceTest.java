@@ -12,6 +12,7 @@ import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.ProposeRequest;
 import io.cairn.log.proto.Refusal;
+import io.cairn.log.raft.Proposed;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.log.raft.ScriptedLog;
 import io.cairn.statemachine.command.Batch;
@@ -51,7 +52,7 @@ class ProposeServiceTest {
     void shouldAppendExactlyTheBytesThatCame() throws Exception {
         byte[] bytes = good();
         assertEquals(5, propose(bytes).getPropose().getTerm());
-        ScriptedLog.Appended appended = log.appended.remove();
+        Proposed appended = log.appended.remove();
         assertArrayEquals(bytes, appended.bytes());
         assertEquals(5, appended.term());
         assertEquals(BatchCodec.decode(bytes), appended.batch());

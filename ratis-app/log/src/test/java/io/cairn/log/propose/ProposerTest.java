@@ -17,9 +17,9 @@ import io.cairn.log.peer.ScriptedTransport.Sent;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.ProposeResponse;
 import io.cairn.log.proto.Refusal;
+import io.cairn.log.raft.Proposed;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.log.raft.ScriptedLog;
-import io.cairn.log.raft.ScriptedLog.Appended;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
 import io.cairn.statemachine.command.Operation.Put;
@@ -72,9 +72,9 @@ class ProposerTest {
     }
 
     /** The batch that is appended without any time passing. */
-    private Appended appended() {
+    private Proposed appended() {
         time.advance(Duration.ZERO);
-        Appended next = log.appended.poll();
+        Proposed next = log.appended.poll();
         assertNotNull(next, "nothing was appended");
         return next;
     }
@@ -110,7 +110,7 @@ class ProposerTest {
         lead(5, SELF);
         proposer.start();
         CompletableFuture<Outcome> outcome = put("a");
-        Appended copy = appended();
+        Proposed copy = appended();
         assertEquals(5, copy.term());
         assertArrayEquals(BatchCodec.encode(copy.batch()), copy.bytes());
         assertFalse(outcome.isDone(), "in a log is not committed");
@@ -161,7 +161,7 @@ class ProposerTest {
         lead(5, SELF);
         IntStream.range(0, 9).forEach(i -> put("first " + i));
         proposer.start();
-        Appended nine = appended();
+        Proposed nine = appended();
         time.advance(ROUND_TRIP);
         // The proposer has only this one wake-up, which ends the batch and must also serve the group commit.
         int before = Collections.frequency(log.asked, "pump");
@@ -182,7 +182,7 @@ class ProposerTest {
         lead(5, SELF);
         put("a");
         proposer.start();
-        Appended alone = appended();
+        Proposed alone = appended();
         time.advance(ROUND_TRIP);
         put("b");
         proposer.applied(alone.batch(), executed(3));
@@ -193,7 +193,7 @@ class ProposerTest {
         lead(5, SELF);
         IntStream.range(0, 9).forEach(i -> put("first " + i));
         proposer.start();
-        Appended nine = appended();
+        Proposed nine = appended();
         time.advance(ROUND_TRIP);
         assertEquals(9, nine.batch().commands().size());
         put("tenth");
@@ -276,12 +276,12 @@ class ProposerTest {
         lead(5, SELF);
         proposer.start();
         put("a");
-        Appended first = appended();
+        Proposed first = appended();
         put("b");
         put("c");
         assertNull(after(QUIET, log.appended));
         proposer.applied(first.batch(), executed(2));
-        Appended second = appended();
+        Proposed second = appended();
         assertEquals(2, second.batch().sequence());
         assertEquals(2, second.batch().commands().size());
     }

@@ -2,7 +2,6 @@ package io.cairn.log.raft;
 
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
-import io.cairn.statemachine.command.Batch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /** A log that says what a test tells it to, and notes what it was asked, in order. */
 public final class ScriptedLog implements MemberChanges, ProposalLog {
-    /** A batch as it was appended. */
-    public record Appended(long term, Batch batch, byte[] bytes) {}
 
     public volatile long term;
     public volatile long leader;
     public volatile boolean ready;
     public volatile long commit;
+    public volatile long earlyCommit;
+    public volatile long roundTripNanos;
     public volatile Configuration configuration = Configuration.EMPTY;
     public volatile RefusedException.Reason refusal;
-    public final BlockingQueue<Appended> appended = new LinkedBlockingQueue<>();
+    public final BlockingQueue<Proposed> appended = new LinkedBlockingQueue<>();
     public final List<String> asked = new CopyOnWriteArrayList<>();
     public final List<List<Participant>> reconfigured = new CopyOnWriteArrayList<>();
     public volatile CompletableFuture<?> reconfiguration = CompletableFuture.completedFuture(null);
@@ -70,11 +69,21 @@ public final class ScriptedLog implements MemberChanges, ProposalLog {
     }
 
     @Override
-    public CompletableFuture<Void> append(long inTerm, Batch batch, byte[] bytes) {
+    public long earlyCommit() {
+        return earlyCommit;
+    }
+
+    @Override
+    public long roundTripNanos(long origin) {
+        return roundTripNanos;
+    }
+
+    @Override
+    public CompletableFuture<Void> append(Proposed proposed) {
         if (refusal != null) {
             return CompletableFuture.failedFuture(new RefusedException(refusal));
         }
-        appended.add(new Appended(inTerm, batch, bytes));
+        appended.add(proposed);
         return CompletableFuture.completedFuture(null);
     }
 

@@ -24,6 +24,8 @@ final class Checker {
 
     /** The highest commit index that each peer has ever had. */
     private final long[] commits;
+    /** The highest that each has reported. A leader may count it, since that commits nothing new. */
+    private final long[] reportedCommits;
 
     /** The revision that each write made. The n-th write to execute makes revision n. */
     private final Map<Long, Long> revisions = new HashMap<>();
@@ -34,6 +36,11 @@ final class Checker {
     /** The time of each entry with batches, by its position's index. */
     private final Map<Long, Long> times = new HashMap<>();
 
+    /** The process that took each write, and the newest write of each process that has been executed. */
+    private final Map<Long, SimulatedPeer> proposers = new HashMap<>();
+
+    private final Map<SimulatedPeer, Long> newestExecuted = new IdentityHashMap<>();
+
     private final Set<Long> rejected = new HashSet<>();
 
     private record Execution(long write, long firstMicros) {}
@@ -42,18 +49,26 @@ final class Checker {
         this.world = world;
         this.commits = new long[world.scenario.peers() + 1];
         Arrays.fill(commits, -1);
+        this.reportedCommits = commits.clone();
     }
 
     void synced(int peer, LogEntryProto entry) {
         syncedBy.merge(entry, 1 << peer, (a, b) -> a | b);
     }
 
-    void committed(int peer, LogEntryProto entry) {
+    void committed(int peer, LogEntryProto entry, boolean leads) {
         int index = (int) entry.getIndex();
         if (index == committed.size()) {
             committed.add(entry);
-            world.record(Event.ENTRY_COMMITTED, peer, () -> position(entry).toString());
+            world.record(
+                    leads ? Event.ENTRY_COMMITTED : Event.ENTRY_COMMITTED_EARLY,
+                    peer,
+                    () -> position(entry).toString());
         }
+        world.check(
+                Integer.bitCount(syncedBy.getOrDefault(entry, 0)) >= world.scenario.majority(),
+                Invariant.COMMITTED_ENTRIES_ARE_ON_A_MAJORITY,
+                () -> "p" + peer + " commits " + position(entry) + ", which no majority has synced");
         LogEntryProto first = committed.get(index);
         world.check(
                 first == entry,
@@ -67,6 +82,10 @@ final class Checker {
         commits[peer] = Math.max(commits[peer], index);
     }
 
+    void reported(int peer, long commit) {
+        reportedCommits[peer] = Math.max(reportedCommits[peer], commit);
+    }
+
     long highestCommit(int peer) {
         return commits[peer];
     }
@@ -77,7 +96,7 @@ final class Checker {
         LogEntryProto expected = entry == null ? agreed : entry;
         boolean synced = (syncedBy.getOrDefault(expected, 0) & (1 << follower)) != 0;
         world.check(
-                synced || (expected == agreed && commits[follower] >= index),
+                synced || (expected == agreed && Math.max(commits[follower], reportedCommits[follower]) >= index),
                 Invariant.MATCH_INDEX_IS_DURABLE,
                 () -> "p" + leader + " counts p" + follower + " for its entry " + (index + 1)
                         + ", which that peer never synced");
@@ -86,6 +105,7 @@ final class Checker {
     void executed(int peer, long write, long revision) {
         if (revision > executions.size()) {
             executions.add(new Execution(write, world.micros()));
+            checkOrder(write);
         }
         long agreed = executions.get((int) revision - 1).write();
         long first = revisions.computeIfAbsent(write, w -> revision);
@@ -98,6 +118,20 @@ final class Checker {
                 Invariant.WRITES_APPLY_ONCE,
                 () -> "p" + peer + " applies write " + write + " at revision " + revision + ", after " + first);
         checkNoEffectIfRejected(write);
+    }
+
+    /** Call before the process gets the write. Writes are numbered in the order of these calls. */
+    void proposed(SimulatedPeer process, long write) {
+        proposers.put(write, process);
+    }
+
+    /** A write that was reported as failed may be missing, but none may be executed after a later one. */
+    private void checkOrder(long write) {
+        long newest = newestExecuted.merge(proposers.get(write), write, Math::max);
+        world.check(
+                newest == write || revisions.containsKey(write),
+                Invariant.WRITES_APPLY_IN_ORDER,
+                () -> "write " + write + " is applied after write " + newest + " of the same process");
     }
 
     /** The simulated clocks are right, so an entry's time is that of its making, which precedes its first apply. */

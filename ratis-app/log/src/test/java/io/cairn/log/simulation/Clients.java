@@ -49,6 +49,7 @@ final class Clients {
     /** Completes with whether the write was acknowledged. */
     CompletableFuture<Boolean> write(SimulatedPeer peer) {
         long write = ++writes;
+        checker.proposed(peer, write);
         pending.merge(peer, 1, Integer::sum);
         return peer.proposer.propose(MemoryState.command(write)).handle((outcome, failure) -> {
             pending.merge(peer, -1, Integer::sum);

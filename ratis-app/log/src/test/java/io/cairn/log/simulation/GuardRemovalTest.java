@@ -31,6 +31,33 @@ class GuardRemovalTest {
                 "log.propose.InFlight",
                 "w.fail(UnavailableException.Reason.TIMED_OUT)",
                 "w.fail(UnavailableException.Reason.NOT_SENT)"),
+        BATCH_WAITS_FOR_PREDECESSOR(
+                Invariant.RESPONSES_ARE_TRUE, "log.propose.BatchQueue", "return proposed.after() <=", "return 0 <="),
+        PREDECESSOR_IS_IN_THIS_LOG(
+                Invariant.RESPONSES_ARE_TRUE,
+                "log.propose.BatchQueue",
+                "proposed.term(), proposed.batch().origin()",
+                "Long.MAX_VALUE, proposed.batch().origin()"),
+        COMMANDS_KEEP_THEIR_ORDER(
+                Invariant.WRITES_APPLY_IN_ORDER, "log.propose.WaitingQueue", "batch.add(next);", "batch.add(0, next);"),
+        EARLY_COMMIT_NEEDS_LEADERS_SYNC(
+                Invariant.COMMITTED_ENTRIES_ARE_ON_A_MAJORITY,
+                "log.ratis.rpc.EarlyCommit",
+                "log.getFlushIndex()",
+                "log.getNextIndex() - 1"),
+        EARLY_COMMIT_NEEDS_MAJORITY(
+                Invariant.COMMITTED_ENTRIES_ARE_ON_A_MAJORITY,
+                "log.ratis.rpc.EarlyCommit",
+                "VOTERS_MAX = 3",
+                "VOTERS_MAX = 5"),
+        EARLY_COMMIT_COUNTS_AS_MATCH(
+                Invariant.CLUSTER_RECOVERS,
+                "log.ratis.rpc.FollowerProgress",
+                "AppendResult.SUCCESS ? sentCommit",
+                "null ? sentCommit"),
+        READ_COVERS_EARLY_COMMIT(Invariant.READS_ARE_NOT_STALE, "log.read.ReadIndex", "log.earlyCommit()", "0"),
+        JOINED_APPENDS_ARE_ADJACENT(
+                Invariant.NO_PEER_FAILS, "log.ratis.rpc.PendingAppends", "getIndex() == end", "getIndex() >= end"),
         READ_CHECKS_TERMS(
                 Invariant.READS_ARE_NOT_STALE, "log.read.ReadIndex", ".getTerm().getTerm() == term", ".hasTerm()"),
         READ_NEEDS_READY_LEADER(
@@ -51,7 +78,7 @@ class GuardRemovalTest {
         MATCH_IGNORES_SUCCESSORS_COMMIT(
                 Invariant.COMMITTED_ENTRIES_NEVER_CHANGE,
                 "log.ratis.rpc.FollowerProgress",
-                "Math.min(commit, log.getLastCommittedIndex())",
+                "Math.min(commit, Math.max(accepted, log.getLastCommittedIndex()))",
                 "commit"),
         MATCH_WAITS_FOR_EARLIER_SYNC(
                 Invariant.MATCH_INDEX_IS_DURABLE, "log.ratis.repair.LogWrites", "if (writing)", "if (false)"),

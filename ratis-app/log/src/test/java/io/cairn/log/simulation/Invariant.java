@@ -3,8 +3,10 @@ package io.cairn.log.simulation;
 /** What must hold in every run. docs/simulation.md defines each. */
 enum Invariant {
     COMMITTED_ENTRIES_NEVER_CHANGE,
+    COMMITTED_ENTRIES_ARE_ON_A_MAJORITY,
     MATCH_INDEX_IS_DURABLE,
     WRITES_APPLY_ONCE,
+    WRITES_APPLY_IN_ORDER,
     RESPONSES_ARE_TRUE,
     READS_ARE_NOT_STALE,
     LOG_IS_BOUNDED,

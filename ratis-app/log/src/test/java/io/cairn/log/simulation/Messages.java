@@ -41,7 +41,8 @@ final class Messages {
             try {
                 PeerRequest call = PeerRequest.parseFrom(bytes);
                 return call.hasPropose()
-                        ? "propose in term " + call.getPropose().getTerm()
+                        ? "propose in term " + call.getPropose().getTerm() + " after batch "
+                                + call.getPropose().getAfter()
                         : line(call.toBuilder().clearTarget().clearSender());
             } catch (InvalidProtocolBufferException e) {
                 throw new AssertionError(e);

@@ -3,6 +3,7 @@ package io.cairn.log.simulation;
 import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.InstallReplies;
 import io.cairn.log.ratis.repair.SimulatedLogWrites;
+import io.cairn.log.ratis.rpc.PendingAppends;
 import io.cairn.statemachine.Position;
 import java.io.IOException;
 import java.util.List;
@@ -15,12 +16,13 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Models how Ratis 3.3.0 handles a leader's requests, including the quirks that Cairn guards against. The guards in
- * front of it, LogWrites and {@link InstallReplies}, are real. Indices count from 0.
+ * front of it, {@link PendingAppends}, LogWrites and {@link InstallReplies}, are real. Indices count from 0.
  */
 final class ModelFollower {
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
@@ -33,6 +35,7 @@ final class ModelFollower {
     private final ModelRaft raft;
     private final ModelLog log;
     private final SimulatedLogWrites writes = new SimulatedLogWrites();
+    private final PendingAppends pending;
     private final InstallReplies installReplies;
 
     /** The install in progress; null if there is none. */
@@ -44,6 +47,7 @@ final class ModelFollower {
         this.peer = peer;
         this.raft = peer.raft;
         this.log = peer.disk.log;
+        this.pending = new PendingAppends(this::write, task -> peer.later(THREAD_SWITCH_MICROS, task));
         this.installReplies = new InstallReplies(peer.applier);
     }
 
@@ -51,16 +55,31 @@ final class ModelFollower {
         installReplies.leaderChanged(RaftIds.peerId(leader), term);
     }
 
-    CompletableFuture<AppendEntriesReplyProto> append(int leader, AppendEntriesRequestProto request)
-            throws IOException {
-        if (request.getEntriesCount() == 0) {
-            return handle(leader, request);
-        }
-        writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
-        return handle(leader, request).whenComplete((reply, failure) -> writes.end());
+    CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) {
+        return handle(request);
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> handle(int leader, AppendEntriesRequestProto request) {
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
+        return pending.append(request).whenComplete((reply, failure) -> {
+            if (failure == null
+                    && reply.getMatchIndex() > request.getPreviousLog().getIndex() + request.getEntriesCount()) {
+                peer.record(Event.APPENDS_JOINED, () -> "up to " + (reply.getMatchIndex() + 1));
+            }
+        });
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> write(AppendEntriesRequestProto request) {
+        try {
+            writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
+        } catch (IOException rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
+        return handle(request).whenComplete((reply, failure) -> writes.end());
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> handle(AppendEntriesRequestProto request) {
+        int leader =
+                (int) RaftIds.id(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
         AppendEntriesReplyProto.Builder reply = AppendEntriesReplyProto.newBuilder()
                 .setTerm(raft.term())
                 .setFollowerCommit(raft.commitIndex())
@@ -132,12 +151,17 @@ final class ModelFollower {
     private AppendEntriesReplyProto succeed(AppendEntriesRequestProto request, AppendEntriesReplyProto.Builder reply) {
         int count = request.getEntriesCount();
         // Without a previous entry, Ratis takes the first entry of the log as verified.
-        raft.commitUpTo(
-                Math.min(request.getLeaderCommit(), request.getPreviousLog().getIndex() + count));
+        long commit =
+                Math.min(request.getLeaderCommit(), request.getPreviousLog().getIndex() + count);
+        long before = raft.commitIndex();
+        raft.commitUpTo(commit);
+        // Ratis reports what it was told, even if it has committed less for lack of a sync.
+        long reported = raft.commitIndex() > before ? commit : before;
+        peer.checker.reported(peer.id, reported);
         long match = count == 0 ? NONE : request.getEntries(count - 1).getIndex();
         return reply.setResult(AppendResult.SUCCESS)
                 .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(true))
-                .setFollowerCommit(raft.commitIndex())
+                .setFollowerCommit(reported)
                 .setMatchIndex(match)
                 .setNextIndex(count == 0 ? log.next() : match + 1)
                 .build();

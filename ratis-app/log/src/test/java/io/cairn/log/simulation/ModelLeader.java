@@ -1,7 +1,6 @@
 package io.cairn.log.simulation;
 
 import io.cairn.log.ratis.convert.RaftIds;
-import io.cairn.log.ratis.repair.EntryPause;
 import io.cairn.log.ratis.rpc.Replicator;
 import io.cairn.statemachine.Position;
 import java.lang.reflect.Constructor;
@@ -21,6 +20,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.impl.ServerImplUtils;
@@ -70,10 +70,7 @@ final class ModelLeader implements LeaderState {
         for (int id = 1; id <= members.size(); id++) {
             if (id != peer.id) {
                 FollowerInfo follower = followerInfo(self, members.get(id - 1));
-                replicators.put(
-                        id,
-                        new Replicator(
-                                division, this, follower, new SimulatedLink(peer, id), new EntryPause(any -> false)));
+                replicators.put(id, peer.replicators.add(division, this, follower, new SimulatedLink(peer, id)));
             }
         }
         append(LogEntryProto.newBuilder().setConfigurationEntry(RaftConfigurationProto.getDefaultInstance()));
@@ -108,12 +105,6 @@ final class ModelLeader implements LeaderState {
         }
         if (index >= firstIndex) {
             unapplied.remove(index).complete(null);
-        }
-    }
-
-    void expedite(int follower, long index) {
-        if (follower != peer.id) {
-            replicators.get(follower).expedite(index);
         }
     }
 
@@ -190,6 +181,7 @@ final class ModelLeader implements LeaderState {
             case "isOpened" -> true;
             case "getStartIndex" -> log.start();
             case "getNextIndex" -> log.next();
+            case "getFlushIndex" -> log.synced();
             case "getLastCommittedIndex" -> raft.commitIndex();
             case "get" -> log.get((Long) arguments[0]);
             case "getTermIndex" -> log.termIndex((Long) arguments[0]);
@@ -201,6 +193,8 @@ final class ModelLeader implements LeaderState {
                     ? null
                     : new FileListSnapshotInfo(List.of(), reported.term(), reported.index() - 1);
         });
+        RaftConfiguration configuration =
+                ServerImplUtils.newRaftConfiguration(members, List.of(), firstIndex, List.of(), List.of());
         return Stub.of(Division.class, (method, arguments) -> switch (method) {
             case "getRaftLog" -> raftLog;
             case "getInfo" -> info;
@@ -208,8 +202,7 @@ final class ModelLeader implements LeaderState {
             case "getStateMachine" -> latestSnapshot;
             case "getMemberId" -> self;
             case "getPeer" -> members.get(peer.id - 1);
-            case "getRaftConf" ->
-                ServerImplUtils.newRaftConfiguration(members, List.of(), firstIndex, List.of(), List.of());
+            case "getRaftConf" -> configuration;
             case "getRaftServer" -> SERVER;
             case "getThreadGroup" -> null;
             default -> Stub.unknown(method);

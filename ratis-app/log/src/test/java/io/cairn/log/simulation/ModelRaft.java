@@ -113,8 +113,18 @@ final class ModelRaft implements LogState, EntryLog {
     @Override
     public void expediteCommit(long follower, long index) {
         if (leading != null) {
-            leading.expedite((int) follower, index - 1);
+            peer.replicators.expedite(follower, index);
         }
+    }
+
+    @Override
+    public long earlyCommit() {
+        return peer.replicators.earlyCommit(disk.term);
+    }
+
+    @Override
+    public long roundTripNanos(long other) {
+        return leading == null ? 0 : peer.replicators.roundTripNanos(other, configuration);
     }
 
     @Override
@@ -128,6 +138,9 @@ final class ModelRaft implements LogState, EntryLog {
         }
         if (entry.batches().size() > 1) {
             peer.record(Event.ENTRY_WITH_SEVERAL_BATCHES, () -> entry.batches().size() + " at " + (log.next() + 1));
+        }
+        if (commit < log.next() - 1) {
+            peer.record(Event.ENTRIES_OVERLAP, () -> (log.next() - 1 - commit) + " before " + (log.next() + 1));
         }
         CompletableFuture<?> applied = leading.append(LogEntryProto.newBuilder()
                 .setStateMachineLogEntry(
@@ -260,7 +273,7 @@ final class ModelRaft implements LogState, EntryLog {
     /** A peer commits only what it has synced. */
     void commitUpTo(long index) {
         while (commit < Math.min(index, log.synced())) {
-            peer.checker.committed(peer.id, log.get(++commit));
+            peer.checker.committed(peer.id, log.get(++commit), leads());
             wakeApplyThread();
         }
     }

@@ -114,7 +114,8 @@ final class Network {
             } else if (world.fault(world.scenario.loss())) {
                 lose();
             } else {
-                (receiver == from ? thread : world.scheduler).schedule(world.latency(LATENCY_MICROS), deliver);
+                Duration delay = world.scenario.distance(sender, receiver).plus(world.latency(LATENCY_MICROS));
+                (receiver == from ? thread : world.scheduler).schedule(delay, deliver);
             }
         }
 

@@ -17,6 +17,8 @@ import java.util.stream.LongStream;
  * @param loss the share of messages that are lost
  * @param duplication the share of requests that arrive twice
  * @param stalls the share of messages, syncs and thread switches that take up to {@link #STALL_MICROS}
+ * @param distanceMicros what a message takes at least between peers in different zones
+ * @param zones peer n is in zone n modulo this
  * @param chunks the size of a snapshot
  */
 record Scenario(
@@ -27,6 +29,8 @@ record Scenario(
         double loss,
         double duplication,
         double stalls,
+        int distanceMicros,
+        int zones,
         int chunks,
         SnapshotPolicy policy) {
     static final int ELECTION_TIMEOUT_MICROS = 200_000;
@@ -58,12 +62,18 @@ record Scenario(
                 oneOf(random, 0, 1, 5) / 100.0,
                 oneOf(random, 0, 1, 5) / 100.0,
                 oneOf(random, 0, 2, 15) / 1000.0,
+                oneOf(random, 0, 0, 4000, 20_000),
+                oneOf(random, 2, 5),
                 oneOf(random, 1, 4, 40),
                 policy);
     }
 
     private static int oneOf(SplittableRandom random, int... values) {
         return values[random.nextInt(values.length)];
+    }
+
+    Duration distance(int from, int to) {
+        return Duration.ofNanos(from % zones == to % zones ? 0 : 1000L * distanceMicros);
     }
 
     int majority() {

@@ -38,7 +38,12 @@ final class SimulatedLink implements FollowerLink {
 
     @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request, Duration timeout) {
-        return call(request, timeout, callee -> callee.follower.append(leader.id, request));
+        return call(request, timeout, callee -> callee.follower.append(request));
+    }
+
+    @Override
+    public CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request, Duration timeout) {
+        return call(request, timeout, callee -> callee.follower.heartbeat(request));
     }
 
     @Override

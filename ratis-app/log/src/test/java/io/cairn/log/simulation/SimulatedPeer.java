@@ -19,6 +19,8 @@ import io.cairn.log.propose.GroupCommit;
 import io.cairn.log.propose.ProposeService;
 import io.cairn.log.propose.Proposer;
 import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.ratis.repair.EntryPause;
+import io.cairn.log.ratis.rpc.Replicators;
 import io.cairn.log.read.LinearizableReads;
 import io.cairn.log.read.ReadIndex;
 import io.cairn.log.read.ReadIndexService;
@@ -53,6 +55,7 @@ final class SimulatedPeer {
     final ApplyProgress progress;
     final PeerService service;
     final PeerCalls calls;
+    final Replicators replicators;
     final ModelRaft raft;
     final ModelSnapshots snapshots;
     final Proposer proposer;
@@ -75,6 +78,7 @@ final class SimulatedPeer {
         progress = new ApplyProgress(state, from, new ApplyMeter(UNMEASURED, world.time));
         service = new PeerService(id, () -> 0);
         calls = new PeerCalls(this::send, id, () -> 0, Long::toString);
+        replicators = new Replicators(new EntryPause(any -> false), () -> true, world.time);
         raft = new ModelRaft(this, from, elected);
         snapshots = new ModelSnapshots(this, from);
 

@@ -128,19 +128,31 @@ public final class RaftCallGuard {
                 && (request.getEntriesCount() == 0 || request.getEntries(0).hasStateMachineLogEntry());
     }
 
+    public CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) throws IOException {
+        if (request.getEntriesCount() > 0) {
+            throw new IOException("a heartbeat with entries");
+        }
+        return admit(request.getServerRequest())
+                .getRaftServer()
+                .appendEntriesAsync(request)
+                .thenApply(this::durable);
+    }
+
+    /** Rejects the request while an earlier one is in progress, even if it has no entries. */
     public CompletableFuture<AppendEntriesReplyProto> appendEntries(AppendEntriesRequestProto request)
             throws IOException {
-        RaftServer server = admit(request.getServerRequest()).getRaftServer();
-        return (request.getEntriesCount() == 0 ? server.appendEntriesAsync(request) : append(server, request))
-                .thenApply(reply -> {
-                    durability.ensure(reply.getTerm());
-                    return reply;
-                });
+        return append(admit(request.getServerRequest()).getRaftServer(), request)
+                .thenApply(this::durable);
+    }
+
+    private AppendEntriesReplyProto durable(AppendEntriesReplyProto reply) {
+        durability.ensure(reply.getTerm());
+        return reply;
     }
 
     private CompletableFuture<AppendEntriesReplyProto> append(RaftServer server, AppendEntriesRequestProto request)
             throws IOException {
-        if (paused.getAsBoolean()) {
+        if (request.getEntriesCount() > 0 && paused.getAsBoolean()) {
             throw new IOException("not enough disk space for entries");
         }
         if (!promotion.isReadyFor(request)) {

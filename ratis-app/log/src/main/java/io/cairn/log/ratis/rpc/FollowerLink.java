@@ -13,8 +13,11 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 public interface FollowerLink extends Executor {
     Future<?> schedule(Duration delay, Runnable task);
 
-    /** Sends entries, or a heartbeat if the request has none. A request that fails may have been executed. */
+    /** Sends a request that normally arrives after the earlier ones. A request that fails may have been executed. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request, Duration timeout);
+
+    /** Sends a request without entries, which does not wait behind those of {@link #append}. */
+    CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request, Duration timeout);
 
     CompletableFuture<InstallSnapshotReplyProto> install(InstallSnapshotRequestProto request, Duration timeout);
 

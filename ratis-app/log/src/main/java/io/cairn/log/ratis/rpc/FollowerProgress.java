@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -38,6 +39,9 @@ final class FollowerProgress {
     /** A follower that has begun an install rejects entries until it is asked for the result, needed or not. */
     private @Nullable InstallSnapshotRequestProto unfinishedInstall;
 
+    /** The highest index from {@link EarlyCommit}. */
+    private volatile long offered = RaftLog.INVALID_LOG_INDEX;
+
     /** Ratis creates appenders under the server's monitor, so the current term is the leader's. */
     FollowerProgress(LogAppender appender) {
         this.appender = appender;
@@ -51,9 +55,14 @@ final class FollowerProgress {
                 .build();
     }
 
-    /** The highest commit index that the follower could accept now. Thread-safe. */
-    long commit() {
-        return Math.min(log.getLastCommittedIndex(), follower.getNextIndex() - 1);
+    /** The highest commit index that the follower could accept once it has the entries before {@code next}. Thread-safe. */
+    long commit(long next) {
+        return Math.min(Math.max(log.getLastCommittedIndex(), offered), next - 1);
+    }
+
+    /** Lets the follower commit as much as is safe before the leader does. */
+    void offer(EarlyCommit early) throws IOException {
+        offered = Math.max(offered, early.offer(appender.getServer(), template.getLeaderTerm(), follower.getId()));
     }
 
     /** The request to fetch a snapshot, or null if the log has what the follower needs. */
@@ -82,15 +91,22 @@ final class FollowerProgress {
                 && next == log.getStartIndex();
     }
 
+    /** May overtake entries, so its early commit covers only what the follower is known to have on disk. */
     AppendEntriesRequestProto heartbeat() {
-        return request(List.of());
+        long durable = Math.max(follower.getMatchIndex(), follower.getCommitIndex());
+        return request(follower.getNextIndex(), List.of(), Math.min(offered, durable));
+    }
+
+    /** A request without entries, for a follower that has those before {@code next}. */
+    AppendEntriesRequestProto empty(long next) {
+        return request(next, List.of(), offered);
     }
 
     /** @throws IOException if the entries are unreadable or were purged just now */
-    AppendEntriesRequestProto entries() throws IOException {
+    AppendEntriesRequestProto entries(long next) throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         long bytes = 0;
-        for (long index = follower.getNextIndex(); index < log.getNextIndex(); index++) {
+        for (long index = next; index < log.getNextIndex(); index++) {
             LogEntryProto entry = log.get(index);
             if (entry == null) {
                 throw new IOException("the entries that it needs were purged");
@@ -101,20 +117,20 @@ final class FollowerProgress {
             }
             entries.add(entry);
         }
-        return request(entries);
+        return request(next, entries, offered);
     }
 
-    private AppendEntriesRequestProto request(List<LogEntryProto> entries) {
+    private AppendEntriesRequestProto request(long next, List<LogEntryProto> entries, long early) {
         AppendEntriesRequestProto.Builder request = template.toBuilder()
                 .setServerRequest(nextHeader())
                 .setInitializing(appender.getLeaderState().isFollowerBootstrapping(follower))
                 .addAllEntries(entries);
         long commit = log.getLastCommittedIndex();
-        TermIndex previous = appender.getPrevious(follower.getNextIndex());
+        TermIndex previous = appender.getPrevious(next);
         if (previous != null) {
             // The follower may commit only as far as this request verifies its log.
             request.setPreviousLog(previous.toProto())
-                    .setLeaderCommit(Math.min(commit, previous.getIndex() + entries.size()));
+                    .setLeaderCommit(Math.min(Math.max(commit, early), previous.getIndex() + entries.size()));
         }
         if (request.getLeaderCommit() < commit) {
             // Shows the follower how far it lags.
@@ -126,11 +142,15 @@ final class FollowerProgress {
 
     /**
      * Records a reply from a follower that recognizes this leader. Entries that both have committed match. Beyond this
-     * leader's commit index that proves nothing: the follower may just have committed the entries of a successor.
+     * leader's commit index that proves nothing, unless the follower has accepted an early commit: it may just have committed
+     * the entries of a successor.
+     *
+     * @param sentCommit the commit index in the request
      */
-    void replied(AppendEntriesReplyProto reply) {
+    void replied(AppendEntriesReplyProto reply, long sentCommit) {
         long commit = reply.getFollowerCommit();
-        long match = Math.max(reply.getMatchIndex(), Math.min(commit, log.getLastCommittedIndex()));
+        long accepted = reply.getResult() == AppendResult.SUCCESS ? sentCommit : RaftLog.INVALID_LOG_INDEX;
+        long match = Math.max(reply.getMatchIndex(), Math.min(commit, Math.max(accepted, log.getLastCommittedIndex())));
         follower.updateCommitIndex(commit);
         follower.updateNextIndex(Math.min(Math.max(match, commit) + 1, log.getNextIndex()));
         if (follower.updateMatchIndex(match)) {

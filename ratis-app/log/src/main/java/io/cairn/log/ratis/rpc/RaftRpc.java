@@ -1,7 +1,5 @@
 package io.cairn.log.ratis.rpc;
 
-import io.cairn.log.ratis.convert.RaftIds;
-import io.cairn.log.ratis.repair.EntryPause;
 import io.cairn.log.ratis.repair.VoteRequests;
 import io.cairn.log.transport.PeerPort;
 import io.cairn.log.transport.PeerTransport;
@@ -43,10 +41,9 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     private final @Nullable TlsEndpoint tls;
     private final RaftService service;
     private final VoteRequests votes;
-    private final EntryPause pause;
+    private final Replicators replicators;
     private final PeerTraffic traffic;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
-    private final Map<Long, Replicator> replicators = new ConcurrentHashMap<>();
     private final RaftClient elections;
     private volatile @Nullable PeerPort port;
 
@@ -59,27 +56,19 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
             @Nullable TlsEndpoint tls,
             RaftService service,
             VoteRequests votes,
-            EntryPause pause,
+            Replicators replicators,
             PeerTraffic traffic) {
         this.address = address;
         this.tls = tls;
         this.service = service;
         this.votes = votes;
-        this.pause = pause;
+        this.replicators = replicators;
         this.traffic = traffic;
         this.elections = client("elections");
     }
 
     private RaftClient client(String thread) {
         return new RaftClient(new PeerTransport(thread, tls), addresses, traffic);
-    }
-
-    /** Makes this leader notify a follower as soon as an index, in Ratis' numbering, is committed. */
-    public void expedite(long follower, long index) {
-        Replicator replicator = replicators.get(follower);
-        if (replicator != null) {
-            replicator.expedite(index);
-        }
     }
 
     @Override
@@ -91,9 +80,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     public LogAppender newLogAppender(Division division, LeaderState leader, FollowerInfo follower) {
         FollowerLink link =
                 new TransportLink(client("replicator"), follower.getId(), traffic.roundTrips(follower.getId()));
-        Replicator replicator = new Replicator(division, leader, follower, link, pause);
-        replicators.put(RaftIds.id(follower.getId()), replicator);
-        return replicator;
+        return replicators.add(division, leader, follower, link);
     }
 
     @Override

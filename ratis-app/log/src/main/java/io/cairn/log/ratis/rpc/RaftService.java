@@ -22,6 +22,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.function.CheckedFunction;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class RaftService {
     private final PeerHandler calls;
     private final DeadLeader deadLeader;
     private final PeerTraffic traffic;
+    private final PendingAppends appends;
     private final ExecutorService workers = new ThreadPoolExecutor(
             0,
             WORKERS_MAX,
@@ -52,6 +54,7 @@ public final class RaftService {
         this.calls = calls;
         this.deadLeader = deadLeader;
         this.traffic = traffic;
+        this.appends = new PendingAppends(request -> handle(request, guard::appendEntries), workers);
     }
 
     PeerPort.Responder newResponder() {
@@ -67,7 +70,8 @@ public final class RaftService {
             return switch (method) {
                 case QUICK_CALL -> calls.handle(request);
                 case CALL -> onWorker(() -> calls.handle(request)).thenCompose(response -> response);
-                case APPEND_ENTRIES, HEARTBEAT -> encoded(append(parse(AppendEntriesRequestProto.parser(), request)));
+                case APPEND_ENTRIES -> encoded(appends.append(fromLeader(request)));
+                case HEARTBEAT -> encoded(handle(fromLeader(request), guard::heartbeat));
                 case REQUEST_VOTE ->
                     encoded(onWorker(() -> guard.requestVote(parse(RequestVoteRequestProto.parser(), request))));
                 case INSTALL_SNAPSHOT ->
@@ -79,14 +83,12 @@ public final class RaftService {
             };
         }
 
-        private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
-                throws IOException {
+        private AppendEntriesRequestProto fromLeader(byte[] bytes) throws IOException {
+            AppendEntriesRequestProto request = parse(AppendEntriesRequestProto.parser(), bytes);
             if (leader == null) {
                 leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
             }
-            return guard.isRoutine(request)
-                    ? guard.appendEntries(request)
-                    : onWorker(() -> guard.appendEntries(request)).thenCompose(reply -> reply);
+            return request;
         }
 
         @Override
@@ -94,6 +96,19 @@ public final class RaftService {
             if (leader != null) {
                 deadLeader.disconnected(leader);
             }
+        }
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> handle(
+            AppendEntriesRequestProto request,
+            CheckedFunction<AppendEntriesRequestProto, CompletableFuture<AppendEntriesReplyProto>, IOException>
+                    method) {
+        try {
+            return guard.isRoutine(request)
+                    ? method.apply(request)
+                    : onWorker(() -> method.apply(request)).thenCompose(reply -> reply);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.cairn.log.ratis.rpc;
 
+import io.cairn.common.concurrent.Clock;
+import io.cairn.log.raft.Pipelining;
 import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.EntryPause;
 import io.cairn.log.ratis.repair.StagedListener;
@@ -13,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -28,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicates the leader's log to one follower. One request with entries is in flight at a time, and the next index
- * advances only with its reply, so a lost reply simply leads to the same request again. Heartbeats travel beside it.
+ * Replicates the leader's log to one follower. A nearby follower has one request in flight at a time, a distant one as
+ * many as its {@link AppendWindow} allows. The next index advances only with a reply, so a lost request or reply simply
+ * leads to the same entries again. Heartbeats travel beside these requests, and measure the distance.
  *
  * <p>Everything runs on the thread of this follower's connections, which may block without delaying other followers.
  * Other threads only read the volatile fields, to avoid waking it for nothing.
@@ -46,10 +50,21 @@ public final class Replicator extends LogAppenderBase {
     /** If no client of the follower is waiting, the next entry gets this long to carry the commit index for free. */
     private static final Duration COMMIT_DELAY = Duration.ofMillis(3);
 
+    /** Ratis does not report the end of the leader's own fsync, which an early commit has to wait for. */
+    private static final Duration FLUSH_POLL_INTERVAL = Duration.ofNanos(500_000);
+
+    /** The round trip to a follower that does not respond, or that may not be sent overlapping requests. */
+    static final long UNKNOWN = -1;
+
+    /** @param pipelining whether all members accept requests that overlap */
+    record Shared(EntryPause pause, BooleanSupplier pipelining, EarlyCommit earlyCommit, Clock clock) {}
+
     private final FollowerLink link;
     private final FollowerProgress progress;
-    private final EntryPause pause;
+    private final Shared shared;
     private final long id;
+    private final AppendWindow window = new AppendWindow();
+    private final RoundTrip roundTrip = new RoundTrip();
 
     /** The highest index that a client of the follower is waiting for. */
     private final AtomicLong awaited = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
@@ -57,23 +72,23 @@ public final class Replicator extends LogAppenderBase {
     /** The highest commit index sent. */
     private volatile long sentCommit = RaftLog.INVALID_LOG_INDEX;
 
-    /** Whether entries are held back: before the start, while a request is in flight, and until a retry is due. */
-    private volatile boolean busy = true;
+    /** Whether entries are held back: before the start, and until a retry is due. */
+    private volatile boolean held = true;
 
     /** Cleared by a failed heartbeat, so that no entries are read for a follower that is down. */
     private volatile boolean reachable = true;
 
     private Future<?> delayedCommit = CompletableFuture.completedFuture(null);
 
+    private Future<?> flushPoll = delayedCommit;
     /** Whether a failure was logged since entries last got through. */
     private boolean reported;
 
-    public Replicator(
-            Division division, LeaderState leader, FollowerInfo follower, FollowerLink link, EntryPause pause) {
+    Replicator(Division division, LeaderState leader, FollowerInfo follower, FollowerLink link, Shared shared) {
         super(division, leader, follower);
         this.link = link;
         this.progress = new FollowerProgress(this);
-        this.pause = pause;
+        this.shared = shared;
         this.id = RaftIds.id(follower.getId());
     }
 
@@ -98,21 +113,56 @@ public final class Replicator extends LogAppenderBase {
     }
 
     /** Sends the commit index without delay once it reaches this index. Thread-safe. */
-    public void expedite(long index) {
+    void expedite(long index) {
         awaited.accumulateAndGet(index, Math::max);
         notifyLogAppender();
+    }
+
+    /** In nanoseconds, or {@link #UNKNOWN}. Thread-safe. */
+    long roundTripNanos() {
+        return reachable && shared.pipelining().getAsBoolean()
+                ? roundTrip.nanos().orElse(UNKNOWN)
+                : UNKNOWN;
+    }
+
+    private boolean isDistant() {
+        return Pipelining.depth(roundTripNanos()) > 1;
     }
 
     /** Called by Ratis after each append and each commit, on any thread. */
     @Override
     public void notifyLogAppender() {
-        if (reachable && (!busy && hasAppendEntries() || isCommitDue())) {
+        if (reachable && (hasRoom() && hasUnsentEntries() || isCommitDue() || isWaitingForFlush())) {
             link.execute(this::advance);
         }
     }
 
+    private boolean hasRoom() {
+        return !held && (window.isEmpty() || isStreaming());
+    }
+
+    private boolean isStreaming() {
+        return !window.isEmpty() && window.canOverlap() && isDistant();
+    }
+
+    private long nextToSend() {
+        return window.next(getFollower().getNextIndex());
+    }
+
+    private boolean hasUnsentEntries() {
+        return nextToSend() < getRaftLog().getNextIndex();
+    }
+
     private boolean isCommitDue() {
-        return sentCommit < awaited.get() && sentCommit < progress.commit();
+        long next = isStreaming() ? nextToSend() : getFollower().getNextIndex();
+        return sentCommit < awaited.get() && sentCommit < progress.commit(next);
+    }
+
+    /** Whether a client of the follower waits for an entry that it could commit early. */
+    private boolean isWaitingForFlush() {
+        return isStreaming()
+                && sentCommit < Math.min(awaited.get(), nextToSend() - 1)
+                && EarlyCommit.isMajority(getServer(), getFollowerId());
     }
 
     /** Sends two heartbeats per election timeout, and more to a follower that is down, to find it soon after its return. */
@@ -124,7 +174,7 @@ public final class Replicator extends LogAppenderBase {
     }
 
     private void resume() {
-        busy = false;
+        held = false;
         advance();
     }
 
@@ -133,57 +183,86 @@ public final class Replicator extends LogAppenderBase {
             return;
         }
         StagedListener.mark(this);
-        if (!busy) {
+        try {
+            if (isDistant()) {
+                progress.offer(shared.earlyCommit());
+            }
             replicate();
+        } catch (IOException | RuntimeException e) {
+            retry(e);
         }
         if (isCommitDue()) {
-            sendHeartbeat();
+            sendCommit();
+        }
+        if (isWaitingForFlush()) {
+            flushPoll.cancel(false);
+            flushPoll = link.schedule(FLUSH_POLL_INTERVAL, this::advance);
         }
     }
 
-    private void replicate() {
-        try {
-            InstallSnapshotRequestProto install = progress.install();
-            if (install != null) {
-                sendInstall(install);
-            } else if (hasAppendEntries() && !pause.isPaused(id)) {
-                sendEntries(progress.entries());
-            }
-        } catch (IOException | RuntimeException e) {
-            retry(e);
+    private void replicate() throws IOException {
+        InstallSnapshotRequestProto install = !held && window.isEmpty() ? progress.install() : null;
+        if (install != null) {
+            sendInstall(install);
+            return;
+        }
+        while (hasRoom() && hasUnsentEntries() && !shared.pause().isPaused(id)) {
+            delayedCommit.cancel(false);
+            long next = nextToSend();
+            sendInOrder(progress.entries(next), next);
         }
     }
 
     private void sendInstall(InstallSnapshotRequestProto request) {
-        busy = true;
+        window.sent(nextToSend(), 0);
+        // The follower accepts nothing else meanwhile.
+        window.drain();
         send(link::install, request, RaftClient.REPLY_TIMEOUT)
+                .whenComplete((reply, failure) -> window.completed(0, false))
                 .thenApply(progress::replied)
                 .whenComplete(this::proceed);
     }
 
-    private void sendEntries(AppendEntriesRequestProto request) {
-        busy = true;
-        delayedCommit.cancel(false);
-        sentCommit = Math.max(sentCommit, request.getLeaderCommit());
-        long next = getFollower().getNextIndex();
+    /** Behind the entries in flight, the commit index can cover them; a heartbeat might arrive first. */
+    private void sendCommit() {
+        if (isStreaming()) {
+            long next = nextToSend();
+            sendInOrder(progress.empty(next), next);
+        } else {
+            sendHeartbeat();
+        }
+    }
+
+    private void sendInOrder(AppendEntriesRequestProto request, long next) {
+        int bytes = request.getSerializedSize();
+        long commit = request.getLeaderCommit();
+        long end = next + request.getEntriesCount();
+        window.sent(end, bytes);
+        sentCommit = Math.max(sentCommit, commit);
         send(link::append, request, APPEND_TIMEOUT)
+                .whenComplete((reply, failure) -> window.completed(bytes, failure == null && isAccepted(reply)))
                 .thenApply(reply -> {
                     reported = false;
-                    record(reply, next);
-                    return getFollower().getNextIndex() != next;
+                    record(reply, next, commit);
+                    return isAccepted(reply) || getFollower().getNextIndex() != next;
                 })
                 .whenComplete(this::proceed);
+    }
+
+    private static boolean isAccepted(AppendEntriesReplyProto reply) {
+        return reply.getResult() == AppendResult.SUCCESS;
     }
 
     private void proceed(@Nullable Boolean progressed, @Nullable Throwable failure) {
         if (failure != null) {
             retry(cause(failure));
         } else if (Boolean.TRUE.equals(progressed)) {
+            delayedCommit.cancel(false);
             delayedCommit =
                     link.schedule(COMMIT_DELAY, () -> expedite(getFollower().getMatchIndex()));
-            resume();
+            advance();
         } else {
-            link.schedule(RETRY_AFTER, this::resume);
+            hold();
         }
     }
 
@@ -192,18 +271,27 @@ public final class Replicator extends LogAppenderBase {
     }
 
     private void retry(Throwable failure) {
-        busy = true;
         report(failure);
-        link.schedule(RETRY_AFTER, this::resume);
+        hold();
+    }
+
+    private void hold() {
+        if (!held) {
+            held = true;
+            link.schedule(RETRY_AFTER, this::resume);
+        }
     }
 
     private void sendHeartbeat() {
-        sentCommit = Math.max(sentCommit, progress.commit());
         long next = getFollower().getNextIndex();
-        send(link::append, progress.heartbeat(), RaftClient.REPLY_TIMEOUT).whenComplete((reply, failure) -> {
+        sentCommit = Math.max(sentCommit, progress.commit(next));
+        AppendEntriesRequestProto request = progress.heartbeat();
+        long sentNanos = shared.clock().nanoTime();
+        send(link::heartbeat, request, RaftClient.REPLY_TIMEOUT).whenComplete((reply, failure) -> {
             reachable = failure == null;
             if (failure == null) {
-                record(reply, next);
+                roundTrip.record(sentNanos, shared.clock().nanoTime());
+                record(reply, next, request.getLeaderCommit());
                 advance();
             } else {
                 heartbeatFailed(cause(failure));
@@ -219,8 +307,11 @@ public final class Replicator extends LogAppenderBase {
         }
     }
 
-    /** @param next the next index when the request was made; a rejection of an earlier one is out of date */
-    private void record(AppendEntriesReplyProto reply, long next) {
+    /**
+     * @param next the index after the request's previous entry; a rejection for any but the next index is out of date
+     * @param commit the commit index in the request
+     */
+    private void record(AppendEntriesReplyProto reply, long next, long commit) {
         if (reply.getResult() == AppendResult.NOT_LEADER) {
             onFollowerTerm(reply.getTerm());
             return;
@@ -229,9 +320,9 @@ public final class Replicator extends LogAppenderBase {
                 && next == getFollower().getNextIndex()) {
             progress.rejected(reply);
         }
-        progress.replied(reply);
-        if (getFollower().getNextIndex() < next) {
-            sentCommit = Math.min(sentCommit, progress.commit());
+        progress.replied(reply, commit);
+        if (!isAccepted(reply)) {
+            sentCommit = Math.min(sentCommit, progress.commit(getFollower().getNextIndex()));
         }
     }
 

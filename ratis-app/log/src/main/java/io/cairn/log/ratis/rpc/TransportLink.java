@@ -31,9 +31,11 @@ record TransportLink(RaftClient client, RaftPeerId follower, Timekeeper roundTri
 
     @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request, Duration timeout) {
-        if (request.getEntriesCount() > 0) {
-            return client.send(follower, RpcMethod.APPEND_ENTRIES, request, AppendEntriesReplyProto.parser(), timeout);
-        }
+        return client.send(follower, RpcMethod.APPEND_ENTRIES, request, AppendEntriesReplyProto.parser(), timeout);
+    }
+
+    @Override
+    public CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request, Duration timeout) {
         Timekeeper.Context roundTrip = roundTrips.time();
         return client.send(follower, RpcMethod.HEARTBEAT, request, AppendEntriesReplyProto.parser(), timeout)
                 .thenApply(reply -> {

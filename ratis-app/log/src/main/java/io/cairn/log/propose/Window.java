@@ -1,0 +1,55 @@
+package io.cairn.log.propose;
+
+import io.cairn.log.raft.Pipelining;
+
+/**
+ * Decides when the next batch of a peer, or the next entry of a leader, may leave. Between nearby peers, one is in flight
+ * at a time, and the next one lingers. Between distant peers, several are in flight, at even intervals.
+ *
+ * <p>Times are monotonic nanoseconds. Thread-safe.
+ */
+final class Window {
+    /** Nothing may leave until something in flight has completed. */
+    static final long FULL = Long.MAX_VALUE;
+
+    private final Linger linger = new Linger();
+
+    private int inFlight;
+    private long bytesInFlight;
+    private long lastSentNanos;
+    private long latencyNanos;
+
+    /** How much longer the commands that wait must do so: 0, a duration, or {@link #FULL}. */
+    synchronized long remaining(long roundTripNanos, int commands, long bytes, long nowNanos) {
+        int depth = Pipelining.depth(roundTripNanos);
+        if (inFlight >= depth || bytesInFlight >= Pipelining.BYTES_MAX) {
+            return FULL;
+        }
+        if (depth == 1) {
+            return linger.remaining(commands, bytes, nowNanos);
+        }
+        if (inFlight == 0 || bytes >= ProposalLimits.BATCH_BYTES_GOAL) {
+            return 0;
+        }
+        // Without intervals, the first clients of a burst would take all places, and the rest would wait a round trip.
+        long latency = Math.min(latencyNanos, ProposalLimits.PACED_ROUND_TRIPS_MAX * roundTripNanos);
+        return Math.max(0, lastSentNanos + Math.max(latency, roundTripNanos) / depth - nowNanos);
+    }
+
+    synchronized void sent(int commands, long bytes, long nowNanos) {
+        inFlight++;
+        bytesInFlight += bytes;
+        lastSentNanos = nowNanos;
+        linger.sent(commands, nowNanos);
+    }
+
+    /** @param waiting the number of commands that have queued up meanwhile */
+    synchronized void completed(long bytes, long sentNanos, int waiting, long nowNanos) {
+        inFlight--;
+        bytesInFlight -= bytes;
+        latencyNanos = nowNanos - sentNanos;
+        if (inFlight == 0) {
+            linger.responded(waiting, nowNanos);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.cairn.log.ratis.rpc;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.log.ratis.convert.RaftIds;
+import io.cairn.log.ratis.repair.EntryPause;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+
+/** The {@link Replicator}s of this peer while it leads, and what they share. Thread-safe. */
+public final class Replicators {
+    private final EntryPause pause;
+    private final BooleanSupplier pipelining;
+    private final Clock clock;
+    private final EarlyCommit earlyCommit = new EarlyCommit();
+    private final Map<Long, Replicator> byFollower = new ConcurrentHashMap<>();
+
+    /** @param pipelining whether all members accept requests that overlap */
+    public Replicators(EntryPause pause, BooleanSupplier pipelining, Clock clock) {
+        this.pause = pause;
+        this.pipelining = pipelining;
+        this.clock = clock;
+    }
+
+    /** Replaces the follower's previous replicator, if any. */
+    public Replicator add(Division division, LeaderState leader, FollowerInfo follower, FollowerLink link) {
+        Replicator.Shared shared = new Replicator.Shared(pause, pipelining, earlyCommit, clock);
+        Replicator replicator = new Replicator(division, leader, follower, link, shared);
+        byFollower.put(RaftIds.id(follower.getId()), replicator);
+        return replicator;
+    }
+
+    void clear() {
+        byFollower.clear();
+    }
+
+    /** Notifies a follower as soon as an index is committed. */
+    public void expedite(long follower, long index) {
+        Replicator replicator = byFollower.get(follower);
+        if (replicator != null) {
+            replicator.expedite(index - 1);
+        }
+    }
+
+    /** See {@link io.cairn.log.raft.LogState#earlyCommit}. */
+    public long earlyCommit(long term) {
+        return earlyCommit.index(term) + 1;
+    }
+
+    /** See {@link io.cairn.log.raft.EntryLog#roundTripNanos}. */
+    public long roundTripNanos(long peer, Configuration configuration) {
+        long[] others = new long[configuration.current().size()];
+        int voters = 0;
+        int responding = 0;
+        for (Participant member : configuration.current()) {
+            voters += member.voter() ? 1 : 0;
+            long nanos = member.voter() ? roundTripNanos(member.id()) : Replicator.UNKNOWN;
+            if (nanos != Replicator.UNKNOWN) {
+                others[responding++] = nanos;
+            }
+        }
+        Arrays.sort(others, 0, responding);
+        // The leader is part of the majority.
+        int needed = Math.min(responding, voters / 2);
+        return Math.max(needed == 0 ? 0 : others[needed - 1], roundTripNanos(peer));
+    }
+
+    private long roundTripNanos(long follower) {
+        Replicator replicator = byFollower.get(follower);
+        return replicator == null ? Replicator.UNKNOWN : replicator.roundTripNanos();
+    }
+}
