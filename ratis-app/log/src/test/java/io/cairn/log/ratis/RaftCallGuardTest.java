@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.repair.RaftCallGuard;
 import io.cairn.log.ratis.storage.TermDurability;
@@ -21,14 +22,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.util.AutoCloseableLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -190,6 +196,41 @@ class RaftCallGuardTest {
         disk.complete(null);
         first.join();
         send(RpcMethod.INSTALL_SNAPSHOT);
+    }
+
+    /** Ratis checks an append's term under its lock, but adds the entries after releasing it. */
+    @Test
+    void shouldNotVoteAgainstAnEntryThatItIsAboutToAcknowledge() throws Exception {
+        server.acceptRaftCalls();
+        CompletableFuture<byte[]> append;
+        CompletableFuture<byte[]> vote;
+        AutoCloseableLock log = ((RaftLogBase) server.log().division().getRaftLog()).writeLock();
+        try (log) {
+            append = sendAsync(RpcMethod.APPEND_ENTRIES, TERM);
+            Await.until("the append has passed its check", () -> server.log().term() == TERM);
+            CompletableFuture<byte[]> asked = sendAsync(RpcMethod.REQUEST_VOTE, TERM + 1);
+            Await.until("the vote is decided or waits", () -> asked.isDone() || isVoteWaiting());
+            vote = asked;
+        }
+
+        assertEquals(
+                AppendResult.SUCCESS,
+                AppendEntriesReplyProto.parseFrom(append.join()).getResult());
+        assertFalse(
+                RequestVoteReplyProto.parseFrom(vote.join()).getServerReply().getSuccess(),
+                "voted for a candidate whose log lacks the entry");
+    }
+
+    private CompletableFuture<byte[]> sendAsync(RpcMethod method, long term) {
+        return CompletableFuture.supplyAsync(
+                () -> assertDoesNotThrow(() -> ScriptedPeer.send(port, method, request(method, OWN, term))),
+                task -> DaemonThreads.start("caller", task));
+    }
+
+    private static boolean isVoteWaiting() {
+        return Thread.getAllStackTraces().entrySet().stream()
+                .filter(thread -> thread.getKey().getState() == Thread.State.BLOCKED && thread.getValue().length > 0)
+                .anyMatch(thread -> thread.getValue()[0].getClassName().equals(RaftCallGuard.class.getName()));
     }
 
     /** A closed connection may still deliver what was sent on it, after its successor has delivered more. */

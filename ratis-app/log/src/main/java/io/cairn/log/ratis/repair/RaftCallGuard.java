@@ -39,6 +39,11 @@ public final class RaftCallGuard {
     private final BooleanSupplier paused;
     private final ListenerPromotion promotion;
     private final LogWrites writes = new LogWrites();
+    /**
+     * Held while a vote is decided, and while entries enter the log. Ratis adds them after it has released its own lock,
+     * so it could vote for a candidate that lacks them, and then acknowledge them to the old leader.
+     */
+    private final Object lastEntry = new Object();
 
     private volatile @Nullable LongPredicate cutOff;
 
@@ -78,8 +83,11 @@ public final class RaftCallGuard {
     }
 
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        RequestVoteReplyProto reply =
-                admit(request.getServerRequest()).getRaftServer().requestVote(request);
+        RaftServer server = admit(request.getServerRequest()).getRaftServer();
+        RequestVoteReplyProto reply;
+        synchronized (lastEntry) {
+            reply = server.requestVote(request);
+        }
         if (!reply.getServerReply().getSuccess()) {
             durability.ensure(reply.getTerm());
             return reply;
@@ -160,10 +168,17 @@ public final class RaftCallGuard {
         }
         writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
         try {
-            return server.appendEntriesAsync(request).whenComplete((reply, failure) -> writes.end());
+            return submit(server, request).whenComplete((reply, failure) -> writes.end());
         } catch (IOException | RuntimeException e) {
             writes.end();
             throw e;
+        }
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> submit(RaftServer server, AppendEntriesRequestProto request)
+            throws IOException {
+        synchronized (lastEntry) {
+            return server.appendEntriesAsync(request);
         }
     }
 }
