@@ -11,6 +11,7 @@ import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.MemoryPlan;
 import io.cairn.log.raft.EntryLog;
+import io.cairn.log.raft.Pipelining;
 import io.cairn.log.raft.Proposed;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.statemachine.command.Batch;
@@ -152,6 +153,93 @@ class GroupCommitTest {
                 EntryCodec.decode(ByteBuffer.wrap(log.entries.get(1).bytes())));
     }
 
+    private CompletableFuture<Void> appendAfter(long after, long sequence) {
+        Batch batch = new Batch(2, 1, 1, sequence, batch(2, 1).commands());
+        return commit.append(new Proposed(log.term, after, batch, BatchCodec.encode(batch)));
+    }
+
+    private List<Long> sequences() {
+        return log.entries.stream()
+                .flatMap(entry -> entry.batches().stream())
+                .map(Batch::sequence)
+                .toList();
+    }
+
+    @Test
+    void shouldSpreadEntriesOverTheRoundTripToDistantPeers() {
+        Duration interval = Duration.ofMillis(3);
+        log.roundTrip = interval.multipliedBy(Pipelining.DEPTH_MAX);
+        append(5, batch(1, 1));
+
+        for (int sent = 1; sent < Pipelining.DEPTH_MAX; sent++) {
+            append(5, batch(1, 1));
+            append(5, batch(2, 1));
+            assertEquals(sent, log.entries.size());
+            time.advance(interval);
+            assertEquals(sent, wakes.get());
+            commit.pump();
+            assertEquals(2, log.entries.get(sent).batches().size());
+        }
+
+        CompletableFuture<Void> beyond = append(5, batch(1, 1));
+        time.advance(interval);
+        commit.pump();
+        assertFalse(beyond.isDone(), "the window is full");
+        log.land(0);
+        commit.pump();
+        assertTrue(beyond.isDone());
+    }
+
+    @Test
+    void shouldSendFullEntriesAtOnceUpToTheBytesOfTheWindow() {
+        log.roundTrip = Duration.ofMillis(50);
+
+        IntStream.range(0, Pipelining.DEPTH_MAX).forEach(i -> append(5, batch(1, 2 << 20)));
+
+        assertEquals(Pipelining.BYTES_MAX / (2 << 20), log.entries.size());
+    }
+
+    @Test
+    void shouldHoldABatchUntilItsPredecessorIsInTheLog() {
+        appendAfter(2, 3);
+        appendAfter(1, 2);
+        assertEquals(List.of(), sequences());
+
+        appendAfter(0, 1);
+
+        assertEquals(List.of(1L, 2L, 3L), sequences());
+    }
+
+    @Test
+    void shouldNotCountAPredecessorThatTheLogRefusedOrThatIsOfAnEarlierTerm() {
+        appendAfter(0, 1);
+        log.term++;
+        log.refusal = RefusedException.Reason.NOT_READY;
+        appendAfter(0, 1);
+        log.refusal = null;
+
+        assertFalse(appendAfter(1, 2).isDone());
+    }
+
+    @Test
+    void shouldDropABatchWhosePredecessorNeverComes() {
+        CompletableFuture<Void> orphan = appendAfter(1, 2);
+
+        time.advance(ProposalLimits.FORWARD_TIMEOUT);
+        commit.pump();
+
+        assertRefused(RefusedException.Reason.TOO_BUSY, orphan);
+    }
+
+    @Test
+    void shouldKeepRoomForThePredecessorOfAllThatWait() {
+        IntStream.range(0, ProposalLimits.WAITING_BATCHES_MAX).forEach(i -> appendAfter(i + 1, i + 2));
+
+        appendAfter(0, 1);
+
+        assertEquals(1 + ProposalLimits.WAITING_BATCHES_MAX / 2, sequences().size());
+    }
+
     /** Appends a batch of ten commands from each of the origins. */
     private void appendTens(long... origins) {
         for (long origin : origins) {
@@ -205,7 +293,8 @@ class GroupCommitTest {
         append(5, batch(2, 1));
         log.land(0);
         commit.pump();
-        assertEquals(1, log.entries.size(), "still in flight");
+        assertEquals(1, log.entries.size(), "still held");
+        wakes.set(0);
         time.advance(Duration.ofNanos(holdNanos - 1));
         assertEquals(0, wakes.get());
         time.advance(Duration.ofNanos(1));
@@ -299,7 +388,7 @@ class GroupCommitTest {
         assertFalse(commit.append(new Proposed(5, 0, batch(2, 1), large)).isDone(), "there is room again");
     }
 
-    /** A thread from the previous term may still be draining the queue when one from the next term starts. */
+    /** Terms change while several threads append. */
     @Test
     void shouldForgetNoBatchWhenTwoTermsTakeAtOnce() throws Exception {
         int threads = 3;

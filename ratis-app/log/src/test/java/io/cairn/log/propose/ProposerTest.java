@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -272,7 +273,7 @@ class ProposerTest {
     }
 
     @Test
-    void shouldKeepOneBatchInFlight() throws Exception {
+    void shouldKeepOneBatchInFlightAmongNearbyPeers() throws Exception {
         lead(5, SELF);
         proposer.start();
         put("a");
@@ -284,6 +285,54 @@ class ProposerTest {
         Proposed second = appended();
         assertEquals(2, second.batch().sequence());
         assertEquals(2, second.batch().commands().size());
+    }
+
+    /** Sends three batches of one write each to a leader that reports a long round trip. */
+    private List<CompletableFuture<Outcome>> pipelineThree(List<Sent> copies) {
+        lead(5, 2);
+        proposer.start();
+        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        for (String key : List.of("a", "b", "c")) {
+            outcomes.add(put(key));
+            Sent copy = forwarded();
+            copy.answer(PeerResponse.newBuilder()
+                    .setPropose(ProposeResponse.newBuilder().setRoundTripNanos(QUIET.toNanos())));
+            copies.add(copy);
+            time.advance(ProposalLimits.POLL_INTERVAL);
+        }
+        return outcomes;
+    }
+
+    private static List<Long> predecessors(List<Sent> copies) {
+        return copies.stream()
+                .map(copy -> copy.request().getPropose().getAfter())
+                .toList();
+    }
+
+    @Test
+    void shouldChainItsBatchesToADistantLeaderAndResendThoseThatAreLeft() throws Exception {
+        List<Sent> copies = new ArrayList<>();
+        List<CompletableFuture<Outcome>> outcomes = pipelineThree(copies);
+        assertEquals(List.of(0L, 1L, 2L), predecessors(copies));
+
+        proposer.applied(sent(copies.get(0)), executed(2));
+        lead(6, 3);
+
+        assertEquals(List.of(0L, 2L), predecessors(List.of(forwarded(), forwarded())));
+        assertEquals(
+                List.of(true, false, false),
+                outcomes.stream().map(Future::isDone).toList());
+    }
+
+    @Test
+    void shouldGiveUpOnlyTheBatchesThatASnapshotCovers() {
+        List<CompletableFuture<Outcome>> outcomes = pipelineThree(new ArrayList<>());
+
+        proposer.installed(new DedupEntry(SELF, 7, 99, 2));
+
+        assertEquals(
+                List.of(true, true, false),
+                outcomes.stream().map(Future::isDone).toList());
     }
 
     /** Clients retry requests that are reported as not sent. */

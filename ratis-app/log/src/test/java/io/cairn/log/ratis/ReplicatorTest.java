@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.log.raft.Pipelining;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicatorTest {
     private static final long CLUSTER = 9;
     private static final long FOLLOWER = 2;
+    private static final Duration ROUND_TRIP = Pipelining.STEP.multipliedBy(2);
 
     private final Delivered delivered = new Delivered();
     private final Follower follower = new Follower();
@@ -59,6 +61,9 @@ class ReplicatorTest {
 
     /** Holds up replies to entries, and to the first heartbeat after them. */
     private volatile CompletableFuture<?> partition = CompletableFuture.completedFuture(null);
+
+    /** Holds up replies to entries. */
+    private volatile CompletableFuture<?> replies = CompletableFuture.completedFuture(null);
 
     private final AtomicBoolean heartbeatHeld = new AtomicBoolean();
     private RatisServer server;
@@ -85,6 +90,7 @@ class ReplicatorTest {
     @AfterEach
     void stop() throws IOException {
         partition.complete(null);
+        replies.complete(null);
         server.close();
         follower.close();
     }
@@ -156,6 +162,46 @@ class ReplicatorTest {
         assertEquals(
                 List.of(2, 1, 2),
                 appends.stream().map(AppendEntriesRequestProto::getEntriesCount).toList());
+    }
+
+    /** Lets the follower accept one request, after which others may overlap, and then holds up its replies. */
+    private void holdReplies(boolean pipelining) throws RefusedException {
+        delivered.pipelining = pipelining;
+        append(1);
+        awaitCommit();
+        appends.clear();
+        replies = new CompletableFuture<>();
+    }
+
+    @Test
+    void shouldSendEntriesAndTheirCommitToADistantFollowerWithoutWaitingForReplies() throws Exception {
+        holdReplies(true);
+        long before = server.log().commit();
+
+        for (int sent = 1; sent <= 3; sent++) {
+            append(1);
+            server.log().expediteCommit(FOLLOWER, server.log().lastIndex());
+            awaitCommit();
+            assertEquals(sent, appends.size());
+        }
+
+        assertEquals(before, server.log().commit());
+        assertEquals(before + 3, server.log().earlyCommit());
+    }
+
+    /** Older builds reject a request while they write the one before. */
+    @Test
+    void shouldNotOverlapRequestsBelowTheClusterVersionThatAllowsIt() throws Exception {
+        holdReplies(false);
+
+        append(1);
+        Await.until("it is sent", () -> appends.size() == 1);
+        append(1);
+        awaitHeartbeats();
+
+        assertEquals(1, appends.size());
+        assertEquals(0, server.log().roundTripNanos(FOLLOWER));
+        assertEquals(0, server.log().earlyCommit());
     }
 
     /** Ratis reads the commit index for a reply after it has checked the term, so it may be that of a later leader. */
@@ -254,13 +300,16 @@ class ReplicatorTest {
                 partition.join();
             }
             commit = request.getLeaderCommit();
+            CompletableFuture<?> held = count > 0 ? replies : CompletableFuture.completedFuture(null);
+            held.thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(ROUND_TRIP.toMillis(), TimeUnit.MILLISECONDS))
+                    .join();
             return reply.apply(AppendEntriesReplyProto.newBuilder()
                             .setTerm(request.getLeaderTerm())
                             .setMatchIndex(
                                     count == 0
                                             ? -1
                                             : request.getEntries(count - 1).getIndex())
-                            .setFollowerCommit(request.getLeaderCommit()))
+                            .setFollowerCommit(replies.isDone() ? request.getLeaderCommit() : -1))
                     .build();
         }
     }

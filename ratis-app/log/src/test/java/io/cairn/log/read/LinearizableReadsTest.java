@@ -131,6 +131,20 @@ class LinearizableReadsTest {
     }
 
     @Test
+    void shouldAskTheNextLeaderWhenTheIndexOfTheLastIsNotReached() throws Exception {
+        CompletableFuture<View> view = reads.linearizable();
+        answer(transport.next(), applied.last() + 5);
+        time.advance(ReadLimits.POLL_INTERVAL);
+        assertTrue(transport.sent.isEmpty());
+
+        log.term++;
+        time.advance(ReadLimits.POLL_INTERVAL);
+        answer(transport.next(), applied.last());
+
+        view.get(60, TimeUnit.SECONDS).close();
+    }
+
+    @Test
     void shouldRetryWhenTheLeaderFailsOrRejects() throws Exception {
         CompletableFuture<View> view = reads.linearizable();
         transport.next().fail();

@@ -84,6 +84,17 @@ class ReadIndexTest {
         assertEquals("term", log.asked.get(log.asked.size() - 1), "it must still be in its term at the end");
     }
 
+    /** The follower may have acknowledged that entry. The leader need not wait for it to tell its index. */
+    @Test
+    void shouldIncludeWhatAFollowerMayHaveCommittedEarly() throws Exception {
+        log.earlyCommit = applied.last() + 2;
+        CompletableFuture<Long> own = barrier.index();
+        answer(transport.next(), TERM);
+
+        assertEquals(log.earlyCommit, own.getNow(0L));
+        assertEquals(log.earlyCommit, barrier.index(2, TERM).getNow(0L));
+    }
+
     @Test
     void shouldTakeTheTermOfAFollowerThatAsksForItsAnswer() throws Exception {
         assertEquals(applied.last(), barrier.index(2, TERM).get(60, TimeUnit.SECONDS));
