@@ -138,7 +138,7 @@ final class CommandTransaction implements Transaction {
     void commit() {
         Overlay state = entry.state();
         for (Overlay.Change change : shared.changes.newest()) {
-            KeyValue before = state.get(change.key(), state.revision());
+            KeyValue before = state.withoutValue(change.key());
             KeyValue after = change.kv();
             if (after != null) {
                 state.put(change.key(), after.value(), after.lease(), before);

@@ -26,9 +26,11 @@ final class Database {
     private final List<ColumnFamilyHandle> handles;
     private final References references = new References();
     private final KeyCounts keyCounts = new KeyCounts();
+    private final RangeCache ranges;
     private volatile @Nullable Runnable afterClose;
 
-    private Database(RocksDB rocks, List<ColumnFamilyHandle> handles) {
+    private Database(RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges) {
+        this.ranges = ranges;
         this.rocks = rocks;
         this.handles = handles;
     }
@@ -41,20 +43,21 @@ final class Database {
         RocksVersion.loaded().requireReadable(directory);
         boolean exists = requireKnownFamilies(directory);
         try (Tuning tuning = new Tuning(options, create && !exists)) {
-            return open(directory, tuning);
+            return open(directory, tuning, new RangeCache(options.rangeCacheBytes()));
         } catch (RocksDBException e) {
             throw RocksFailures.opening(directory, e);
         }
     }
 
-    private static Database open(Path directory, Tuning tuning) throws RocksDBException {
+    private static Database open(Path directory, Tuning tuning, RangeCache ranges) throws RocksDBException {
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         for (Family family : Family.values()) {
             families.add(new ColumnFamilyDescriptor(family.label(), tuning.of(family)));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         DBOptions database = tuning.database();
-        return new Database(RocksDB.open(database, directory.toString(), families, handles), List.copyOf(handles));
+        return new Database(
+                RocksDB.open(database, directory.toString(), families, handles), List.copyOf(handles), ranges);
     }
 
     private static boolean requireKnownFamilies(Path directory) throws IOException {
@@ -86,6 +89,10 @@ final class Database {
 
     KeyCounts keyCounts() {
         return keyCounts;
+    }
+
+    RangeCache ranges() {
+        return ranges;
     }
 
     /** Flushes the memtables and waits for completion. Closing also flushes, but does not report failures. */

@@ -400,7 +400,7 @@ final class Execution {
         if (put.lease() != 0 && state.leases().get(put.lease()) == null) {
             throw new RejectionException(Reason.LEASE_NOT_FOUND);
         }
-        KeyValue previous = state.get(put.key(), state.revision());
+        KeyValue previous = state.current(put.key(), put.prevKv() || put.ignoreValue());
         if (previous == null && (put.ignoreValue() || put.ignoreLease())) {
             throw new RejectionException(Reason.KEY_NOT_FOUND);
         }
@@ -422,7 +422,7 @@ final class Execution {
         List<KeyValue> previous = new ArrayList<>();
         long count = 0;
         if (delete.range().isSingle()) {
-            KeyValue kv = state.get(delete.range().start(), state.revision());
+            KeyValue kv = state.current(delete.range().start(), delete.prevKv());
             if (kv != null) {
                 delete(kv, delete.prevKv(), previous);
                 count++;
@@ -430,7 +430,7 @@ final class Execution {
         } else {
             try (State.Cursor cursor = state.cursor(delete.range(), state.revision())) {
                 while (cursor.next()) {
-                    KeyValue kv = cursor.keyValue();
+                    KeyValue kv = cursor.current(delete.prevKv());
                     budget.take(changeOf(kv.key()));
                     delete(kv, delete.prevKv(), previous);
                     count++;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 enum Family {
     /** See {@link ApplicationRows}. RocksDB's default family, which builds of cluster version 1 open and leave empty. */
     APPLICATION("default"),
-    /** Key to the row of its newest version, live keys only. */
+    /** Key to its newest version, live keys only; see {@link LatestRow}. */
     LATEST("latest"),
     /** Bucket key (main and sub revision) to the row of that change. */
     HISTORY("history"),

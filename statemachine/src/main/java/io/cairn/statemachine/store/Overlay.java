@@ -148,6 +148,16 @@ final class Overlay implements State {
         return change == null ? base.get(key, Math.min(at, base.revision())) : change.kv();
     }
 
+    @Override
+    public @Nullable KeyValue withoutValue(Bytes key) {
+        Change change = newest.get(key);
+        if (change == null) {
+            return base.withoutValue(key);
+        }
+        KeyValue kv = change.kv();
+        return kv == null ? null : kv.withoutValue();
+    }
+
     private static @Nullable Change asOf(@Nullable Change newest, long at) {
         Change change = newest;
         while (change != null && change.main() > at) {

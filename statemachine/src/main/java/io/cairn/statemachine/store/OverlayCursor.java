@@ -71,6 +71,12 @@ final class OverlayCursor implements State.Cursor {
     }
 
     @Override
+    public KeyValue withoutValue() {
+        KeyValue kv = changed;
+        return kv == null ? below.withoutValue() : kv.withoutValue();
+    }
+
+    @Override
     public void close() {
         below.close();
     }

@@ -1,7 +1,6 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.store.RowKeys.IndexValue;
@@ -10,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Walks the keys of a range as they were at a revision, in the index. A key that has changed since is looked up in the
- * history. The others, usually most, come from a scan of the latest versions, which is much cheaper than lookups.
+ * history. The others, usually most, come from a scan of the latest versions, which saves the lookup of small values.
  */
 final class PastCursor implements State.Cursor {
     private final Rows rows;
     private final KeyRange range;
     private final long revision;
     private final Scan index;
+    private final HistoryLookups history;
     private @Nullable Scan latest;
 
     /** Where the index rows of the following keys begin. */
@@ -27,6 +27,7 @@ final class PastCursor implements State.Cursor {
 
     PastCursor(Rows rows, KeyRange range, long revision) {
         this.rows = rows;
+        this.history = new HistoryLookups(rows);
         this.range = range;
         this.revision = revision;
         this.following = RowKeys.indexStart(range.start());
@@ -59,38 +60,35 @@ final class PastCursor implements State.Cursor {
 
     @Override
     public KeyValue keyValue() {
-        return changedSince ? keyValue(rows, index.key()) : latestKeyValue();
+        return changedSince ? keyValue(rows, index.key()) : LatestRow.keyValue(latestRow(), history::row);
     }
 
-    private KeyValue latestKeyValue() {
+    @Override
+    public KeyValue withoutValue() {
+        return changedSince ? keyValue().withoutValue() : LatestRow.withoutValue(key, latestRow());
+    }
+
+    private byte[] latestRow() {
         if (latest == null) {
             Bytes end = range.end();
             latest = rows.scan(Family.LATEST, end == null ? null : end.unsafeArray());
         }
         if (!latest.advance(key.unsafeArray()) || !Arrays.equals(latest.key(), key.unsafeArray())) {
-            throw missing(index.key());
+            throw HistoryLookups.missing(RowKeys.indexMain(index.key()));
         }
-        return KeyValueRow.decode(latest.value());
+        return latest.value();
     }
 
     /** @param found the index row of a put */
     static KeyValue keyValue(Rows rows, byte[] found) {
-        byte[] change = RowKeys.history(RowKeys.indexMain(found), RowKeys.indexSub(found), false);
-        byte[] row = rows.read(Family.HISTORY, change);
-        if (row == null) {
-            throw missing(found);
-        }
-        return KeyValueRow.decode(row);
-    }
-
-    private static FaultException missing(byte[] found) {
-        return new FaultException(
-                "the store's index points to a change of revision " + RowKeys.indexMain(found) + " that is not there");
+        return KeyValueRow.decode(
+                rows.history(RowKeys.history(RowKeys.indexMain(found), RowKeys.indexSub(found), false)));
     }
 
     @Override
     public void close() {
         index.close();
+        history.close();
         if (latest != null) {
             latest.close();
         }

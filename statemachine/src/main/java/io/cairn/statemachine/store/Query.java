@@ -1,5 +1,6 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.command.Operation.Range;
@@ -88,7 +89,7 @@ final class Query {
                 if (kvs.size() == page.keys() || bytes >= page.bytes()) {
                     return new Outcome.Range(current, kvs, true, kvs.size());
                 }
-                KeyValue kv = page.keysOnly() ? cursor.keyValue().withoutValue() : cursor.keyValue();
+                KeyValue kv = cursor.current(!page.keysOnly());
                 bytes += kv.key().length() + kv.value().length();
                 kvs.add(kv);
             }
@@ -98,7 +99,9 @@ final class Query {
 
     /** Passes on the candidate, if there is one, and returns the number of keys in the range. */
     private long single() {
-        KeyValue kv = state.get(range.range().start(), at);
+        Bytes key = range.range().start();
+        boolean withValue = !range.keysOnly() && !range.countOnly();
+        KeyValue kv = at == state.revision() ? state.current(key, withValue) : state.get(key, at);
         if (kv != null && !range.countOnly() && passes(kv)) {
             candidates.accept(shape(kv));
         }
@@ -118,10 +121,9 @@ final class Query {
                             + state.count(
                                     new KeyRange(cursor.key(), range.range().end()), at);
                 }
-                KeyValue kv = cursor.keyValue();
-                if (passes(kv)) {
+                if (!isFiltered() || passes(cursor.withoutValue())) {
                     found++;
-                    candidates.accept(range.target() == Range.Target.VALUE ? kv : shape(kv));
+                    candidates.accept(cursor.current(!range.keysOnly() || range.target() == Range.Target.VALUE));
                 }
             }
         }

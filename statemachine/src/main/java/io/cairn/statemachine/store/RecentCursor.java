@@ -38,7 +38,7 @@ final class RecentCursor implements State.Cursor {
         this.rows = rows;
         this.revision = revision;
         this.changed = changed;
-        this.latest = new Rows.LatestCursor(rows, range);
+        this.latest = rows.latest(range);
     }
 
     /** Whether the revision is recent enough, and the range large enough, to be worth reading all changes since. */
@@ -107,6 +107,11 @@ final class RecentCursor implements State.Cursor {
     @Override
     public KeyValue keyValue() {
         return older == null ? latest.keyValue() : older.keyValue();
+    }
+
+    @Override
+    public KeyValue withoutValue() {
+        return older == null ? latest.withoutValue() : older.withoutValue();
     }
 
     @Override

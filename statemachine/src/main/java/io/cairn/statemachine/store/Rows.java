@@ -44,7 +44,7 @@ final class Rows implements State {
     public @Nullable KeyValue get(Bytes key, long at) {
         if (at >= revision) {
             byte[] row = read(Family.LATEST, key.unsafeArray());
-            return row == null ? null : KeyValueRow.decode(row);
+            return row == null ? null : LatestRow.keyValue(row, this::history);
         }
         try (PastCursor cursor = new PastCursor(this, KeyRange.single(key), at)) {
             return cursor.next() ? cursor.keyValue() : null;
@@ -52,12 +52,32 @@ final class Rows implements State {
     }
 
     @Override
+    public @Nullable KeyValue withoutValue(Bytes key) {
+        byte[] row = read(Family.LATEST, key.unsafeArray());
+        return row == null ? null : LatestRow.withoutValue(key, row);
+    }
+
+    /** Reads a row of the history that another row refers to. */
+    byte[] history(byte[] key) {
+        byte[] row = read(Family.HISTORY, key);
+        if (row == null) {
+            throw HistoryLookups.missing(RowKeys.historyMain(key));
+        }
+        return row;
+    }
+
+    @Override
     public Cursor cursor(KeyRange range, long at) {
         if (at >= revision) {
-            return new LatestCursor(this, range);
+            return latest(range);
         }
         Cursor recent = RecentCursor.suits(this, range, at) ? RecentCursor.open(this, range, at) : null;
         return recent == null ? new PastCursor(this, range, at) : recent;
+    }
+
+    /** The keys of a range as they are in this state. */
+    Cursor latest(KeyRange range) {
+        return new CachedCursor(database.ranges(), part -> new LatestCursor(this, part), range, revision);
     }
 
     @Override
@@ -96,11 +116,13 @@ final class Rows implements State {
     /** Iterates over the latest versions of the keys in a range. */
     static final class LatestCursor implements State.Cursor {
         private final Scan scan;
+        private final HistoryLookups history;
         private final KeyRange range;
         private boolean started;
         private boolean ended;
 
         LatestCursor(Rows rows, KeyRange range) {
+            this.history = new HistoryLookups(rows);
             this.range = range;
             this.ended = range.isEmpty();
             Bytes end = range.end();
@@ -124,12 +146,18 @@ final class Rows implements State {
 
         @Override
         public KeyValue keyValue() {
-            return KeyValueRow.decode(scan.value());
+            return LatestRow.keyValue(scan.value(), history::row);
+        }
+
+        @Override
+        public KeyValue withoutValue() {
+            return LatestRow.withoutValue(key(), scan.value());
         }
 
         @Override
         public void close() {
             scan.close();
+            history.close();
         }
     }
 

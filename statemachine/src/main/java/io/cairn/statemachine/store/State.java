@@ -23,6 +23,15 @@ interface State {
     @Nullable
     KeyValue get(Bytes key, long revision);
 
+    /** The key as it is now, null if it is not live. The cost does not depend on the size of its value. */
+    @Nullable
+    KeyValue withoutValue(Bytes key);
+
+    /** The key as it is now, null if it is not live. */
+    default @Nullable KeyValue current(Bytes key, boolean withValue) {
+        return withValue ? get(key, revision()) : withoutValue(key);
+    }
+
     /** The live keys of the range at a revision, ascending. */
     Cursor cursor(KeyRange range, long revision);
 
@@ -45,6 +54,15 @@ interface State {
         Bytes key();
 
         KeyValue keyValue();
+
+        /** Saves the lookup of the value where it can. */
+        default KeyValue withoutValue() {
+            return keyValue().withoutValue();
+        }
+
+        default KeyValue current(boolean withValue) {
+            return withValue ? keyValue() : withoutValue();
+        }
 
         @Override
         void close();

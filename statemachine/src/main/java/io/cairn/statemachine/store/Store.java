@@ -437,7 +437,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
 
     /**
      * What counts against the quota: the uncompacted keys, on disk and in memtables, and the live {@link #usage}. Excludes
-     * the second copy of current values, which only speeds up reads, so that a quota holds as much data as in etcd. Quick.
+     * the latest family, which only speeds up reads and may hold second copies of values, so that a quota holds as much data as in etcd. Quick.
      */
     public long bytes() {
         return quotaBytes(TABLE_BYTES);

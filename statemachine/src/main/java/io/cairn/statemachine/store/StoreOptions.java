@@ -1,24 +1,33 @@
 package io.cairn.statemachine.store;
 
 /**
- * How much memory a store may use outside the heap.
+ * How much memory a store may use.
  *
- * @param blockCacheBytes cache of decompressed blocks; see also {@link #partitionsIndexes}
+ * @param cacheBytes for decoded ranges on the heap and decompressed blocks outside it; see also {@link #partitionsIndexes}
  * @param memtableBytes bytes written before a flush starts; up to three times as much is held during flushes
  */
-public record StoreOptions(long blockCacheBytes, long memtableBytes) {
+public record StoreOptions(long cacheBytes, long memtableBytes) {
     /** Sized for three peers on a laptop: the cache holds a small working set, the page cache the rest. */
-    public static final long DEFAULT_BLOCK_CACHE_BYTES = 32L << 20;
+    public static final long DEFAULT_CACHE_BYTES = 32L << 20;
 
     /** Large enough that a flush is a rare, sequential write; small enough to be flushed within a checkpoint. */
     public static final long DEFAULT_MEMTABLE_BYTES = 32L << 20;
 
-    public static final StoreOptions DEFAULTS = new StoreOptions(DEFAULT_BLOCK_CACHE_BYTES, DEFAULT_MEMTABLE_BYTES);
+    public static final StoreOptions DEFAULTS = new StoreOptions(DEFAULT_CACHE_BYTES, DEFAULT_MEMTABLE_BYTES);
 
     public StoreOptions {
-        if (blockCacheBytes <= 0 || memtableBytes <= 0) {
-            throw new IllegalArgumentException("sizes must be above 0: " + blockCacheBytes + ", " + memtableBytes);
+        if (cacheBytes <= 0 || memtableBytes <= 0) {
+            throw new IllegalArgumentException("sizes must be above 0: " + cacheBytes + ", " + memtableBytes);
         }
+    }
+
+    /** The part of the cache that is on the heap: by default, enough for 20,000 values of 256 bytes. */
+    long rangeCacheBytes() {
+        return cacheBytes / 4;
+    }
+
+    long blockCacheBytes() {
+        return cacheBytes - rangeCacheBytes();
     }
 
     /**
@@ -26,6 +35,6 @@ public record StoreOptions(long blockCacheBytes, long memtableBytes) {
      * beside it, which takes about 1 % of the files' size: too much for a peer that cannot even afford the default cache.
      */
     boolean partitionsIndexes() {
-        return blockCacheBytes < DEFAULT_BLOCK_CACHE_BYTES;
+        return cacheBytes < DEFAULT_CACHE_BYTES;
     }
 }

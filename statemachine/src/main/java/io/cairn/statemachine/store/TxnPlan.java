@@ -61,7 +61,7 @@ record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nest
             return Reason.LEASE_NOT_FOUND;
         }
         boolean needsKey = put.ignoreValue() || put.ignoreLease();
-        return needsKey && state.get(put.key(), state.revision()) == null ? Reason.KEY_NOT_FOUND : null;
+        return needsKey && state.withoutValue(put.key()) == null ? Reason.KEY_NOT_FOUND : null;
     }
 
     private static @Nullable Reason rejection(Range range, State before) {
@@ -72,14 +72,15 @@ record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nest
     }
 
     private static boolean holds(State state, Compare compare) {
+        boolean ofValue = compare.target() == Compare.Target.VALUE;
         if (compare.range().isSingle()) {
-            return holds(compare, state.get(compare.range().start(), state.revision()));
+            return holds(compare, state.current(compare.range().start(), ofValue));
         }
         boolean any = false;
         try (State.Cursor cursor = state.cursor(compare.range(), state.revision())) {
             while (cursor.next()) {
                 any = true;
-                if (!holds(compare, cursor.keyValue())) {
+                if (!holds(compare, cursor.current(ofValue))) {
                     return false;
                 }
             }

@@ -32,12 +32,16 @@ final class Writer implements AutoCloseable {
             if (state != null) {
                 addHistory(database.handle(Family.HISTORY), state);
                 addIndex(database.handle(Family.INDEX), state);
-                addLatest(database.handle(Family.LATEST), state);
+                addLatest(
+                        database.handle(Family.LATEST), state, after.versions().cluster());
                 add(database.handle(Family.META), state.meta());
                 add(database.handle(Family.APPLICATION), state.application());
                 add(database.handle(Family.LEASE), state.leases());
             }
             database.rocks().write(options, batch);
+            if (state != null) {
+                database.ranges().apply(state.newest(), state.revision());
+            }
             if (batch.getDataSize() > KEPT_BATCH_BYTES_MAX) {
                 batch.close();
                 batch = new WriteBatch();
@@ -62,9 +66,9 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    private void addLatest(ColumnFamilyHandle latest, Overlay state) throws RocksDBException {
+    private void addLatest(ColumnFamilyHandle latest, Overlay state, int clusterVersion) throws RocksDBException {
         for (Change change : state.newest()) {
-            set(latest, change.key(), change.isDelete() ? null : change.row());
+            set(latest, change.key(), change.isDelete() ? null : LatestRow.encode(change, clusterVersion));
         }
     }
 

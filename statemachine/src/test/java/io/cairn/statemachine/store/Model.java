@@ -66,6 +66,9 @@ final class Model {
         if (command instanceof LeaseExpire expire) {
             return expire(expire, position.term());
         }
+        if (command instanceof Command.Upgrade) {
+            return new Outcome.Published(revision());
+        }
         if (command instanceof Compact compact) {
             return compact(compact);
         }

@@ -41,7 +41,8 @@ final class RandomCommands {
     }
 
     Bytes value() {
-        return oneIn(10) ? Bytes.EMPTY : Bytes.utf8("v" + random.nextInt(5));
+        String padding = oneIn(2) ? "" : "x".repeat(LatestRow.COPIED_BYTES_MAX - 2 + random.nextInt(2));
+        return oneIn(10) ? Bytes.EMPTY : Bytes.utf8("v" + random.nextInt(5) + padding);
     }
 
     KeyRange range() {

@@ -97,7 +97,7 @@ final class MemoryScriptTest {
         assertRow(plans, "responses in progress, MiB", plan -> plan.responseBytes() / MIB);
         assertRow(plans, "connections and streams, MiB", plan -> plan.connectionBytes() / MIB);
         assertRow(plans, "applying one log entry, MiB", plan -> plan.entryBytes() / MIB);
-        assertRow(plans, "RocksDB's cache, MiB", plan -> plan.store().blockCacheBytes() / MIB);
+        assertRow(plans, "the store's cache, MiB", plan -> plan.store().cacheBytes() / MIB);
         assertRow(plans, "RocksDB's memtable, MiB", plan -> plan.store().memtableBytes() / MIB);
         assertRow(plans, "largest `--max-request-bytes`, MiB", MemoryScriptTest::largestRequestMebibytes);
         assertRow(plans, "watches", MemoryPlan::watches);
