@@ -189,6 +189,19 @@ class ReplicatorTest {
         assertEquals(before + 3, server.log().earlyCommit());
     }
 
+    /** Ratis rejects entries that it has committed, so they can never be acknowledged again. */
+    @Test
+    void shouldCommitWhatTheFollowerCommittedEarlyThoughItsReplyWasLost() throws Exception {
+        delivered.pipelining = true;
+        losses.set(Integer.MAX_VALUE);
+        append(1);
+
+        reply = honest -> honest.setFollowerCommit(server.log().lastIndex() - 1);
+
+        Await.until(
+                "it is committed", () -> server.log().commit() == server.log().lastIndex());
+    }
+
     /** Older builds reject a request while they write the one before. */
     @Test
     void shouldNotOverlapRequestsBelowTheClusterVersionThatAllowsIt() throws Exception {

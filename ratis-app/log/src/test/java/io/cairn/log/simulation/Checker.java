@@ -65,15 +65,15 @@ final class Checker {
                     peer,
                     () -> position(entry).toString());
         }
-        world.check(
-                Integer.bitCount(syncedBy.getOrDefault(entry, 0)) >= world.scenario.majority(),
-                Invariant.COMMITTED_ENTRIES_ARE_ON_A_MAJORITY,
-                () -> "p" + peer + " commits " + position(entry) + ", which no majority has synced");
         LogEntryProto first = committed.get(index);
         world.check(
                 first == entry,
                 Invariant.COMMITTED_ENTRIES_NEVER_CHANGE,
                 () -> "p" + peer + " commits " + position(entry) + " in place of " + position(first));
+        world.check(
+                Integer.bitCount(syncedBy.getOrDefault(entry, 0)) >= world.scenario.majority(),
+                Invariant.COMMITTED_ENTRIES_ARE_ON_A_MAJORITY,
+                () -> "p" + peer + " commits " + position(entry) + ", which no majority has synced");
         reached(peer, index);
     }
 

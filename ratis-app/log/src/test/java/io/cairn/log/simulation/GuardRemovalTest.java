@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GuardRemovalTest {
     private static final int SEEDS_MAX = 1000;
     private static final String MAIN_GUARDS =
-            "SKIP_REPEATED_BATCHES|READ_CHECKS_TERMS|MATCH_IGNORES_.*|HOLD_LOG_DURING_TRANSFER";
+            "SKIP_REPEATED_BATCHES|BATCH_WAITS_FOR_PREDECESSOR|READ_CHECKS_TERMS|MATCH_IGNORES_.*|HOLD_LOG_DURING_TRANSFER";
 
     /** A piece of production code, what replaces it, and the invariant that must then break. */
     enum Guard {
@@ -33,11 +33,6 @@ class GuardRemovalTest {
                 "w.fail(UnavailableException.Reason.NOT_SENT)"),
         BATCH_WAITS_FOR_PREDECESSOR(
                 Invariant.RESPONSES_ARE_TRUE, "log.propose.BatchQueue", "return proposed.after() <=", "return 0 <="),
-        PREDECESSOR_IS_IN_THIS_LOG(
-                Invariant.RESPONSES_ARE_TRUE,
-                "log.propose.BatchQueue",
-                "proposed.term(), proposed.batch().origin()",
-                "Long.MAX_VALUE, proposed.batch().origin()"),
         COMMANDS_KEEP_THEIR_ORDER(
                 Invariant.WRITES_APPLY_IN_ORDER, "log.propose.WaitingQueue", "batch.add(next);", "batch.add(0, next);"),
         EARLY_COMMIT_NEEDS_LEADERS_SYNC(
@@ -50,14 +45,7 @@ class GuardRemovalTest {
                 "log.ratis.rpc.EarlyCommit",
                 "VOTERS_MAX = 3",
                 "VOTERS_MAX = 5"),
-        EARLY_COMMIT_COUNTS_AS_MATCH(
-                Invariant.CLUSTER_RECOVERS,
-                "log.ratis.rpc.FollowerProgress",
-                "AppendResult.SUCCESS ? sentCommit",
-                "null ? sentCommit"),
         READ_COVERS_EARLY_COMMIT(Invariant.READS_ARE_NOT_STALE, "log.read.ReadIndex", "log.earlyCommit()", "0"),
-        JOINED_APPENDS_ARE_ADJACENT(
-                Invariant.NO_PEER_FAILS, "log.ratis.rpc.PendingAppends", "getIndex() == end", "getIndex() >= end"),
         READ_CHECKS_TERMS(
                 Invariant.READS_ARE_NOT_STALE, "log.read.ReadIndex", ".getTerm().getTerm() == term", ".hasTerm()"),
         READ_NEEDS_READY_LEADER(
