@@ -20,7 +20,7 @@ public final class ClusterVersion {
     /** Adds the time in each entry, logs, timers, and commands that clients submit. */
     public static final int LOGS = 2;
 
-    /** Stores a value once: the latest row of a key refers to its row in the history. */
+    /** Adds pipelining, and stores a value once: the latest row of a key refers to its row in the history. */
     public static final int REFERENCES = 3;
 
     /** The highest version that this build can run at. */

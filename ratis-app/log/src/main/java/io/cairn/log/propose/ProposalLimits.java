@@ -53,9 +53,6 @@ public final class ProposalLimits {
     /** About a hundred entries, so that few writes pay for the next attempt. */
     static final Duration LINGER_PAUSE = Duration.ofMillis(250);
 
-    /** Intervals between batches grow with their latency up to this many round trips; beyond that, it was a stall. */
-    static final int PACED_ROUND_TRIPS_MAX = 4;
-
     /** Target entry size when combining batches. */
     static final int ENTRY_BYTES_GOAL = 2 << 20;
 

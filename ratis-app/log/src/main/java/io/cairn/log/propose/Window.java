@@ -12,6 +12,12 @@ final class Window {
     /** Nothing may leave until something in flight has completed. */
     static final long FULL = Long.MAX_VALUE;
 
+    /**
+     * How many should be on the peers' disks and processors at a time, rather than on the network. Busy peers take longer,
+     * and so get fewer and fuller ones.
+     */
+    private static final int IN_PROCESSING = 2;
+
     private final Linger linger = new Linger();
 
     private int inFlight;
@@ -32,8 +38,8 @@ final class Window {
             return 0;
         }
         // Without intervals, the first clients of a burst would take all places, and the rest would wait a round trip.
-        long latency = Math.min(latencyNanos, ProposalLimits.PACED_ROUND_TRIPS_MAX * roundTripNanos);
-        return Math.max(0, lastSentNanos + Math.max(latency, roundTripNanos) / depth - nowNanos);
+        long interval = Math.max(roundTripNanos / depth, (latencyNanos - roundTripNanos) / IN_PROCESSING);
+        return Math.max(0, lastSentNanos + interval - nowNanos);
     }
 
     synchronized void sent(int commands, long bytes, long nowNanos) {

@@ -12,7 +12,7 @@ public interface EntryLog {
     long leader();
 
     /**
-     * On the leader: the network's round trip to a majority, or to this peer if that is longer. 0 if it is unknown, and
+     * On the leader: how long a write through this peer, which may be the leader, spends on the network. 0 if it is unknown, and
      * while the cluster version allows no pipelining.
      */
     long roundTripNanos(long peer);

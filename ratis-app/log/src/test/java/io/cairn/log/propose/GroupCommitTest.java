@@ -191,6 +191,23 @@ class GroupCommitTest {
     }
 
     @Test
+    void shouldMakeFewerEntriesWhenThePeersAreSlowToProcessThem() {
+        log.roundTrip = Duration.ofMillis(50);
+        append(5, batch(1, 1));
+        time.advance(log.roundTrip.plusMillis(40));
+        log.land(0);
+        append(5, batch(1, 1));
+
+        CompletableFuture<Void> next = append(5, batch(1, 1));
+        time.advance(Duration.ofMillis(19));
+        commit.pump();
+        assertFalse(next.isDone());
+        time.advance(Duration.ofMillis(1));
+        commit.pump();
+        assertTrue(next.isDone());
+    }
+
+    @Test
     void shouldSendFullEntriesAtOnceUpToTheBytesOfTheWindow() {
         log.roundTrip = Duration.ofMillis(50);
 

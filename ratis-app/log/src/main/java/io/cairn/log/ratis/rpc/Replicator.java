@@ -129,6 +129,11 @@ public final class Replicator extends LogAppenderBase {
         return Pipelining.depth(roundTripNanos()) > 1;
     }
 
+    /** Thread-safe. */
+    boolean commitsEarly() {
+        return isDistant() && EarlyCommit.isMajority(getServer(), getFollowerId());
+    }
+
     /** Called by Ratis after each append and each commit, on any thread. */
     @Override
     public void notifyLogAppender() {
@@ -160,9 +165,7 @@ public final class Replicator extends LogAppenderBase {
 
     /** Whether a client of the follower waits for an entry that it could commit early. */
     private boolean isWaitingForFlush() {
-        return isStreaming()
-                && sentCommit < Math.min(awaited.get(), nextToSend() - 1)
-                && EarlyCommit.isMajority(getServer(), getFollowerId());
+        return isStreaming() && sentCommit < Math.min(awaited.get(), nextToSend() - 1) && commitsEarly();
     }
 
     /** Sends two heartbeats per election timeout, and more to a follower that is down, to find it soon after its return. */
@@ -184,7 +187,7 @@ public final class Replicator extends LogAppenderBase {
         }
         StagedListener.mark(this);
         try {
-            if (isDistant()) {
+            if (commitsEarly()) {
                 progress.offer(shared.earlyCommit());
             }
             replicate();

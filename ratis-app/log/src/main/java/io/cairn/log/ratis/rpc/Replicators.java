@@ -55,6 +55,15 @@ public final class Replicators {
 
     /** See {@link io.cairn.log.raft.EntryLog#roundTripNanos}. */
     public long roundTripNanos(long peer, Configuration configuration) {
+        long majority = roundTripToMajority(configuration);
+        Replicator replicator = byFollower.get(peer);
+        if (replicator == null) {
+            return majority;
+        }
+        return Math.max(0, replicator.roundTripNanos()) + (replicator.commitsEarly() ? 0 : majority);
+    }
+
+    private long roundTripToMajority(Configuration configuration) {
         long[] others = new long[configuration.current().size()];
         int voters = 0;
         int responding = 0;
@@ -68,7 +77,7 @@ public final class Replicators {
         Arrays.sort(others, 0, responding);
         // The leader is part of the majority.
         int needed = Math.min(responding, voters / 2);
-        return Math.max(needed == 0 ? 0 : others[needed - 1], roundTripNanos(peer));
+        return needed == 0 ? 0 : others[needed - 1];
     }
 
     private long roundTripNanos(long follower) {
