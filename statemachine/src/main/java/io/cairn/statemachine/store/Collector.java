@@ -3,7 +3,7 @@ package io.cairn.statemachine.store;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteWriter;
 import io.cairn.statemachine.store.RowKeys.IndexValue;
-import org.rocksdb.ReadOptions;
+import java.util.Objects;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -14,18 +14,21 @@ import org.rocksdb.WriteOptions;
  * rows from before the range, and the row itself if it is a tombstone below the compacted revision. Keys unchanged in
  * the range are not visited, so the cost depends on the changes since the last pass, not on the store's size.
  *
- * <p>Reads the live database, since a published snapshot would not show the last call's progress; concurrent writes by
- * the apply thread are above the target. Only rows that no new reader can reach are deleted.
+ * <p>Takes its own snapshot, since a published one would not show the last call's progress. Only rows that no new reader
+ * can reach are deleted. Each scan of the index covers one key up to the target, where no row is ever added, so the gaps
+ * that it finds hold for all later calls.
  */
 final class Collector implements AutoCloseable {
     private final Database database;
-    private final ReadOptions options = new ReadOptions();
+    private final SharedSnapshot snapshot;
     private final Rows rows;
 
-    /** @param view keeps the database open and provides the compacted revision */
+    /** @param view provides the database and the compacted revision */
     Collector(PinnedView view) {
         this.database = view.database();
-        this.rows = new Rows(database, options, null, view.revision(), view.compactedRevision());
+        this.snapshot = new SharedSnapshot(database);
+        this.rows = snapshot.rows(StoreMetadata.EMPTY.withRevisions(view.revision(), view.compactedRevision()));
+        snapshot.learn(Objects.requireNonNull(database.collected().get()));
     }
 
     /** Returns the number of rows examined; 0 if there was nothing to do. */
@@ -47,11 +50,13 @@ final class Collector implements AutoCloseable {
     private int scan(CollectorRow from, int maxRows, WriteBatch batch) throws RocksDBException {
         int examined = 0;
         CollectorRow reached = new CollectorRow(from.target(), from.target() + 1, 0);
-        try (Scan history = rows.scan(Family.HISTORY, RowKeys.history(from.target() + 1, 0, false));
-                Scan index = rows.scan(Family.INDEX, null)) {
+        try (Scan history = rows.scan(Family.HISTORY, RowKeys.history(from.target() + 1, 0, false))) {
             boolean more = history.seek(RowKeys.history(from.main(), from.sub(), false));
             while (more && examined < maxRows) {
-                examined += 1 + collectKey(history, index, from.target(), batch);
+                Bytes key = KeyValueRow.decode(history.value()).key();
+                try (Scan index = rows.scan(Family.INDEX, RowKeys.indexAfter(key))) {
+                    examined += 1 + collectKey(history.key(), key, index, from.target(), batch);
+                }
                 more = history.next();
             }
             if (more) {
@@ -63,14 +68,10 @@ final class Collector implements AutoCloseable {
         return Math.max(examined, 1);
     }
 
-    /** Keeps or deletes the scan's current row; returns the number of older rows deleted. */
-    private int collectKey(Scan history, Scan index, long target, WriteBatch batch) throws RocksDBException {
-        byte[] row = history.key();
-        Bytes key = KeyValueRow.decode(history.value()).key();
-        byte[] start = RowKeys.indexStart(key);
+    /** Keeps or deletes a history row of the key; returns the number of older rows deleted. */
+    private int collectKey(byte[] row, Bytes key, Scan index, long target, WriteBatch batch) throws RocksDBException {
         long main = RowKeys.historyMain(row);
-        boolean found = index.seek(RowKeys.indexAt(key, target)) && RowKeys.isOfKey(index.key(), start);
-        boolean newest = found
+        boolean newest = index.seek(RowKeys.indexAt(key, target))
                 && RowKeys.indexMain(index.key()) == main
                 && RowKeys.indexSub(index.key()) == RowKeys.historySub(row);
         if (!newest) {
@@ -78,19 +79,18 @@ final class Collector implements AutoCloseable {
             batch.delete(database.handle(Family.INDEX), indexRow);
             batch.delete(database.handle(Family.HISTORY), row);
             // The versions before a tombstone go with it; otherwise a later put would appear to continue them.
-            return RowKeys.isTombstone(row) && index.seek(indexRow) ? deleteOlder(index, batch, key) : 0;
+            return RowKeys.isTombstone(row) && index.seek(indexRow) ? deleteOlder(index, batch) : 0;
         }
         if (RowKeys.isTombstone(row) && isPast(main, target)) {
             delete(index, batch);
         }
-        return deleteOlder(index, batch, key);
+        return deleteOlder(index, batch);
     }
 
     /** Deletes the key's rows that are older than the scan's current row, and returns their count. */
-    private int deleteOlder(Scan index, WriteBatch batch, Bytes key) throws RocksDBException {
-        byte[] start = RowKeys.indexStart(key);
+    private int deleteOlder(Scan index, WriteBatch batch) throws RocksDBException {
         int older = 0;
-        while (index.next() && RowKeys.isOfKey(index.key(), start)) {
+        while (index.next()) {
             delete(index, batch);
             older++;
         }
@@ -113,7 +113,8 @@ final class Collector implements AutoCloseable {
 
     @Override
     public void close() {
-        options.close();
+        database.collected().set(snapshot.layout());
+        snapshot.release();
     }
 
     /**

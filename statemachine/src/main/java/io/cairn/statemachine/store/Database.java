@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -25,8 +26,9 @@ final class Database {
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
     private final References references = new References();
-    private final KeyCounts keyCounts = new KeyCounts();
     private final RangeCache ranges;
+    private final PastCounts pastCounts = new PastCounts();
+    private final AtomicReference<Layout> collected = new AtomicReference<>(Layout.UNKNOWN);
     private volatile @Nullable Runnable afterClose;
 
     private Database(RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges) {
@@ -87,8 +89,13 @@ final class Database {
         return handles;
     }
 
-    KeyCounts keyCounts() {
-        return keyCounts;
+    PastCounts pastCounts() {
+        return pastCounts;
+    }
+
+    /** What the {@link Collector} keeps between its calls. */
+    AtomicReference<Layout> collected() {
+        return collected;
     }
 
     RangeCache ranges() {

@@ -32,6 +32,16 @@ final class Overlay implements State {
         boolean isDelete() {
             return kv == null;
         }
+
+        /** What the entry's changes of this key, up to this one, add to the number of keys: -1, 0 or 1. */
+        int growth() {
+            Change oldest = this;
+            while (oldest.older != null) {
+                oldest = oldest.older;
+            }
+            boolean existed = oldest.kv == null || oldest.kv.version() != 1;
+            return (isDelete() ? 0 : 1) - (existed ? 1 : 0);
+        }
     }
 
     private final State base;
@@ -169,25 +179,32 @@ final class Overlay implements State {
     @Override
     public Cursor cursor(KeyRange range, long at) {
         Cursor below = base.cursor(range, Math.min(at, base.revision()));
+        List<Change> above = changesIn(range, at);
+        return above.isEmpty() ? below : new OverlayCursor(below, above);
+    }
+
+    @Override
+    public long count(KeyRange range, long at) {
+        return base.count(range, Math.min(at, base.revision()))
+                + changesIn(range, at).stream().mapToLong(Change::growth).sum();
+    }
+
+    /** The last change up to a revision of each key in the range, in key order. */
+    private List<Change> changesIn(KeyRange range, long at) {
         if (range.isEmpty() || newest.isEmpty() || at <= base.revision()) {
-            return below;
+            return List.of();
         }
-        List<Change> above = new ArrayList<>();
+        List<Change> found = new ArrayList<>();
         Bytes end = range.end();
         Map<Bytes, Change> inRange =
                 end == null ? newest.tailMap(range.start(), true) : newest.subMap(range.start(), true, end, false);
         for (Change change : inRange.values()) {
             Change then = asOf(change, at);
             if (then != null) {
-                above.add(then);
+                found.add(then);
             }
         }
-        return above.isEmpty() ? below : new OverlayCursor(below, above);
-    }
-
-    @Override
-    public long count(KeyRange range, long at) {
-        return KeyCounts.countAndClose(cursor(range, at));
+        return found;
     }
 
     /** All changes, in order. */

@@ -228,6 +228,10 @@ final class PinnedView implements View {
         return rows;
     }
 
+    SharedSnapshot pin() {
+        return pin;
+    }
+
     Database database() {
         return pin.database();
     }

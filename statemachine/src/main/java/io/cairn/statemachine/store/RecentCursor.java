@@ -47,10 +47,13 @@ final class RecentCursor implements State.Cursor {
         if (behind > CHANGES_MAX) {
             return false;
         }
-        try (State.Cursor latest = new Rows.LatestCursor(rows, range)) {
+        // A PastCursor also visits the keys that were deleted since the last compaction, so they count here.
+        Bytes end = range.end();
+        try (Scan index = rows.scan(Family.INDEX, end == null ? null : RowKeys.indexStart(end))) {
+            byte[] following = RowKeys.indexStart(range.start());
             long missing = behind / CHANGES_PER_KEY;
-            while (missing > 0 && latest.next()) {
-                missing--;
+            for (; missing > 0 && !range.isEmpty() && index.advance(following); missing--) {
+                following = RowKeys.indexAfter(RowKeys.indexKey(index.key()));
             }
             return missing == 0;
         }

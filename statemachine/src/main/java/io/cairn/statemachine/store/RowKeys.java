@@ -89,12 +89,6 @@ final class RowKeys {
         return row;
     }
 
-    /** True when the index row is a change of the key whose {@link #indexStart} is given. */
-    static boolean isOfKey(byte[] indexRow, byte[] start) {
-        return indexRow.length == start.length + REVISION_BYTES
-                && Arrays.equals(indexRow, 0, start.length, start, 0, start.length);
-    }
-
     static Bytes indexKey(byte[] row) {
         int end = row.length - REVISION_BYTES - TERMINATOR_BYTES;
         if (end < 0) {

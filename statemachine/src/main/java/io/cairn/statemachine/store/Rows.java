@@ -5,24 +5,29 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.store.State.LeaseTable;
+import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Snapshot;
 
-/** Reads a database, either at a snapshot or live (for the single writer and the garbage collector). */
+/** Reads a database, either at a snapshot or live, before it has one. */
 final class Rows implements State {
     private final Database database;
     private final ReadOptions options;
-    private final @Nullable Snapshot snapshot;
+    private final @Nullable SharedSnapshot snapshot;
     private final long revision;
     private final long compactedRevision;
 
     /** @param options for point lookups; must use the same snapshot. The caller retains ownership */
-    Rows(Database database, ReadOptions options, @Nullable Snapshot snapshot, long revision, long compactedRevision) {
+    Rows(
+            Database database,
+            ReadOptions options,
+            @Nullable SharedSnapshot snapshot,
+            long revision,
+            long compactedRevision) {
         this.database = database;
         this.options = options;
         this.snapshot = snapshot;
@@ -82,7 +87,14 @@ final class Rows implements State {
 
     @Override
     public long count(KeyRange range, long at) {
-        return database.keyCounts().count(part -> cursor(part, at), range, at);
+        if (range.isEmpty()) {
+            return 0;
+        }
+        SharedSnapshot pin = Objects.requireNonNull(snapshot);
+        Counts known = pin.layout().counts();
+        return at < revision
+                ? database.pastCounts().count(this, range, at, known)
+                : new Census(part -> cursor(part, at), found -> pin.learn(Layout.of(found))).count(range, known);
     }
 
     @Override

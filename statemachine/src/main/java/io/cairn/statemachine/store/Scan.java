@@ -1,48 +1,46 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.FaultException;
+import io.cairn.statemachine.KeyRange;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
-import org.rocksdb.Snapshot;
 
-/** A bounded iterator over one family, with its native resources. Errors are thrown, never mistaken for the end. */
+/** A bounded iterator over one family, which seeks over {@link Gaps}. Errors are thrown, never mistaken for the end. */
 final class Scan implements AutoCloseable {
     /** A seek costs about ten steps, so a few wasted steps matter little. */
     private static final int STEPS_BEFORE_SEEK = 2;
 
-    private final @Nullable Slice bound;
-    private final ReadOptions options;
-    private final RocksIterator iterator;
-    private boolean started;
-    private boolean valid;
+    private final RowIterator rows;
+    private final @Nullable Bytes end;
 
-    /** The current row's key, once it has been copied from native memory. */
+    /** Null if this scan steps over all deleted rows. */
+    private final @Nullable GapSearch gaps;
+
+    private boolean started;
+
+    /** The current row's key; null at the end. */
     private byte @Nullable [] key;
 
     /**
      * @param snapshot null to read the live database
      * @param end first row after the scan; null: to the end of the family
      */
-    Scan(Database database, Family family, @Nullable Snapshot snapshot, byte @Nullable [] end) {
-        bound = end == null ? null : new Slice(end);
-        options = new ReadOptions();
-        if (snapshot != null) {
-            options.setSnapshot(snapshot);
-        }
-        if (bound != null) {
-            options.setIterateUpperBound(bound);
-        }
-        iterator = database.rocks().newIterator(database.handle(family), options);
+    Scan(Database database, Family family, @Nullable SharedSnapshot snapshot, byte @Nullable [] end) {
+        this.end = end == null ? null : Bytes.unsafeWrap(end);
+        this.gaps = snapshot != null && Layout.FAMILIES.contains(family) ? new GapSearch(snapshot, family) : null;
+        this.rows = snapshot == null
+                ? new RowIterator(database, family, null, end, RowIterator.UNLIMITED)
+                : snapshot.iterator(family, this.end, gaps == null ? RowIterator.UNLIMITED : GapSearch.SKIPS_MAX);
     }
 
     /** Moves to the first row at or after the given one; false when there is none. */
     boolean seek(byte[] row) {
-        iterator.seek(row);
         started = true;
-        return moved();
+        Bytes from = Bytes.unsafeWrap(row);
+        Bytes start = gaps == null ? from : gaps.skip(from);
+        return moved(start != null && (rows.seek(start.unsafeArray()) || rows.gaveUp() && cross(from)));
     }
 
     /** Like {@link #seek}, but never moves backwards, and is faster if the row is near. */
@@ -50,51 +48,49 @@ final class Scan implements AutoCloseable {
         if (!started) {
             return seek(row);
         }
-        for (int steps = 0; valid && Arrays.compareUnsigned(key(), row) < 0; steps++) {
+        for (int steps = 0; key != null && Arrays.compareUnsigned(key, row) < 0; steps++) {
             if (steps == STEPS_BEFORE_SEEK) {
                 return seek(row);
             }
             next();
         }
-        return valid;
+        return key != null;
     }
 
     boolean next() {
-        iterator.next();
-        return moved();
+        byte[] last = key();
+        if (rows.next()) {
+            return moved(true);
+        }
+        Bytes from = Bytes.unsafeWrap(last).next();
+        return gaps != null && gaps.isKnown(from) ? seek(from.unsafeArray()) : moved(rows.gaveUp() && cross(from));
     }
 
-    private boolean moved() {
-        key = null;
-        valid = iterator.isValid();
-        if (!valid) {
-            try {
-                iterator.status();
-            } catch (RocksDBException e) {
-                throw RocksFailures.reading(e);
-            }
+    /** Moves to the end of a gap of which at least a part is unknown. */
+    private boolean cross(Bytes from) {
+        Bytes row = Objects.requireNonNull(gaps).cross(new KeyRange(from, end));
+        if (row != null && !rows.seek(row.unsafeArray())) {
+            throw new FaultException("the store cannot read a row that it has just read");
         }
-        return valid;
+        return row != null;
+    }
+
+    private boolean moved(boolean found) {
+        key = found ? rows.key() : null;
+        return found;
     }
 
     /** Do not modify the result. */
     byte[] key() {
-        if (key == null) {
-            key = iterator.key();
-        }
-        return key;
+        return Objects.requireNonNull(key);
     }
 
     byte[] value() {
-        return iterator.value();
+        return rows.value();
     }
 
     @Override
     public void close() {
-        iterator.close();
-        options.close();
-        if (bound != null) {
-            bound.close();
-        }
+        rows.close();
     }
 }

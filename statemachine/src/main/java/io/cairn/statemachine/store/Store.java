@@ -150,7 +150,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
         if (covers(position)) {
             return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }
-        Rows stored = new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision());
+        Rows stored = current().pin().rows(metadata);
         Overlay overlay = new Overlay(stored);
         EntryLimit limit = EntryLimit.of(overlay.meta(), metadata.membership().configuration(), entryBytesMax);
         StoreMetadata entry = metadata.at(position, timeMillis);
@@ -201,7 +201,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
         writer.write(database, state, metadata, after);
         CrashPoint.ENTRY_WRITTEN.reached();
         metadata = after;
-        publish(new Published(new SharedSnapshot(database), metadata, access));
+        publish(new Published(current().pin().next(state), metadata, access));
     }
 
     /** Publishes the position of a no-op entry to readers. Never moves backwards. Apply thread. */

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Lists that are long enough for {@link KeyCounts}, which those of {@link ModelTest} are not. They begin with
+ * Lists that are long enough for {@link PastCounts}, which those of {@link ModelTest} are not. They begin with
  * {@link RecentCursor} and end with {@link PastCursor}.
  */
 class PagedListTest {
-    private static final int KEYS = 20 * KeyCounts.STRIDE;
+    private static final int KEYS = 20 * Census.STRIDE;
 
     private final long seed = Long.getLong("cairn.seed", System.nanoTime());
     private final Random random = new Random(seed);
@@ -58,7 +58,7 @@ class PagedListTest {
         Bytes start = Bytes.EMPTY;
         int from = 0;
         while (from < all.size()) {
-            int limit = 1 + random.nextInt(KeyCounts.STRIDE);
+            int limit = 1 + random.nextInt(Census.STRIDE);
             int to = Math.min(all.size(), from + limit);
             Outcome.Range expected = new Outcome.Range(
                     fixture.store.revision(), all.subList(from, to), to < all.size(), all.size() - from);

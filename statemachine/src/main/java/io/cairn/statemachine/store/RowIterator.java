@@ -1,0 +1,78 @@
+package io.cairn.statemachine.store;
+
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
+
+/** RocksDB's iterator over one family, with its native resources. Errors are thrown, never mistaken for the end. */
+final class RowIterator implements AutoCloseable {
+    /** For {@code skipsMax}. */
+    static final long UNLIMITED = 0;
+
+    private final @Nullable Slice bound;
+    private final ReadOptions options;
+    private final RocksIterator iterator;
+
+    /**
+     * @param snapshot null to read the live database
+     * @param end first row after the scan; null: to the end of the family
+     * @param skipsMax the tombstones and old versions after which a move gives up
+     */
+    RowIterator(Database database, Family family, @Nullable Snapshot snapshot, byte @Nullable [] end, long skipsMax) {
+        bound = end == null ? null : new Slice(end);
+        options = new ReadOptions().setMaxSkippableInternalKeys(skipsMax);
+        if (snapshot != null) {
+            options.setSnapshot(snapshot);
+        }
+        if (bound != null) {
+            options.setIterateUpperBound(bound);
+        }
+        iterator = database.rocks().newIterator(database.handle(family), options);
+    }
+
+    /** Moves to the first row at or after the given one. If this returns false, ask {@link #gaveUp}. */
+    boolean seek(byte[] row) {
+        iterator.seek(row);
+        return iterator.isValid();
+    }
+
+    /** If this returns false, ask {@link #gaveUp}. */
+    boolean next() {
+        iterator.next();
+        return iterator.isValid();
+    }
+
+    /** Why the last move found no row: it gave up, or else it reached the end. Throws if it failed. */
+    boolean gaveUp() {
+        try {
+            iterator.status();
+            return false;
+        } catch (RocksDBException e) {
+            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
+                return true;
+            }
+            throw RocksFailures.reading(e);
+        }
+    }
+
+    byte[] key() {
+        return iterator.key();
+    }
+
+    byte[] value() {
+        return iterator.value();
+    }
+
+    @Override
+    public void close() {
+        iterator.close();
+        options.close();
+        if (bound != null) {
+            bound.close();
+        }
+    }
+}
