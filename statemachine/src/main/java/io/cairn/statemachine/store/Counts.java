@@ -5,6 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.store.Spans.Span;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** The number of keys in some ranges, at one revision. When the ranges no longer fit, neighbors are joined. */
 record Counts(Spans spans) {
@@ -31,7 +32,7 @@ record Counts(Spans spans) {
         List<Span> joined = new ArrayList<>();
         Span last = spans.get(0);
         for (Span span : spans.subList(1, spans.size())) {
-            if (span.start().equals(last.end()) && last.rows() + span.rows() <= rowsMax) {
+            if (Objects.equals(span.start(), last.end()) && last.rows() + span.rows() <= rowsMax) {
                 last = new Span(new KeyRange(last.start(), span.end()), last.rows() + span.rows());
             } else {
                 joined.add(last);

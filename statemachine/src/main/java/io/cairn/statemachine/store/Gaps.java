@@ -5,6 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.store.Spans.Span;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,7 @@ record Gaps(Spans spans) {
     KeyRange extend(KeyRange range) {
         Bytes start = range.start();
         Span before = spans.before(start);
-        if (before != null && (before.range().contains(start) || start.equals(before.end()))) {
+        if (before != null && (before.range().contains(start) || Objects.equals(start, before.end()))) {
             start = before.start();
         }
         Bytes end = range.end();

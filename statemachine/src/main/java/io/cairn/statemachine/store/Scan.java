@@ -12,12 +12,16 @@ final class Scan implements AutoCloseable {
     /** A seek costs about ten steps, so a few wasted steps matter little. */
     private static final int STEPS_BEFORE_SEEK = 2;
 
-    private final RowIterator rows;
+    /** Recording a short gap costs more than stepping over it. After this many, a scan stops only for longer ones. */
+    private static final int GAPS_BEFORE_DOUBLING = 16;
+
     private final @Nullable Bytes end;
 
     /** Null if this scan steps over all deleted rows. */
     private final @Nullable GapSearch gaps;
 
+    private RowIterator rows;
+    private int gapsFound;
     private boolean started;
 
     /** The current row's key; null at the end. */
@@ -68,7 +72,13 @@ final class Scan implements AutoCloseable {
 
     /** Moves to the end of a gap of which at least a part is unknown. */
     private boolean cross(Bytes from) {
-        Bytes row = Objects.requireNonNull(gaps).cross(new KeyRange(from, end));
+        GapSearch search = Objects.requireNonNull(gaps);
+        Bytes row = search.cross(new KeyRange(from, end));
+        if (++gapsFound % GAPS_BEFORE_DOUBLING == 0) {
+            rows.close();
+            rows = search.snapshot()
+                    .iterator(search.family(), end, GapSearch.SKIPS_MAX << (gapsFound / GAPS_BEFORE_DOUBLING));
+        }
         if (row != null && !rows.seek(row.unsafeArray())) {
             throw new FaultException("the store cannot read a row that it has just read");
         }

@@ -269,6 +269,17 @@ class AgedStoreTest {
         assertTrue(gaps.fits() && !gaps.all().isEmpty(), gaps.bytes() + " bytes");
     }
 
+    @Test
+    void shouldNotStopAtEachOfManyShortGaps() {
+        int run = (int) GapSearch.SKIPS_MAX * 2 / 3;
+        putJobs(50 * run);
+        each(50 * run, i -> i % run == 0 ? Fixture.put(job(i), "") : Fixture.delete(job(i)));
+        int before = layout().gaps(Family.LATEST).spans().all().size();
+        assertEquals(50, fixture.all().size());
+        int found = layout().gaps(Family.LATEST).spans().all().size() - before;
+        assertTrue(found <= 16, found + " gaps");
+    }
+
     private Layout layout() {
         try (PinnedView view = (PinnedView) fixture.store.view()) {
             return view.pin().layout();
