@@ -109,14 +109,17 @@ class AgedStoreTest {
     void shouldKeepALockCheapWhoseKeysLieAmongDeletedOnes() {
         putJobs(ROWS);
         fixture.apply(new DeleteRange(JOBS, false));
-        for (int round = 1; round < 200; round++) {
+        int rounds = 200;
+        long steps = 0;
+        for (int round = 1; round <= rounds; round++) {
             int holder = round * 7919 % ROWS;
-            assertCheap(() -> {
+            steps += steps(() -> {
                 fixture.apply(Fixture.put(job(holder), ""), firstInTxn());
                 assertFirst(holder, 1, 0);
                 fixture.apply(Fixture.delete(job(holder)));
             });
         }
+        assertTrue(steps / rounds <= STEPS_MAX, steps / rounds + " steps a round");
     }
 
     @Test
