@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -67,7 +68,15 @@ final class ConfigurationFile {
         if (exists ? isValid(applied, index) : applied.isStable()) {
             return;
         }
-        LOG.warn("{} is missing or corrupt: restoring it from the store at index {}", file, index);
+        if (exists && holds(entry -> matches(entry, applied))) {
+            // Each new leader makes Ratis write the file, and even a clean stop can come before the checksum.
+            LOG.info(
+                    "{} has the right members but not its checksum: restoring it from the store at index {}",
+                    file,
+                    index);
+        } else {
+            LOG.warn("{} is missing or corrupt: restoring it from the store at index {}", file, index);
+        }
         if (applied.current().isEmpty()) {
             Files.delete(file);
         } else {
@@ -81,21 +90,25 @@ final class ConfigurationFile {
         if (Files.exists(checksumFile)) {
             return Files.readString(checksumFile, StandardCharsets.ISO_8859_1).equals(checksum());
         }
+        boolean valid = holds(entry -> entry.getIndex() >= index || matches(entry, applied));
+        if (valid) {
+            written();
+        }
+        return valid;
+    }
+
+    /** False if the file cannot be parsed. */
+    private boolean holds(Predicate<LogEntryProto> condition) throws IOException {
         try {
-            LogEntryProto entry = read();
-            boolean valid = entry.getIndex() >= index || matches(entry.getConfigurationEntry(), applied);
-            if (valid) {
-                written();
-            }
-            return valid;
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            return condition.test(read());
+        } catch (InvalidProtocolBufferException | RuntimeException e) {
             LOG.debug("{} cannot be read", file, e);
             return false;
         }
     }
 
-    private static boolean matches(RaftConfigurationProto configuration, Configuration applied) {
-        Configuration stored = RaftIds.configuration(configuration);
+    private static boolean matches(LogEntryProto entry, Configuration applied) {
+        Configuration stored = RaftIds.configuration(entry.getConfigurationEntry());
         return Set.copyOf(stored.current()).equals(Set.copyOf(applied.current()))
                 && Set.copyOf(stored.previous()).equals(Set.copyOf(applied.previous()));
     }

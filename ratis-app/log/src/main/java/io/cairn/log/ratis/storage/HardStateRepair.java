@@ -4,6 +4,7 @@ import io.cairn.common.DurableFiles;
 import io.cairn.log.ratis.storage.HardStateFile.CorruptHardStateException;
 import io.cairn.log.ratis.storage.HardStateFile.HardState;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,12 +54,23 @@ record HardStateRepair(HardStateFile files, LogFiles log) {
         long seen = Math.max(storeTerm, log.read(Long.MAX_VALUE, null).last().term());
         HardState restored = seen > copied.term() ? new HardState(seen, "") : copied;
         if (!restored.equals(written)) {
-            LOG.warn(
-                    "{} holds {}, which is corrupt or was never sent to another peer: restoring {}",
-                    files.directory().resolve(HardStateFile.RATIS),
-                    written == null ? "unreadable data" : written,
-                    restored);
+            Path file = files.directory().resolve(HardStateFile.RATIS);
+            if (written != null && isAhead(written, restored)) {
+                // A clean stop leaves this too: Ratis runs until the process exits.
+                LOG.info("{} holds {}, which was never sent to another peer: restoring {}", file, written, restored);
+            } else {
+                LOG.warn(
+                        "{} holds {}, which is corrupt: restoring {}",
+                        file,
+                        written == null ? "unreadable data" : written,
+                        restored);
+            }
             files.write(restored);
         }
+    }
+
+    private static boolean isAhead(HardState state, HardState other) {
+        return state.term() > other.term()
+                || (state.term() == other.term() && other.vote().isEmpty());
     }
 }

@@ -75,6 +75,22 @@ class ConfigurationFileTest {
         assertArrayEquals(written, Files.readAllBytes(path));
     }
 
+    /** Each new leader repeats the members in an entry. The process ended before it wrote the checksum of that. */
+    @Test
+    void shouldWarnOnlyIfTheMembersDiffer() throws IOException {
+        byte[] later = write(15);
+        try (Warnings warnings = new Warnings(ConfigurationFile.class)) {
+            Files.writeString(directory.resolve(ConfigurationFile.NAME + ".sum"), "00000000");
+            file.repair(MEMBERS, STORED);
+            assertEquals(MEMBERS, read());
+            assertEquals(0, warnings.count());
+
+            Files.write(path, later);
+            file.repair(new Configuration(MEMBERS.previous(), List.of()), STORED);
+            assertEquals(1, warnings.count());
+        }
+    }
+
     @Test
     void shouldReplaceACorruptLaterConfiguration() throws IOException {
         byte[] written = write(40);

@@ -89,7 +89,15 @@ class HardStateRepairTest {
     @Test
     void shouldRevertAStateThatWasNeverSent() throws IOException {
         persist(RaftStorageMetadata.valueOf(8, RaftPeerId.valueOf("c")));
-        assertEquals(PROMISED, started(7));
+
+        try (Warnings warnings = new Warnings(HardStateRepair.class)) {
+            assertEquals(PROMISED, started(7));
+            assertEquals(0, warnings.count(), "any stop can leave that");
+
+            persist(RaftStorageMetadata.valueOf(6, NOBODY));
+            assertEquals(PROMISED, started(7));
+            assertEquals(1, warnings.count(), "only damage can");
+        }
     }
 
     /** The leader of a later term sent entries, and the process ended before it answered. */
