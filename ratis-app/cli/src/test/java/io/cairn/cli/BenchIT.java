@@ -35,8 +35,21 @@ class BenchIT {
                     assertTrue(run.out().contains(" 0 errors"), run.out());
                 });
             }
+            assertFillsWithLargeValues("--endpoints=" + etcd.address().clientUrl());
             assertRunsAsAUser("--endpoints=" + etcd.address().clientUrl());
         }
+    }
+
+    private static void assertFillsWithLargeValues(String endpoint) {
+        CommandLineRun run = CommandLineRun.of(
+                endpoint, "bench", "fill", "--key-prefix=large/", "--key-space=40", "--val-size=65536");
+        assertEquals(0, run.exitCode(), run.err());
+        assertEquals(
+                40,
+                CommandLineRun.of(endpoint, "get", "--prefix", "large/", "--keys-only")
+                        .out()
+                        .split("\\s+")
+                        .length);
     }
 
     private static void assertRunsAsAUser(String endpoint) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
             "Benchmarks Cairn or etcd with closed-loop clients over the etcd API",
             "mixed is four gets for each put; range reads 1000 keys; list puts a key, then reads all in pages of 500.",
             "watch counts a put once 100 watchers have received it; renew renews leases; login logs in as --user.",
-            "fill writes every key of --key-space once, 128 in a transaction, and reports the elapsed time.",
+            "fill writes every key of --key-space once, up to 128 or 1 MiB in a transaction, and reports the time.",
             "Writes keys under --key-prefix and leaves them there."
         })
 public final class BenchCommand extends CliCommand {

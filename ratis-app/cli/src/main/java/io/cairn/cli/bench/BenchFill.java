@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.LongAdder;
 /** Writes every key of the key space once, in large transactions. Retries those that fail. */
 final class BenchFill {
     /** Puts per transaction, the most that etcd accepts. */
-    static final int STEP = 128;
+    private static final int PUTS_MAX = 128;
+
+    /** Values per transaction. Leaves room for the keys within the default request limit of 1.5 MiB. */
+    private static final int VALUE_BYTES_MAX = 1 << 20;
 
     /** Enough to outlast a change of leader; only a cluster that is gone needs more. */
     private static final int TRIES_MAX = 60;
@@ -26,12 +29,14 @@ final class BenchFill {
 
     private final BenchPlan plan;
     private final BenchRequests requests;
+    private final int step;
     private final AtomicLong nextKey = new AtomicLong();
     private final LongAdder failedTries = new LongAdder();
 
     BenchFill(BenchPlan plan, BenchRequests requests) {
         this.plan = plan;
         this.requests = requests;
+        this.step = Math.max(1, Math.min(PUTS_MAX, VALUE_BYTES_MAX / Math.max(1, plan.valueSize())));
     }
 
     /**
@@ -86,7 +91,7 @@ final class BenchFill {
     }
 
     private void next(Channel channel, CompletableFuture<Void> done) {
-        long first = nextKey.getAndAdd(STEP);
+        long first = nextKey.getAndAdd(step);
         if (first >= plan.keySpace()) {
             done.complete(null);
         } else {
@@ -95,7 +100,7 @@ final class BenchFill {
     }
 
     private void send(Channel channel, int first, int tries, CompletableFuture<Void> done) {
-        int end = (int) Math.min(plan.keySpace(), (long) first + STEP);
+        int end = (int) Math.min(plan.keySpace(), (long) first + step);
         Bench.call(channel, KVGrpc.getTxnMethod(), requests.fill(first, end), plan.timeout())
                 .whenComplete((response, failure) -> {
                     Status status = Bench.status(failure);
