@@ -23,5 +23,7 @@ if command -v shellcheck >/dev/null; then
 fi
 
 # A build beside this one may download the same files. Without resuming, each download has its own temporary file.
-mvn -B -q -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint compile spotless:check
+# Not -q, which would hide the warnings that fail the build.
+MAVEN_OPTS="${MAVEN_OPTS:-} -Dorg.slf4j.simpleLogger.defaultLogLevel=warn" \
+  mvn -B -ntp -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint compile spotless:check
 say "passed: the static checks"
