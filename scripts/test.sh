@@ -61,6 +61,9 @@ await_beside() {
 tier=${1:-push}
 # Formatting is checked by lint.sh.
 maven=(mvn -B -ntp -Dspotless.check.skip)
+# After these minutes a test is taken to hang, and so is a JVM of tests or a group of scripts.
+test_minutes=8
+group_minutes=20
 case $tier in
   push)
     maven+=(install -Dtest.excluded.tags=slow)
@@ -71,6 +74,8 @@ case $tier in
   --quick) maven+=(verify -Dtest.excluded.tags=slow -DskipITs) ;;
   --all)
     maven+=(install -Pcoverage)
+    test_minutes=90
+    group_minutes=180
     rm -f "$CAIRN_HOME/target/jacoco.exec"
     chaos=(--minutes "${CHAOS_MINUTES:-45}")
     scripts_beside=(readme logs state-machines secure disk host-names etcd-snapshot from-etcd image)
@@ -80,6 +85,10 @@ case $tier in
   *) die "unknown argument $tier; $USAGE" 2 ;;
 esac
 require_maven
+# JUnit prints the threads' stacks and interrupts the test. Maven kills the JVM if that does not help.
+maven+=("-Djunit.jupiter.execution.timeout.default=${test_minutes}m" -Djunit.jupiter.execution.timeout.threaddump.enabled=true)
+maven+=("-Dsurefire.timeout=$((60 * group_minutes))" "-Dfailsafe.timeout=$((60 * group_minutes))")
+limited=(timeout --foreground --verbose --kill-after=1m "${group_minutes}m")
 [[ -z ${CAIRN_ETCD_BIN:-} ]] || maven+=("-Dcairn.etcd.bin=$(realpath -- "$CAIRN_ETCD_BIN")")
 [[ -z ${OLDER_ETCD:-} ]] || maven+=("-Dcairn.etcd.older=$(realpath -- "$OLDER_ETCD")")
 
@@ -97,10 +106,10 @@ await_beside
 if [[ $tier != --quick ]]; then
   section "the scripts and Cairn as a library; beside them: ${scripts_beside[*]}"
   "$CAIRN_HOME/scripts/prepare.sh"
-  start_beside "$DEV/test/beside.sh" "${scripts_beside[@]}"
-  "$DEV/test/embedded.sh" --installed
-  "$DEV/test/cluster.sh"
-  "$DEV/test/beside.sh" "${scripts_after[@]}"
+  start_beside "${limited[@]}" "$DEV/test/beside.sh" "${scripts_beside[@]}"
+  "${limited[@]}" "$DEV/test/embedded.sh" --installed
+  "${limited[@]}" "$DEV/test/cluster.sh"
+  "${limited[@]}" "$DEV/test/beside.sh" "${scripts_after[@]}"
   await_beside
   if [[ $tier == --all ]]; then
     section "coverage"
