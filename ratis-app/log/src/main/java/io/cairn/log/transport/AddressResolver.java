@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,7 +29,9 @@ final class AddressResolver {
     }
 
     private final NameService names;
-    private final Executor threads = Executors.newCachedThreadPool(DaemonThreads.named("peer-resolver"));
+
+    /** Lookups are rare, and the idle threads of a pool would outlive a closed peer. */
+    private final Executor threads = lookup -> DaemonThreads.start("peer-resolver", lookup);
 
     /** At most one lookup per host is running, which bounds the threads. */
     private final Map<String, CompletableFuture<List<InetAddress>>> lookups = new ConcurrentHashMap<>();
