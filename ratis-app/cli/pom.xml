@@ -17,6 +17,8 @@
 
   <properties>
     <java.module.name>io.cairn.cli</java.module.name>
+    <!-- So that no fork runs alone at the end: MigrateIT takes longest. -->
+    <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
   </properties>
 
   <dependencies>

@@ -17,6 +17,8 @@
 
   <properties>
     <java.module.name>io.cairn.client</java.module.name>
+    <!-- So that no fork runs alone at the end: FailoverTest takes longest. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

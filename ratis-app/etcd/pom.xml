@@ -17,6 +17,8 @@
 
   <properties>
     <java.module.name>io.cairn.etcd</java.module.name>
+    <!-- So that no fork runs alone at the end: PingRulesTest waits for half a minute. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

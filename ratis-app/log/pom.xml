@@ -17,6 +17,8 @@
 
   <properties>
     <java.module.name>io.cairn.log</java.module.name>
+    <!-- So that no fork runs alone at the end: the simulation and the tests of Ratis take longest. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

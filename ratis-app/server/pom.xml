@@ -17,6 +17,8 @@
 
   <properties>
     <java.module.name>io.cairn.server</java.module.name>
+    <!-- So that no fork runs alone at the end: WipedPeerIT takes longest. -->
+    <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
   </properties>
 
   <dependencies>

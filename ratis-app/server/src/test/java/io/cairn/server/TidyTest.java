@@ -39,7 +39,7 @@ class TidyTest {
             "GatewayTest.java", "clients read slowly or not at all",
             "LeaseIT.java", "leases age on real peers between renewals and leader changes",
             "PeerPortTest.java", "an event loop stays busy while the port closes",
-            "PingRulesIT.java", "gRPC measures the time between pings with its own clock",
+            "PingRulesTest.java", "gRPC measures the time between pings with its own clock",
             "RequestBudgetTest.java", "requests wait for longer than the stall timeout",
             "WakeupTest.java", "parking threads is what it tests");
 

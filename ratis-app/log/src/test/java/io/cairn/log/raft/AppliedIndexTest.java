@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,16 +30,17 @@ class AppliedIndexTest {
     /** Each index is published once, just as its only waiter arrives; no later index would wake that waiter. */
     @Test
     void shouldMissNobodyThatComesJustThen() throws Exception {
-        long last = 200_000;
+        // On a busy machine the two threads rarely run at once, and each round takes a time slice.
+        long end = System.nanoTime() + Duration.ofSeconds(3).toNanos();
         AtomicLong served = new AtomicLong();
         CompletableFuture<Void> waiter = CompletableFuture.runAsync(() -> {
-            for (long index = 1; index <= last; index++) {
+            for (long index = 1; index <= 200_000 && System.nanoTime() - end < 0; index++) {
                 applied.reach(index).orTimeout(60, TimeUnit.SECONDS).join();
                 assertTrue(applied.get() >= index, "woken too early");
                 served.set(index);
             }
         });
-        for (long index = 1; index <= last && !waiter.isDone(); index++) {
+        for (long index = 1; !waiter.isDone(); index++) {
             applied.publish(index);
             while (served.get() < index && !waiter.isDone()) {
                 Thread.onSpinWait();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** etcd's keepalive policy: a ping every 5 s is allowed while a call is open; more frequent pings are not. */
-class PingRulesIT {
+class PingRulesTest {
     private static final String WATCH = "etcdserverpb.Watch/Watch";
 
     /** gRPC tolerates two pings, and possibly also the first on a connection. */
