@@ -60,6 +60,14 @@ public final class ByteReader {
         return Bytes.unsafeWrap(readArray());
     }
 
+    /** Like {@link #readBytes}, but shares the bytes with this reader's buffer. */
+    public ByteBuffer readSlice() {
+        int length = readCount();
+        ByteBuffer slice = buffer.slice(buffer.position(), length);
+        skip(length);
+        return slice;
+    }
+
     public String readText() {
         return new String(readArray(), StandardCharsets.UTF_8);
     }

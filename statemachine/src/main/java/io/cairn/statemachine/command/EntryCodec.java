@@ -56,7 +56,7 @@ public final class EntryCodec {
             int count = in.readCount();
             List<Batch> batches = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
-                batches.add(BatchCodec.decode(in.readBytes().unsafeArray()));
+                batches.add(BatchCodec.decode(in.readSlice()));
             }
             if (in.remaining() > 0) {
                 throw new MalformedBatchException("bytes after the last batch");

@@ -1,15 +1,18 @@
 package io.cairn.statemachine.store;
 
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.ConfigOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Filter;
 import org.rocksdb.IndexType;
@@ -49,6 +52,12 @@ final class Tuning implements AutoCloseable {
     /** A checkpoint flushes even while another flush runs. With RocksDB's default of two, writes stop until that ends. */
     private static final int MEMTABLES = 3;
 
+    /**
+     * Tables of the history do not overlap, so they move to the last level without being rewritten. There RocksDB would
+     * rewrite each at once, only to clear its sequence numbers. In this time, most are compacted or deleted anyway.
+     */
+    private static final Duration LAST_LEVEL_REWRITE_DELAY = Duration.ofDays(1);
+
     private final Cache cache;
     private final Filter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
     private final DBOptions database = new DBOptions();
@@ -77,7 +86,7 @@ final class Tuning implements AutoCloseable {
     }
 
     private ColumnFamilyOptions tune(Family family, StoreOptions options) {
-        ColumnFamilyOptions tuned = new ColumnFamilyOptions()
+        ColumnFamilyOptions tuned = (family == Family.HISTORY ? appendOnly() : new ColumnFamilyOptions())
                 .setWriteBufferSize(options.memtableBytes())
                 .setMaxWriteBufferNumber(MEMTABLES)
                 .setArenaBlockSize(ARENA_BLOCK_BYTES)
@@ -96,6 +105,15 @@ final class Tuning implements AutoCloseable {
             tuned.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
         }
         return tuned.setTableFormatConfig(table);
+    }
+
+    /** The option has no setter in Java, and older versions of RocksDB lack it. */
+    private static ColumnFamilyOptions appendOnly() {
+        Properties named = new Properties();
+        named.setProperty("bottommost_file_compaction_delay", String.valueOf(LAST_LEVEL_REWRITE_DELAY.toSeconds()));
+        try (ConfigOptions parser = new ConfigOptions().setIgnoreUnknownOptions(true)) {
+            return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(parser, named));
+        }
     }
 
     DBOptions database() {

@@ -1,6 +1,7 @@
 package io.cairn.log.peer;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import io.cairn.common.LogThrottle;
 import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.PeerRequest;
@@ -59,12 +60,12 @@ public final class PeerService implements PeerHandler {
     public CompletableFuture<byte[]> handle(byte[] bytes) {
         CompletableFuture<PeerResponse.Builder> response;
         try {
-            PeerRequest request = PeerRequest.parseFrom(bytes);
+            PeerRequest request = parse(bytes);
             if (rejected.test(request.getSender())) {
                 return CompletableFuture.failedFuture(new IOException("cut off by a test"));
             }
             response = dispatch(request);
-        } catch (InvalidProtocolBufferException e) {
+        } catch (IOException e) {
             response =
                     CompletableFuture.failedFuture(new PeerRefusalException(Refusal.Reason.INVALID, "not a peer call"));
         } catch (RuntimeException e) {
@@ -72,6 +73,13 @@ public final class PeerService implements PeerHandler {
         }
         return response.exceptionally(PeerService::refusal)
                 .thenApply(b -> b.setResponder(ownId).build().toByteArray());
+    }
+
+    /** Does not copy a forwarded batch. */
+    private static PeerRequest parse(byte[] bytes) throws IOException {
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+        in.enableAliasing(true);
+        return PeerRequest.parseFrom(in);
     }
 
     private CompletableFuture<PeerResponse.Builder> dispatch(PeerRequest request) {

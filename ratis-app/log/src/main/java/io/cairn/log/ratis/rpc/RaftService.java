@@ -19,8 +19,10 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.function.CheckedFunction;
 import org.apache.ratis.util.function.CheckedSupplier;
@@ -35,6 +37,9 @@ public final class RaftService {
     private static final int WORKERS_MAX = 256;
 
     private static final long WORKER_IDLE_SECONDS = 60;
+
+    /** The entries of such a request are not copied. Those of a small one would keep its header in the log's cache. */
+    private static final int SHARED_REQUEST_BYTES_MIN = 16 << 10;
 
     private final RaftCallGuard guard;
     private final PeerHandler calls;
@@ -113,7 +118,10 @@ public final class RaftService {
     }
 
     private <Q> Q parse(Parser<Q> parser, byte[] request) throws IOException {
-        return parser.parseFrom(traffic.received(request));
+        CodedInputStream in =
+                UnsafeByteOperations.unsafeWrap(traffic.received(request)).newCodedInput();
+        in.enableAliasing(request.length >= SHARED_REQUEST_BYTES_MIN);
+        return parser.parseFrom(in);
     }
 
     private CompletableFuture<byte[]> encoded(CompletableFuture<? extends MessageLite> reply) {
