@@ -6,13 +6,12 @@ import io.cairn.statemachine.KeyValue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.Set;
+import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * fills it. Each entry is applied to the pages before its state is published, so a page is right for every published
  * state from its revision on. That holds for reservations too: they show whether a reader's keys are still current.
  *
- * <p>Thread-safe; reads take no lock.
+ * <p>Thread-safe; nobody waits.
  */
 final class RangeCache {
     /** A change copies its page, and a reader of an older state has to read that page from RocksDB. */
@@ -67,15 +66,18 @@ final class RangeCache {
     }
 
     private final long bytesMax;
-    private final NavigableMap<Bytes, Page> pages = new ConcurrentSkipListMap<>();
+    private final ConcurrentNavigableMap<Bytes, Page> pages = new ConcurrentSkipListMap<>();
 
-    /** The starts of the pages, in the order in which they make way. */
-    private final Set<Bytes> oldestFirst = new LinkedHashSet<>();
-
-    private long bytes;
+    private final AtomicLong bytes = new AtomicLong();
 
     /** No key has changed after it. */
-    private long revision;
+    private volatile long revision;
+
+    /** Set while a reader reserves a page, so that pages stay disjoint. Other readers reserve none meanwhile. */
+    private final AtomicBoolean reserving = new AtomicBoolean();
+
+    /** Pages make way in the order of their keys, in a circle. This was the start of the last one. */
+    private volatile Bytes evicted = Bytes.EMPTY;
 
     RangeCache(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -108,56 +110,90 @@ final class RangeCache {
      * @param range not empty
      * @param kvs all keys of the range at a published revision
      */
-    synchronized void offer(KeyRange range, List<KeyValue> kvs, long readAt) {
+    void offer(KeyRange range, List<KeyValue> kvs, long readAt) {
         Bytes end = range.end();
         long size = PAGE_BYTES + range.start().length() + (end == null ? 0L : end.length());
         for (KeyValue kv : kvs) {
             size += sizeOf(kv);
         }
-        Page known = from(range.start());
-        if (known == null || end != null && known.range().start().compareTo(end) >= 0) {
-            put(new Page(range, revision, null, size, 0));
-        } else if (known.kvs() == null && known.range().equals(range) && known.revision() <= readAt) {
-            put(new Page(range, readAt, List.copyOf(kvs), size, 0));
-        }
-    }
-
-    /**
-     * Call for every entry, before its state is published.
-     *
-     * @param changes the last change of each key
-     */
-    synchronized void apply(Iterable<Overlay.Change> changes, long now) {
-        revision = now;
-        if (pages.isEmpty()) {
+        if (size > pageBytesMax()) {
             return;
         }
-        for (Overlay.Change change : changes) {
-            Page page = containing(change.key());
-            if (page != null) {
-                put(page.after(change, now));
+        Page known = pages.get(range.start());
+        if (known != null) {
+            if (known.kvs() == null && known.range().equals(range) && known.revision() <= readAt) {
+                replace(known, new Page(range, readAt, List.copyOf(kvs), size, 0));
+            }
+        } else if (reserving.compareAndSet(false, true)) {
+            try {
+                reserve(range, size);
+            } finally {
+                reserving.set(false);
             }
         }
     }
 
-    private void put(Page page) {
-        Bytes start = page.range().start();
-        if (page.changes() > PAGE_CHANGES_MAX || page.bytes() > pageBytesMax()) {
-            remove(start);
+    private void reserve(KeyRange range, long size) {
+        Page next = from(range.start());
+        if (next != null
+                && (next.range().contains(range.start())
+                        || range.contains(next.range().start()))) {
             return;
         }
-        Page replaced = pages.put(start, page);
-        oldestFirst.add(start);
-        bytes += page.bytes() - (replaced == null ? 0 : replaced.bytes());
-        while (bytes > bytesMax) {
-            remove(oldestFirst.iterator().next());
+        makeRoom(size);
+        Page undated = new Page(range, Long.MAX_VALUE, null, size, 0);
+        bytes.addAndGet(size);
+        pages.put(range.start(), undated);
+        // The revision is read last: an entry that has missed the page has set it before.
+        replace(undated, new Page(range, revision, null, size, 0));
+    }
+
+    private void makeRoom(long size) {
+        while (bytes.get() + size > bytesMax) {
+            Page next = valueOf(pages.higherEntry(evicted));
+            Page page = next != null ? next : valueOf(pages.firstEntry());
+            if (page == null) {
+                return;
+            }
+            evicted = page.range().start();
+            remove(page);
         }
     }
 
-    private void remove(Bytes start) {
-        if (oldestFirst.remove(start)) {
-            bytes -= Objects.requireNonNull(pages.remove(start)).bytes();
+    /**
+     * Call for every entry, before its state is published. Apply thread.
+     *
+     * @param changes the last change of each key
+     */
+    void apply(Iterable<Overlay.Change> changes, long now) {
+        revision = now;
+        for (Overlay.Change change : changes) {
+            Page page;
+            do {
+                page = containing(change.key());
+            } while (page != null && !replace(page, page.after(change, now)));
         }
+    }
+
+    /** Drops the page instead if the new one exceeds a limit. Returns false if another thread was first. */
+    private boolean replace(Page page, Page next) {
+        long growth = next.bytes() - page.bytes();
+        if (next.changes() > PAGE_CHANGES_MAX || next.bytes() > pageBytesMax() || bytes.get() + growth > bytesMax) {
+            return remove(page);
+        }
+        boolean replaced = pages.replace(page.range().start(), page, next);
+        if (replaced) {
+            bytes.addAndGet(growth);
+        }
+        return replaced;
+    }
+
+    private boolean remove(Page page) {
+        boolean removed = pages.remove(page.range().start(), page);
+        if (removed) {
+            bytes.addAndGet(-page.bytes());
+        }
+        return removed;
     }
 
     static long sizeOf(KeyValue kv) {
