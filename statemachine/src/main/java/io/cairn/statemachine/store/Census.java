@@ -17,7 +17,7 @@ final class Census {
     private static final int SPANS_PER_REPORT = 128;
 
     /** A span begins at a longer key only if a range does, so that a few keys cannot displace all others. */
-    private static final int BOUNDARY_BYTES_MAX = 8 << 10;
+    static final int BOUNDARY_BYTES_MAX = 8 << 10;
 
     private final Function<KeyRange, State.Cursor> keys;
     private final Consumer<Counts> report;

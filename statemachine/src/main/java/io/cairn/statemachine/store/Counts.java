@@ -33,7 +33,10 @@ record Counts(Spans spans) {
         Span last = spans.get(0);
         for (Span span : spans.subList(1, spans.size())) {
             if (Objects.equals(span.start(), last.end()) && last.rows() + span.rows() <= rowsMax) {
-                last = new Span(new KeyRange(last.start(), span.end()), last.rows() + span.rows());
+                last = new Span(
+                        new KeyRange(last.start(), span.end()),
+                        last.rows() + span.rows(),
+                        last.scanned() + span.scanned());
             } else {
                 joined.add(last);
                 last = span;
@@ -50,6 +53,7 @@ record Counts(Spans spans) {
 
     private static Spans add(Spans spans, List<Bytes> keys, long each) {
         return spans.change(
-                keys, (span, inside) -> List.of(new Span(span.range(), span.rows() + each * inside.size())));
+                keys,
+                (span, inside) -> List.of(new Span(span.range(), span.rows() + each * inside.size(), span.scanned())));
     }
 }

@@ -73,6 +73,11 @@ final class PinnedView implements View {
     }
 
     @Override
+    public boolean countAhead() {
+        return CountAhead.step(pin);
+    }
+
+    @Override
     public Outcome branch(Txn txn) {
         TxnPlan plan = TxnPlan.of(rows(), txn);
         Outcome.Reason reason = plan.rejection(rows);

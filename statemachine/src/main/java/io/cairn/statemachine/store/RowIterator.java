@@ -21,10 +21,17 @@ final class RowIterator implements AutoCloseable {
      * @param snapshot null to read the live database
      * @param end first row after the scan; null: to the end of the family
      * @param skipsMax the tombstones and old versions after which a move gives up
+     * @param cached whether the blocks that it reads go into the block cache
      */
-    RowIterator(Database database, Family family, @Nullable Snapshot snapshot, byte @Nullable [] end, long skipsMax) {
+    RowIterator(
+            Database database,
+            Family family,
+            @Nullable Snapshot snapshot,
+            byte @Nullable [] end,
+            long skipsMax,
+            boolean cached) {
         bound = end == null ? null : new Slice(end);
-        options = new ReadOptions().setMaxSkippableInternalKeys(skipsMax);
+        options = new ReadOptions().setMaxSkippableInternalKeys(skipsMax).setFillCache(cached);
         if (snapshot != null) {
             options.setSnapshot(snapshot);
         }
@@ -56,6 +63,13 @@ final class RowIterator implements AutoCloseable {
                 return true;
             }
             throw RocksFailures.reading(e);
+        }
+    }
+
+    /** Call at the end of an unlimited iterator. */
+    void throwIfFailed() {
+        if (gaveUp()) {
+            throw new IllegalStateException("the iterator is not at its end");
         }
     }
 

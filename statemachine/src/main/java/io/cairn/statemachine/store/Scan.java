@@ -35,7 +35,7 @@ final class Scan implements AutoCloseable {
         this.end = end == null ? null : Bytes.unsafeWrap(end);
         this.gaps = snapshot != null && Layout.FAMILIES.contains(family) ? new GapSearch(snapshot, family) : null;
         this.rows = snapshot == null
-                ? new RowIterator(database, family, null, end, RowIterator.UNLIMITED)
+                ? new RowIterator(database, family, null, end, RowIterator.UNLIMITED, true)
                 : snapshot.iterator(family, this.end, gaps == null ? RowIterator.UNLIMITED : GapSearch.SKIPS_MAX);
     }
 

@@ -57,7 +57,13 @@ final class SharedSnapshot {
 
     /** See {@link RowIterator#RowIterator}. */
     RowIterator iterator(Family family, @Nullable Bytes end, long skipsMax) {
-        return new RowIterator(database, family, snapshot, end == null ? null : end.unsafeArray(), skipsMax);
+        return new RowIterator(database, family, snapshot, end == null ? null : end.unsafeArray(), skipsMax, true);
+    }
+
+    /** An iterator that steps over any gap, and leaves the block cache to the reads of clients. */
+    RowIterator backgroundIterator(Family family, @Nullable Bytes end) {
+        byte[] bound = end == null ? null : end.unsafeArray();
+        return new RowIterator(database, family, snapshot, bound, RowIterator.UNLIMITED, false);
     }
 
     Database database() {

@@ -20,8 +20,15 @@ final class Spans {
     private final List<Span> spans;
     private final long bytes;
 
-    /** @param range not empty */
-    record Span(KeyRange range, long rows) {
+    /**
+     * @param range not empty
+     * @param scanned the rows that it had when it was scanned
+     */
+    record Span(KeyRange range, long rows, long scanned) {
+        Span(KeyRange range, long rows) {
+            this(range, rows, rows);
+        }
+
         Bytes start() {
             return range.start();
         }

@@ -60,6 +60,13 @@ public interface View extends AutoCloseable {
     Outcome page(Page page);
 
     /**
+     * Counts some thousand keys that are not counted yet, so that the first range of a client need not. Changes no result.
+     *
+     * @return false if there is nothing to count for now
+     */
+    boolean countAhead();
+
+    /**
      * Evaluates a transaction's guards and checks the operations of the branch taken, but runs none of them.
      *
      * @return an {@link Outcome.Txn} without outcomes, or {@link Outcome.Rejected}

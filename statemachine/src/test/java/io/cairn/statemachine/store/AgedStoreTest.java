@@ -220,6 +220,23 @@ class AgedStoreTest {
     }
 
     @Test
+    void shouldCountNewKeysBeforeAClientAsks() {
+        countAhead();
+        int keys = CountAhead.SPAN_KEYS_MAX + ROWS;
+        putJobs(keys);
+        countAhead();
+        assertCheap(() -> assertFirst(0, keys, 0));
+    }
+
+    private void countAhead() {
+        try (View view = fixture.store.view()) {
+            while (view.countAhead()) {
+                Thread.onSpinWait();
+            }
+        }
+    }
+
+    @Test
     void shouldCountAListOnceWhileItsRevisionAges() {
         putJobs(ROWS);
         long revision = fixture.store.revision();

@@ -208,6 +208,9 @@ class LayoutModelTest {
         view.leaseKeys(LEASE, attached::add);
         assertEquals(keys(now, KeyRange.all()), attached);
         assertGapsAreEmpty(view);
+        if (random.nextInt(10) == 0) {
+            view.countAhead();
+        }
     }
 
     private static void assertGapsAreEmpty(PinnedView view) {

@@ -5,6 +5,7 @@ import io.cairn.log.FailStop;
 import io.cairn.log.Requester;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.View;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Deletes the rows that compactions made unreachable, in small batches on a dedicated thread. */
+/** Deletes the rows that compactions made unreachable, in small batches on a dedicated thread, and counts new keys. */
 final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
     /** As in etcd: delete this many rows, then pause to let other disk I/O through. */
     private static final int BATCH_ROWS = 1000;
@@ -57,6 +58,7 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
         try {
             while (!closed) {
                 dropAbandoned();
+                boolean counting = countAhead();
                 int waiters = waiting.size();
                 boolean clean = store.collectGarbage(BATCH_ROWS, delivered) == 0;
                 for (int i = 0; clean && i < waiters; i++) {
@@ -65,7 +67,7 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
                         waiter.done().complete(null);
                     }
                 }
-                TimeUnit.NANOSECONDS.sleep((clean ? POLL_INTERVAL : BATCH_PAUSE).toNanos());
+                TimeUnit.NANOSECONDS.sleep((clean && !counting ? POLL_INTERVAL : BATCH_PAUSE).toNanos());
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
@@ -73,6 +75,12 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
             if (!closed) {
                 failStop.stop("deletion of compacted rows", unexpected);
             }
+        }
+    }
+
+    private boolean countAhead() {
+        try (View view = store.view()) {
+            return view.countAhead();
         }
     }
 

@@ -317,6 +317,11 @@ public final class FakePeer
 
     private final class FakeView implements View {
         @Override
+        public boolean countAhead() {
+            return false;
+        }
+
+        @Override
         public int applicationHash() {
             throw new UnsupportedOperationException();
         }

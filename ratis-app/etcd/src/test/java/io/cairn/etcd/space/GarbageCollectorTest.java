@@ -1,11 +1,13 @@
 package io.cairn.etcd.space;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.log.ClientId;
 import io.cairn.log.Requester;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
+import io.cairn.statemachine.store.View;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +25,18 @@ class GarbageCollectorTest {
             collector.start();
             wanted.get(60, TimeUnit.SECONDS);
             assertThrows(ExecutionException.class, () -> cancelled.get(60, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void shouldCountKeysAhead(@TempDir Path directory) throws Exception {
+        try (Store store = Store.open(directory, StoreOptions.DEFAULTS);
+                GarbageCollector collector = new GarbageCollector(store, () -> Long.MAX_VALUE, (what, cause) -> {})) {
+            collector.start();
+            collector.done(1, Requester.LOCAL).get(60, TimeUnit.SECONDS);
+            try (View view = store.view()) {
+                assertFalse(view.countAhead());
+            }
         }
     }
 }
