@@ -1,215 +1,191 @@
 #!/usr/bin/env bash
-# Measures speed beside etcd: bench.sh [--short]
+# Measures speed beside etcd and SOFAJRaft: bench.sh [--short] [GROUP...]
+# Prints the tables of docs/benchmarks.md on standard output, and every turn on standard error. Each group starts its own clusters.
+#   distance   puts and a follower's catch-up, with a round trip of 50 ms between peers
+#   size       large values, and appends to a log
+#   million    a million keys: bytes on disk, and the first key with the count
+#   age        ranges and lists of overwritten keys, and the first key after many were deleted
+#   small      puts, transactions and gets of 1 to 1,000 clients
+#   start      the first 25,000 puts after a start
+#   embedded   commands of an embedded cluster, beside SOFAJRaft
+#   api        watches, leases and other calls; runs only if it is named
+# Without a GROUP it takes about 16 minutes. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
+# Needs curl, Maven and Go, which builds etcd, its load generator and Toxiproxy. Stop your local cluster first: the peers use its ports.
 # Other benchmarks, each with its own --help: bench.sh logs | quiet | recovery | secure | zookeeper
-# Runs three peers and three etcd members (from CAIRN_ETCD_BIN, or else built with Go). Measures the first 30 s after a start, warms
-# both until they get no faster, and then runs each workload on both, alternating which goes first. Prints every figure, then the
-# table of docs/benchmarks.md. Takes about 25 minutes; --short, one round without further warming, about 5.
-# Stop your local cluster first: the peers use its ports.
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
-# shellcheck source=bench/etcd.sh
-source "$CAIRN_HOME/scripts/dev/bench/etcd.sh"
+
+readonly BENCH=$CAIRN_HOME/scripts/dev/bench
+case ${1:-} in
+  logs | quiet | recovery | secure | zookeeper) exec "$BENCH/$1.sh" "${@:2}" ;;
+esac
+
+# shellcheck source=bench/clusters.sh
+source "$BENCH/clusters.sh"
 # shellcheck source=bench/figures.sh
-source "$CAIRN_HOME/scripts/dev/bench/figures.sh"
+source "$BENCH/figures.sh"
+# shellcheck source=bench/turns.sh
+source "$BENCH/turns.sh"
+# shellcheck source=bench/loads.sh
+source "$BENCH/loads.sh"
+# shellcheck source=bench/embedded.sh
+source "$BENCH/embedded.sh"
 
-case ${1:-} in
-  logs | quiet | recovery | secure | zookeeper) exec "$CAIRN_HOME/scripts/dev/bench/$1.sh" "${@:2}" ;;
-esac
+# A * marks the rows of etcd's own load generator. The number after `generate` is the least number of requests in a turn.
 
-starts=3
-rounds=3
-seconds=6
-warmup=2
-warm_turns=10
-case ${1:-} in
-  '') ;;
-  --short) starts=1 rounds=1 seconds=3 warmup=1 warm_turns=0 ;;
-  -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
-  *) die "unknown argument $1; usage: bench.sh [--short] | logs [--nats] [--short] | quiet [OPTION...] | recovery [--keys LIST] [--short] | secure [--short] | zookeeper" 2 ;;
-esac
-
-# What is measured: words for the table, then the arguments of `cairn bench`. A single client takes turns among leader and followers.
-readonly COLD=(
-  "first 30 s after a start: linearizable get, 64 clients:get --clients=64"
-  "first 30 s after a start: put, 64 clients:put --clients=64"
-)
-readonly WARM=(
-  "put, 1 client:put --clients=1 --conns=3"
-  "put, 64 clients:put --clients=64"
-  "put, 256 clients:put --clients=256"
-  "put, 1000 clients:put --clients=1000"
-  "linearizable get, 1 client:get --clients=1 --conns=3"
-  "linearizable get, 64 clients:get --clients=64"
-  "linearizable get, 256 clients:get --clients=256"
-  "serializable get, 64 clients:get --clients=64 --consistency=s"
-  "transaction, 64 clients:txn --clients=64"
-  "range of 1,000 keys, 16 clients:range --clients=16"
-  "put, then list of 10,000 keys in pages of 500, 4 clients:list --clients=4"
-  "put seen by 100 watchers, 16 clients:watch --clients=16"
-  "lease renewal, 64 clients:renew --clients=64"
-  "four gets for each put, 16 clients:mixed --clients=16"
-)
-readonly START_SECONDS=30 WARM_SECONDS=20 IDLE_SECONDS=10
-
-# On the disk of the checkout, not in /tmp, which may be memory, where an fsync costs nothing.
-readonly DIR=$CAIRN_HOME/data/bench
-export CAIRN_DATA=$DIR/cairn
-declare -Ar ENDPOINTS=([cairn]="127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379" [etcd]="$ETCD_ENDPOINTS")
-# By "words/system/figure": what each run gave.
-declare -A figures=() start_mb=()
-
-clean_up() {
-  "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null || warn "could not stop every peer; see $CAIRN_DATA"
-  stop_etcd
-  rm -rf "$DIR"
+group_distance() {
+  require_toxiproxy
+  delay_peers 50
+  both start_cluster
+  warm put --clients=256
+  row "put, 64 clients*" rate generate 1000 put --clients=64
+  row "put, 16 clients at 50 a second: p50*" p50 generate 150 put --clients=16 --rate=50
+  take_turns
+  row "a follower catches up 25 MB" ms catch_up 25000000
+  take_turns
+  row "put of 64 KiB, 64 clients*" rate generate 640 put --clients=64 --val-size=65536
+  row "put of 64 KiB, 1,000 clients*" rate generate 2000 put --clients=1000 --val-size=65536
+  take_turns
 }
 
-start() {
-  if [[ $1 == cairn ]]; then
-    "$CAIRN_HOME/scripts/start-cluster.sh" 3 >"$DIR/start.out" || die "no cluster: $(cat "$DIR/start.out")"
-  else
-    start_etcd "$DIR/etcd"
-  fi
+group_size() {
+  compile_log_load
+  both start_cluster
+  warm put --clients=64
+  row "append, 4,096 in flight; etcd: put, 64 clients" rate append_or_put
+  take_turns
+  row "put of 8 KiB, 64 clients*" rate generate 5000 put --clients=64 --val-size=8192
+  row "put of 128 KiB, 16 clients*" rate generate 500 put --clients=16 --val-size=131072
+  take_turns
+  once "memory of one server after large values" mb memory
 }
 
-stop() {
-  if [[ $1 == cairn ]]; then
-    "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null
-  else
-    stop_etcd
-    rm -rf "$DIR/etcd"
-  fi
+group_million() {
+  local seconds=1
+  both start_cluster
+  once "writing a million keys" ms fill keys/ $((1000000 / shrink))
+  once "on disk: a snapshot; etcd: its database" mb store_size
+  once "on disk: the whole data directory" mb directory_size
+  row "first key of the million, with the count*" p50 generate 10 range keys/ --prefix --limit=1
+  take_turns
+  once "memory of one server with a million keys" mb memory
 }
 
-pids() {
-  if [[ $1 == cairn ]]; then cat "$CAIRN_DATA"/n?.pid; else printf '%s\n' "${etcd_pids[@]}"; fi
+group_age() {
+  local fresh="first key of a new prefix*" deleted="first key after 100,000 were deleted*" compacted="the same after a compaction*"
+  both start_cluster
+  warm put --clients=64
+  row "range of 1,000 overwritten keys, 16 clients" rate cairn_bench range --clients=16
+  row "put, then list of 10,000 keys in pages of 500, 4 clients" rate cairn_bench list --clients=4
+  take_turns
+
+  local seconds=1
+  both drain new/ 0
+  both drain old/ $((100000 / shrink))
+  row "$fresh" p50 generate 30 range new/ --prefix --limit=1
+  row "$deleted" p50 generate 30 range old/ --prefix --limit=1
+  take_turns
+  both compact
+  row "$compacted" p50 generate 30 range old/ --prefix --limit=1
+  take_turns
+  show_growth "after the deletes, to a new prefix" "$deleted" "$fresh"
+  show_growth "after the compaction, to a new prefix" "$compacted" "$fresh"
 }
 
-# cpu_ms SYSTEM: CPU time of its three processes so far.
-cpu_ms() {
-  local pid
-  for pid in $(pids "$1"); do
-    sed 's/.*) //' "/proc/$pid/stat"
-  done | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%d", ticks * 1000 / hz }'
+group_small() {
+  both start_cluster
+  warm put --clients=64
+  # Code that runs once for each log entry hardly warms while entries hold many puts.
+  warm put --clients=1 --conns=3
+  both control put key "$(printf '%256s' '')"
+  row "put, 1 client*" rate generate 1000 put --clients=1 --conns=1
+  row "put, 8 clients*" rate generate 3000 put --clients=8
+  row "put, 64 clients*" rate generate 8000 put --clients=64
+  row "put, 1,000 clients*" rate generate 15000 put --clients=1000
+  row "read-modify-write transaction (stm), 32 clients*" rate generate 3000 stm --clients=32 --keys=1000 --keys-per-txn=2 --isolation=s
+  row "linearizable get, 1 client*" rate generate 2000 range key --clients=1 --conns=1
+  row "linearizable get, 64 clients*" rate generate 15000 range key --clients=64
+  take_turns
+  once "memory of one server after these loads" mb memory
 }
 
-# memory_mb SYSTEM: of one of its processes, on average; pages that several share count in part.
-memory_mb() {
-  local pid
-  for pid in $(pids "$1"); do
-    grep '^Pss:' "/proc/$pid/smaps_rollup"
-  done | awk '{ kb += $2 } END { printf "%d", kb / NR / 1024 }'
-}
-
-idle_percent() {
-  local cairn etcd
-  cairn=$(cpu_ms cairn) etcd=$(cpu_ms etcd)
-  sleep "$IDLE_SECONDS"
-  awk -v a=$(($(cpu_ms cairn) - cairn)) -v b=$(($(cpu_ms etcd) - etcd)) -v s="$IDLE_SECONDS" 'BEGIN { printf "%.1f : %.1f", a / s / 10, b / s / 10 }'
-}
-
-# measure WORDS SYSTEM SECONDS WARMUP ARGUMENT...: keeps and prints requests a second, latencies, and CPU of the servers.
-measure() {
-  local words=$1 system=$2 duration=$3 warmup=$4 report before requests cpu
-  shift 4
-  before=$(cpu_ms "$system")
-  report=$("$CAIRN_HOME/scripts/cairn" --endpoints="${ENDPOINTS[$system]}" bench "$@" \
-    --duration="${duration}s" --warmup="${warmup}s" -w json) || die "cairn bench $* against $system failed: $report"
-  cpu=$(($(cpu_ms "$system") - before))
-  [[ $(field errors <<<"$report") == 0 ]] || warn "cairn bench $* against $system saw errors: $report"
-  requests=$(field requests <<<"$report")
-  figures[$words/$system/rate]+="$(field requests_per_second <<<"$report") "
-  figures[$words/$system/p50]+="$(field p50_micros <<<"$report") "
-  figures[$words/$system/p99]+="$(field p99_micros <<<"$report") "
-  # The warm-up costs as much CPU a second as what is measured.
-  figures[$words/$system/cpu]+="$((cpu * 1000 * duration / (duration + warmup) / requests)) "
-  say "$words: $system: $(last "$words/$system/rate") requests/s, p50 $(last "$words/$system/p50") us," \
-    "p99 $(last "$words/$system/p99") us, $(last "$words/$system/cpu") us of CPU a request"
-}
-
-last() { awk '{ print $NF }' <<<"${figures[$1]}"; }
-
-median_of() { median "${figures[$1]}"; }
-
-other_first() { mapfile -t systems < <(printf '%s\n' "${systems[@]}" | tac); }
-
-# warm SYSTEM: puts, the slowest path, until a turn is hardly faster than the best before it.
-warm() {
-  local best=1 rate turn
-  for ((turn = 1; turn <= warm_turns; turn++)); do
-    measure warming "$1" "$WARM_SECONDS" 0 put --clients=64
-    rate=$(last "warming/$1/rate")
-    ((rate * 100 >= best * 105)) || break
-    best=$rate
+group_start() {
+  local words="the first 25,000 puts, 64 clients*" round system
+  for ((round = 1; round <= rounds; round++)); do
+    for system in $(in_order "$round"); do
+      start_cluster "$system"
+      turn "$words" "$system" "$round" generate_exactly $((25000 / shrink)) put --clients=64
+      drop_clusters
+    done
   done
+  show "$words" rate
+  show "$words" p99 "their p99*"
 }
 
-# ratios WORDS FIGURE: Cairn's to etcd's, from the smallest to the largest of the rounds.
-ratios() {
-  paste <(tr ' ' '\n' <<<"${figures[$1/cairn/$2]% }") <(tr ' ' '\n' <<<"${figures[$1/etcd/$2]% }") \
-    | awk '{ printf "%.2f\n", $1 / ($2 > 0 ? $2 : 1) }' | sort -n | sed -n '1p;$p' | paste -sd ' ' | sed 's/ / to /'
+group_embedded() {
+  start_embedded
+  both submit 64 "$warm_seconds"
+  both submit 1 "$warm_seconds"
+  row "command, 1 caller" rate submit 1 "$seconds"
+  row "command, 64 callers" rate submit 64 "$seconds"
+  take_turns
 }
 
-row() {
-  awk -v words="$1" -v a="$(median_of "$1/cairn/rate")" -v b="$(median_of "$1/etcd/rate")" -v range="$(ratios "$1" rate)" \
-    -v p="$(median_of "$1/cairn/p50")" -v q="$(median_of "$1/etcd/p50")" -v r="$(median_of "$1/cairn/p99")" -v s="$(median_of "$1/etcd/p99")" \
-    -v c="$(median_of "$1/cairn/cpu")" -v d="$(median_of "$1/etcd/cpu")" 'BEGIN {
-      printf "| %s | %d : %d | **%.2f** (%s) | %.1f : %.1f | %.1f : %.1f | %.2f : %.2f |\n",
-        words, a, b, a / b, range, p / 1000, q / 1000, r / 1000, s / 1000, c / 1000, d / 1000 }'
+group_api() {
+  both start_cluster
+  once "memory of one server after its start" mb memory
+  warm put --clients=64
+  row "serializable get, 64 clients" rate cairn_bench get --clients=64 --consistency=s
+  row "transaction, 64 clients" rate cairn_bench txn --clients=64
+  row "put seen by 100 watchers, 16 clients" rate cairn_bench watch --clients=16
+  row "lease renewal, 64 clients" rate cairn_bench renew --clients=64
+  row "four gets for each put, 16 clients" rate cairn_bench mixed --clients=16
+  take_turns
+  once "CPU time of three idle servers in a second" ms idle
 }
 
-# plot: the table's ratios as bars, in SVG.
-plot() {
-  local entry
-  for entry in "${COLD[@]}" "${WARM[@]}"; do
-    printf '%s\t%s\t%s\n' "${entry%:*}" "$(median_of "${entry%:*}/cairn/rate")" "$(median_of "${entry%:*}/etcd/rate")"
-  done | awk -f "$CAIRN_HOME/scripts/dev/bench/plot.awk"
-}
+# run_group NAME: in a subshell, so that a failure ends only this group.
+run_group() (
+  set -e
+  trap 'stop_embedded; drop_clusters' EXIT
+  trap 'exit 130' INT TERM
+  if [[ $1 == embedded ]]; then other=SOFAJRaft; fi
+  begin_table "$1"
+  "group_$1"
+)
 
-require_etcd
-[[ -z $(local_peers) ]] || die "there are peers in $CAIRN_DATA; an earlier run was killed? scripts/stop-cluster.sh --purge with CAIRN_DATA=$CAIRN_DATA"
-systems=(cairn etcd)
+groups=()
+for argument; do
+  case $argument in
+    --short) rounds=1 seconds=1 warm_seconds=3 shrink=20 ;;
+    -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
+    *)
+      declare -F "group_$argument" >/dev/null || die "unknown argument $argument; see bench.sh --help" 2
+      groups+=("$argument")
+      ;;
+  esac
+done
+((${#groups[@]} > 0)) || groups=(distance size million age small start embedded)
+
+require_clusters
+require_generator
 mkdir -p "$DIR"
-trap clean_up EXIT
-say "beside $("$CAIRN_ETCD_BIN/etcd" --version | sed -n 1p)"
-
-for ((round = 1; round <= starts; round++)); do
-  for entry in "${COLD[@]}"; do
-    read -r -a arguments <<<"${entry##*:}"
-    for system in "${systems[@]}"; do
-      start "$system"
-      start_mb[$system]=$(memory_mb "$system")
-      measure "${entry%:*}" "$system" "$START_SECONDS" 0 "${arguments[@]}"
-      # The last clusters stay for the other workloads.
-      [[ $round == "$starts" && $entry == "${COLD[-1]}" ]] || stop "$system"
-    done
-  done
-  other_first
+trap 'rm -rf "$DIR"' EXIT
+trap 'exit 130' INT TERM
+say "Commit $(git -C "$CAIRN_HOME" describe --always --dirty --exclude='*' 2>/dev/null || say unknown), $(date -u '+%Y-%m-%d %H:%M UTC'), $(nproc) cores," \
+  "JDK $JAVA_MAJOR, $("$CAIRN_ETCD_BIN/etcd" --version | sed -n '1s/ Version://p')."
+for group in "${groups[@]}"; do
+  began=$SECONDS
+  # An || here would turn off set -e within the group.
+  set +e
+  run_group "$group"
+  code=$?
+  set -e
+  ((code == 0)) || fail "the group ended early"
+  warn "$group took $((SECONDS - began)) s"
 done
-
-for system in "${systems[@]}"; do
-  warm "$system"
-done
-for ((round = 1; round <= rounds; round++)); do
-  for entry in "${WARM[@]}"; do
-    read -r -a arguments <<<"${entry##*:}"
-    for system in "${systems[@]}"; do
-      measure "${entry%:*}" "$system" "$seconds" "$warmup" "${arguments[@]}"
-    done
-  done
-  other_first
-done
-
-say
-say "| Cairn : etcd, medians | requests a second | ratio (all rounds) | p50, ms | p99, ms | CPU of three servers a request, ms |"
-say "|---|---|---|---|---|---|"
-for entry in "${COLD[@]}" "${WARM[@]}"; do
-  row "${entry%:*}"
-done
-say
-say "Memory of one server, MB: after the start ${start_mb[cairn]} : ${start_mb[etcd]}, at the end $(memory_mb cairn) : $(memory_mb etcd)"
-say "CPU of three idle servers, % of a core: $(idle_percent)"
 plot >"$CAIRN_HOME/data/bench.svg"
-say "The ratios as a plot: data/bench.svg"
+warn "all took $SECONDS s; the ratios of throughput are drawn in data/bench.svg"
+[[ ! -e $FAILURES ]] || die "these failed: $(paste -sd ';' "$FAILURES")"

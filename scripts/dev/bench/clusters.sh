@@ -68,15 +68,13 @@ start_cairn() {
 }
 
 # pids SYSTEM: one a line, in the order of the endpoints.
-pids() {
-  if [[ $1 == cairn ]]; then cat "$CAIRN_DATA"/n?.pid; else printf '%s\n' "${etcd_pids[4]}" "${etcd_pids[5]}" "${etcd_pids[6]}"; fi
-}
+pids() { cat "$DIR/$1"/*.pid; }
 
 # drop_clusters: kills all servers and the proxy, and deletes the data.
 drop_clusters() {
   local name pid
   for name in "${!starting[@]}"; do
-    ! pid=$(peer_pid "$name") || kill -KILL "$pid"
+    ! pid=$(peer_pid "$name") || kill -KILL "$pid" || true
     wait "${starting[$name]}" 2>/dev/null || true
   done
   starting=()
@@ -87,11 +85,11 @@ drop_clusters() {
   rm -rf "$DIR/cairn" "$DIR/etcd"
 }
 
-# cpu_ms SYSTEM: CPU time of its three servers so far.
+# cpu_ms SYSTEM: CPU time of its servers so far.
 cpu_ms() {
   local pid
   for pid in $(pids "$1"); do
-    sed 's/.*) //' "/proc/$pid/stat"
+    sed 's/.*) //' "/proc/$pid/stat" || die "a server of $1 has ended; its output: $(tail -n 5 "$DIR/$1"/*.out)"
   done | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%d", ticks * 1000 / hz }'
 }
 

@@ -33,10 +33,8 @@ start_delay() {
   done
 }
 
-# close_port PORT: also ends its connections.
-close_port() { toxiproxy "proxies/$1" '{"enabled": false}'; }
-
-open_port() { toxiproxy "proxies/$1" '{"enabled": true}'; }
+# cut_connections PORT: ends them, and drops what is in flight. New ones are accepted.
+cut_connections() { toxiproxy "proxies/$1" '{"enabled": false}' && toxiproxy "proxies/$1" '{"enabled": true}'; }
 
 stop_delay() {
   [[ -n $delay_pid ]] || return 0

@@ -36,6 +36,7 @@ start_member() {
     --initial-cluster "e4=$advertised:24380,e5=$advertised:25380,e6=$advertised:26380" "${etcd_flags[@]}" \
     --initial-cluster-state "$3" --quota-backend-bytes 8589934592 --log-level error >>"$dir/e$i.out" 2>&1 &
   etcd_pids[$i]=$!
+  say "$!" >"$dir/e$i.pid"
 }
 
 # kill_member 4|5|6: kills it without a clean shutdown.

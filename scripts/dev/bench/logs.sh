@@ -9,8 +9,8 @@ set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=etcd.sh
-source "$CAIRN_HOME/scripts/dev/bench/etcd.sh"
+# shellcheck source=clusters.sh
+source "$CAIRN_HOME/scripts/dev/bench/clusters.sh"
 # shellcheck source=nats.sh
 source "$CAIRN_HOME/scripts/dev/bench/nats.sh"
 # shellcheck source=figures.sh
@@ -27,15 +27,13 @@ for argument; do
   esac
 done
 
-readonly SOURCES=$CAIRN_HOME/scripts/dev/bench/logs DIR=$CAIRN_HOME/data/bench
-export CAIRN_DATA=$DIR/cairn
-declare -Ar ENDPOINTS=([cairn]="127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379" [etcd]="$ETCD_ENDPOINTS" [nats]="$NATS_ENDPOINTS")
+readonly SOURCES=$CAIRN_HOME/scripts/dev/bench/logs
+declare -Ar SERVERS=([cairn]="${ENDPOINTS[cairn]}" [etcd]="${ENDPOINTS[etcd]}" [nats]="$NATS_ENDPOINTS")
 # By "system/workload/figure": what each round gave.
 declare -A figures=()
 
 clean_up() {
-  "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null || warn "could not stop every peer; see $CAIRN_DATA"
-  stop_etcd
+  drop_clusters
   stop_nats
   rm -rf "$DIR"
 }
@@ -46,7 +44,7 @@ load() { "$JAVA_HOME/bin/java" "${CLI_JVM[@]}" -cp "$CAIRN_DIST/lib/*:$DIR/lib/*
 # run SYSTEM WORKLOAD WARMUP SECONDS ROUND: prints a report in JSON. In three rounds, writer and follower each use every server once.
 run() {
   local servers
-  IFS=, read -r -a servers <<<"${ENDPOINTS[$1]}"
+  IFS=, read -r -a servers <<<"${SERVERS[$1]}"
   if [[ $1 == etcd ]]; then
     "$CAIRN_HOME/scripts/cairn" --endpoints="$ETCD_ENDPOINTS" bench put --clients="$2" --warmup="$3s" --duration="$4s" -w json
   else
@@ -73,14 +71,12 @@ row() {
     'BEGIN { printf "| %s | %d | %.1f | %.1f | **%.2f** |\n", words, rate, p50 / 1000, p99 / 1000, a / b }'
 }
 
-[[ ! -e $CAIRN_DATA ]] || die "there is a cluster in $CAIRN_DATA; an earlier run was killed? scripts/stop-cluster.sh --purge with CAIRN_DATA=$CAIRN_DATA"
-require_etcd
-find_java javac
+require_clusters
 cli_jvm "$CAIRN_HOME" "" bench
 mkdir -p "$DIR"
 trap clean_up EXIT
-"$CAIRN_HOME/scripts/start-cluster.sh" 3 >"$DIR/start.out" || die "no cluster: $(cat "$DIR/start.out")"
-start_etcd "$DIR/etcd"
+start_cluster cairn
+start_cluster etcd
 say "beside $("$CAIRN_ETCD_BIN/etcd" --version | sed -n 1p)"
 sources=("$SOURCES"/{LogLoad,CairnLoad,ReadCost}.java)
 if [[ ${logs[-1]} == nats ]]; then

@@ -125,7 +125,9 @@ abstract class LogLoad {
         long nanos = System.nanoTime() - start;
         long count = measured.getTotalCount();
         System.out.printf(
-                "{\"requests_per_second\":%d,\"p50_micros\":%d,\"p99_micros\":%d,\"client_cpu_nanos\":%d,\"errors\":0}%n",
+                "{\"requests\":%d,\"requests_per_second\":%d,\"p50_micros\":%d,\"p99_micros\":%d,"
+                        + "\"client_cpu_nanos\":%d,\"errors\":0}%n",
+                count,
                 count * TimeUnit.SECONDS.toNanos(1) / nanos,
                 measured.getValueAtPercentile(50),
                 measured.getValueAtPercentile(99),

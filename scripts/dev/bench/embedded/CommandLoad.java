@@ -1,0 +1,93 @@
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Scanner;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The load of "bench.sh embedded", which is the same for both libraries: threads submit commands to the leader of three
+ * peers in this JVM, and each waits for its result. Reads "CALLERS SECONDS" for each turn, and prints a line of figures.
+ */
+final class CommandLoad {
+    private static final int COMMAND_BYTES = 256;
+    private static final int TIMEOUT_SECONDS = 10;
+
+    /** Submits a command. The result is complete once a majority has synced it and the leader has applied it. */
+    interface Leader {
+        CompletableFuture<?> submit(byte[] command);
+    }
+
+    interface Cluster {
+        Leader leader() throws InterruptedException;
+    }
+
+    private final Leader leader;
+    private final LongAdder errors = new LongAdder();
+
+    private CommandLoad(Leader leader) {
+        this.leader = leader;
+    }
+
+    static void serve(Callable<Cluster> start) throws Exception {
+        PrintStream reports = System.out;
+        // The libraries log there.
+        System.setOut(System.err);
+        Cluster cluster = start.call();
+        cluster.leader();
+        reports.println("ready");
+        ExecutorService threads = Executors.newCachedThreadPool();
+        Scanner orders = new Scanner(System.in);
+        while (orders.hasNextInt()) {
+            reports.println(new CommandLoad(cluster.leader()).turn(threads, orders.nextInt(), orders.nextInt()));
+        }
+    }
+
+    private String turn(ExecutorService threads, int callers, int seconds) throws Exception {
+        long start = System.nanoTime();
+        Callable<List<Long>> caller = () -> callUntil(start + TimeUnit.SECONDS.toNanos(seconds));
+        List<Long> nanos = new ArrayList<>();
+        List<Future<List<Long>>> finished = threads.invokeAll(Collections.nCopies(callers, caller));
+        double took = (System.nanoTime() - start) / 1e9;
+        for (Future<List<Long>> one : finished) {
+            nanos.addAll(one.get());
+        }
+        Collections.sort(nanos);
+        int count = nanos.size();
+        return String.format(
+                Locale.ROOT,
+                "requests %d rate %f p50 %f p99 %f errors %d",
+                count,
+                count / took,
+                nanos.get(count / 2) / 1e6,
+                nanos.get(count * 99 / 100) / 1e6,
+                errors.sum());
+    }
+
+    /** Returns the latencies of the commands that succeeded, in nanoseconds. */
+    private List<Long> callUntil(long endNanos) throws InterruptedException {
+        List<Long> nanos = new ArrayList<>();
+        while (System.nanoTime() - endNanos < 0) {
+            byte[] command = new byte[COMMAND_BYTES];
+            ThreadLocalRandom.current().nextBytes(command);
+            long start = System.nanoTime();
+            try {
+                leader.submit(command).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                nanos.add(System.nanoTime() - start);
+            } catch (ExecutionException | TimeoutException e) {
+                errors.increment();
+            }
+        }
+        return nanos;
+    }
+}

@@ -1,0 +1,178 @@
+# shellcheck shell=bash
+# The loads of bench.sh for Cairn and etcd; turns.sh says what a load is. Sourced after it.
+# Within a turn, set -e is off: a load has to return its own failure.
+# shellcheck disable=SC2154 # seconds, warm_seconds and shrink are set in turns.sh
+
+# Ends a turn that hangs. The longest, a million keys, takes less than a minute.
+readonly TURN_SECONDS_MAX=180
+# For the JVM of a Java client, which is new in each turn.
+readonly CLIENT_WARMUP_SECONDS=2
+# What drain leaves.
+readonly LIVE_KEYS=10
+
+now_ms() { say $((${EPOCHREALTIME/./} / 1000)); }
+
+# control SYSTEM ARGUMENT...: etcdctl.
+control() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="${ENDPOINTS[$1]}" --command-timeout="${TURN_SECONDS_MAX}s" "${@:2}"; }
+
+# call ENDPOINT PATH JSON: the JSON API, which is cheap enough to poll.
+call() { curl --silent --fail --noproxy '*' --max-time 10 --data "$3" "http://$1/v3/$2"; }
+
+# ---- etcd's load generator ----
+
+# generate SYSTEM LEAST ARGUMENT...: it takes a number of requests, not a time, so the system's last rate in this row sets the number.
+generate() {
+  local total
+  total=$(numbers "$words" "$1" rate 0 \
+    | awk -v least=$(($2 / shrink > 10 ? $2 / shrink : 10)) -v seconds="$seconds" '{ n = $1 * seconds } END { printf "%d", (n > least ? n : least) }')
+  generate_exactly "$1" "$total" "${@:3}"
+}
+
+# generate_exactly SYSTEM TOTAL WORKLOAD ARGUMENT...: every connection takes turns among the three servers.
+generate_exactly() {
+  local defaults=(--conns=8)
+  [[ $3 != put ]] || defaults+=(--key-space-size=10000 --val-size=256)
+  say "requests $2"
+  timeout --foreground "$TURN_SECONDS_MAX" "$GENERATOR" "$3" --endpoints="${ENDPOINTS[$1]}" --total="$2" --precise "${defaults[@]}" "${@:4}" 2>/dev/null \
+    | awk '
+      $1 == "Requests/sec:" { print "rate", rate = $2 }
+      $1 == "50%" { print "p50", $3 * 1000 }
+      $1 == "99%" { print "p99", $3 * 1000 }
+      $1 ~ /^\[[0-9]+\]$/ {
+        print > "/dev/stderr"
+        errors += count = substr($1, 2) + 0
+        if (tolower($0) ~ /timed out|timeout|deadline/) timeouts += count
+      }
+      END { print "errors", errors + 0; print "timeouts", timeouts + 0; exit !rate }'
+}
+
+# ---- Cairn's clients ----
+
+cairn() { timeout --foreground "$TURN_SECONDS_MAX" "$CAIRN_HOME/scripts/cairn" "$@"; }
+
+# from_json: turns a report of `cairn bench` or LogLoad into figures. The servers' CPU time includes the client's warm-up.
+from_json() {
+  tr ',{}' '\n' | awk -F: -v seconds="$seconds" -v warmup="$CLIENT_WARMUP_SECONDS" '
+    /"requests"/ { print "rate", rate = $2 / seconds; print "requests", rate * (seconds + warmup) }
+    /"p50_micros"/ { print "p50", $2 / 1000 }
+    /"p99_micros"/ { print "p99", $2 / 1000 }
+    /"errors"/ { print "errors", $2 + 0 }
+    END { exit !rate }'
+}
+
+# cairn_bench SYSTEM ARGUMENT...
+cairn_bench() {
+  cairn --endpoints="${ENDPOINTS[$1]}" bench "${@:2}" --warmup="${CLIENT_WARMUP_SECONDS}s" --duration="${seconds}s" -w json | from_json
+}
+
+# warm ARGUMENT...: both systems for the same time, with `cairn bench`.
+warm() { both warm_one "$@"; }
+
+warm_one() { cairn --endpoints="${ENDPOINTS[$1]}" bench "${@:2}" --warmup="${CLIENT_WARMUP_SECONDS}s" --duration="${warm_seconds}s"; }
+
+compile_log_load() {
+  cli_jvm "$CAIRN_HOME" "" bench
+  "$JAVA_HOME/bin/javac" -proc:none -cp "$CAIRN_DIST/lib/*" -d "$DIR" "$CAIRN_HOME"/scripts/dev/bench/logs/{LogLoad,CairnLoad}.java
+}
+
+# append_or_put SYSTEM: etcd has no logs. The appends of each round go through another peer.
+append_or_put() {
+  local peer
+  if [[ $1 == etcd ]]; then
+    cairn_bench etcd put --clients=64
+  else
+    peer=$(endpoint cairn $((round % 3)))
+    timeout --foreground "$TURN_SECONDS_MAX" "$JAVA_HOME/bin/java" "${CLI_JVM[@]}" -cp "$CAIRN_DIST/lib/*:$DIR" \
+      CairnLoad "$peer" "$peer" window "$CLIENT_WARMUP_SECONDS" "$seconds" | from_json
+  fi
+}
+
+# ---- Keys ----
+
+# fill SYSTEM PREFIX KEYS: with values of 256 random bytes.
+fill() {
+  local report
+  report=$(cairn --endpoints="${ENDPOINTS[$1]}" --command-timeout=60s bench fill --clients=24 --key-prefix="$2" --key-space="$3" -w json) || return
+  printf '%s\n' "ms $(field took_ms <<<"$report")" "requests $3" "errors $(field failed_tries <<<"$report")"
+}
+
+# drain SYSTEM PREFIX KEYS: like a queue that so many jobs have passed through.
+drain() {
+  local deleted
+  fill "$1" "$2" $(($3 + LIVE_KEYS))
+  deleted=$(control "$1" del --range "$2" "$2$(printf '%08d' "$3")")
+  ((deleted == $3)) || die "$1 deleted $deleted keys, not $3"
+}
+
+# revision ENDPOINT: what that server has applied.
+revision() { call "$1" kv/range '{"key": "AA==", "serializable": true}' | field revision; }
+
+# compact SYSTEM: all history.
+compact() { control "$1" compact --physical "$(control "$1" get none -w json | field revision)"; }
+
+# ---- Servers ----
+
+# follower SYSTEM: prints a SERVER.
+follower() {
+  local status
+  status=$(call "$(endpoint "$1" 0)" maintenance/status '{}') || return
+  if [[ $(field leader <<<"$status") == "$(field member_id <<<"$status")" ]]; then say 1; else say 0; fi
+}
+
+# catch_up SYSTEM BYTES: stops a follower, writes through the others, and times it from when it continues until it has applied all.
+catch_up() {
+  local behind pid wanted since deadline=$((SECONDS + TURN_SECONDS_MAX))
+  behind=$(follower "$1") || return
+  pid=$(pids "$1" | sed -n "$((behind + 1))p")
+  behind=$(endpoint "$1" "$behind")
+  kill -STOP "$pid"
+  wanted=$(write_without "$1" "$behind" $(($2 / shrink)))
+  since=$(now_ms)
+  kill -CONT "$pid"
+  [[ -n $wanted ]] || return
+  until [[ $(revision "$behind") -ge $wanted ]]; do
+    ((SECONDS < deadline)) || return
+    sleep 0.02
+  done
+  say "ms $(($(now_ms) - since))"
+}
+
+# write_without SYSTEM ENDPOINT BYTES: prints the revision after the writes.
+write_without() {
+  local others port value_bytes=65536
+  others=$(tr , '\n' <<<"${ENDPOINTS[$1]}" | grep -vxF "$2" | paste -sd ,)
+  # Otherwise the writes would wait for the stopped server in the proxy, already across the distance.
+  for port in $(peer_ports "$1"); do
+    cut_connections "$port" || return
+  done
+  timeout --foreground "$TURN_SECONDS_MAX" "$GENERATOR" put --endpoints="$others" --clients=64 --key-space-size=10000 \
+    --val-size="$value_bytes" --total=$(($3 / value_bytes)) >"$DIR/behind.out" 2>/dev/null || return
+  ! grep -A 5 'Error distribution' "$DIR/behind.out" >&2 || return
+  "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$others" get none -w json | field revision
+}
+
+megabytes() { du -sb "$1" | awk '{ print "mb", $1 / 1e6 }'; }
+
+# store_size SYSTEM: of the keys and their history, without the log.
+store_size() {
+  local snapshots
+  if [[ $1 == etcd ]]; then
+    megabytes "$DIR/etcd/e4/member/snap/db"
+  else
+    cairn --endpoints="$(endpoint cairn 0)" snapshot create --timeout="${TURN_SECONDS_MAX}s" >/dev/null || return
+    snapshots=("$CAIRN_DATA"/n1/checkpoints/*/files)
+    megabytes "${snapshots[-1]}"
+  fi
+}
+
+# directory_size SYSTEM: hard links count once.
+directory_size() { if [[ $1 == etcd ]]; then megabytes "$DIR/etcd/e4"; else megabytes "$CAIRN_DATA/n1"; fi; }
+
+memory() { say "mb $(memory_mb "$1")"; }
+
+idle() {
+  local before
+  before=$(cpu_ms "$1")
+  sleep "$warm_seconds"
+  say "ms $((($(cpu_ms "$1") - before) / warm_seconds))"
+}

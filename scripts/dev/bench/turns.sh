@@ -1,0 +1,144 @@
+# shellcheck shell=bash
+# Lets Cairn and another system take turns at loads, and prints the medians as Markdown. Sourced after clusters.sh and figures.sh.
+#
+# A load is a function that is called as LOAD SYSTEM ARGUMENT... and prints lines of "FIGURE NUMBER". The figures are rate (a second),
+# p50, p99, ms and cpu (milliseconds), mb, and the counts of requests, errors and timeouts. WORDS name a row.
+
+# Lines of words, system, round, figure and number, separated by tabs. Each group begins a new file.
+readonly FIGURES=$DIR/figures
+readonly FAILURES=$DIR/failures PLOTTED=$DIR/plotted
+
+other=etcd
+rounds=3
+# The length of a turn and of a warm-up, and what divides the numbers of keys and requests.
+# shellcheck disable=SC2034 # for the loads
+seconds=3 warm_seconds=10 shrink=1
+rows=()
+
+# fail WHAT: the run goes on, but ends with an error.
+fail() {
+  warn "FAILED: $1"
+  say "$group: $1" >>"$FAILURES"
+}
+
+# in_order ROUND: the two systems; each goes first in every other round.
+in_order() { if (($1 % 2 == 1)); then say "cairn $other"; else say "$other cairn"; fi; }
+
+# both LOAD ARGUMENT...: prepares the two systems alike, and keeps no figure.
+both() {
+  local system
+  for system in cairn "$other"; do
+    "$1" "$system" "${@:2}" >/dev/null
+    settle "$system"
+  done
+}
+
+# turn WORDS SYSTEM ROUND LOAD ARGUMENT...: adds the servers' CPU time for each request, including the work that they put off.
+turn() {
+  local words=$1 system=$2 round=$3 report before
+  before=$(cpu_ms "$system")
+  if ! report=$("$4" "$system" "${@:5}"); then
+    fail "$words: $system, round $round"
+    return
+  fi
+  settle "$system"
+  report=$(awk -v ms=$(($(cpu_ms "$system") - before)) '{ print } $1 == "requests" { print "cpu", ms / $2 }' <<<"$report")
+  awk -v key="$words\t$system\t$round" '{ print key "\t" $1 "\t" $2 }' <<<"$report" >>"$FIGURES"
+  warn "$words: $system, round $round: $(xargs <<<"$report")"
+}
+
+# row WORDS FIGURE LOAD ARGUMENT...: for the next take_turns. The row's ratio is that of FIGURE. Arguments have no spaces.
+row() { rows+=("$1|$2|${*:3}"); }
+
+# take_turns: measures and shows the rows. Round 0 is a warm-up, of which only the errors count.
+take_turns() {
+  local round entry words figure load system
+  for ((round = 0; round <= rounds; round++)); do
+    for entry in "${rows[@]}"; do
+      IFS='|' read -r words figure load <<<"$entry"
+      for system in $(in_order "$round"); do
+        # shellcheck disable=SC2086 # a load and its arguments
+        turn "$words" "$system" "$round" $load
+      done
+    done
+  done
+  for entry in "${rows[@]}"; do
+    IFS='|' read -r words figure load <<<"$entry"
+    show "$words" "$figure"
+  done
+  rows=()
+}
+
+# once WORDS FIGURE LOAD ARGUMENT...: a row of a single turn.
+once() {
+  turn "$1" cairn 1 "${@:3}"
+  turn "$1" "$other" 1 "${@:3}"
+  show "$1" "$2"
+}
+
+# numbers WORDS SYSTEM FIGURE [FIRST_ROUND]: one a line.
+numbers() {
+  awk -F'\t' -v words="$1" -v name="$2" -v figure="$3" -v first="${4:-1}" \
+    '$1 == words && $2 == name && $3 >= first && $4 == figure { print $5 }' "$FIGURES"
+}
+
+# medians WORDS FIGURE: Cairn's and the other system's; nothing unless both have the figure.
+medians() {
+  local ours theirs
+  ours=$(numbers "$1" cairn "$2") theirs=$(numbers "$1" "$other" "$2")
+  [[ -z $ours || -z $theirs ]] || say "$(median "$ours") $(median "$theirs")"
+}
+
+# pair: reads two numbers, and prints them with three significant digits or more.
+pair() {
+  awk 'function short(n) { return sprintf(n >= 100 ? "%.0f" : n >= 10 ? "%.1f" : n >= 1 ? "%.2f" : "%.3f", n) }
+    { print short($1) " : " short($2) }'
+}
+
+# ratio WORDS FIGURE: of the medians, and the lowest and highest of the rounds.
+ratio() {
+  medians "$1" "$2" | awk '{ printf "**%.2f**", $1 / $2 }'
+  paste <(numbers "$1" cairn "$2") <(numbers "$1" "$other" "$2") | awk 'NF == 2 { print $1 / $2 }' | sort -g \
+    | awk 'NR == 1 { low = $1 } END { if (NR > 1) printf " (%.2f to %.2f)", low, $1 }'
+}
+
+# errors WORDS SYSTEM: of all rounds.
+errors() {
+  paste <(numbers "$1" "$2" errors 0) <(numbers "$1" "$2" timeouts 0) \
+    | awk -F'\t' '{ errors += $1; timeouts += $2 } END { printf "%d", errors; if (errors > 0 && $2 != "") printf " (%d)", timeouts }'
+}
+
+# begin_table GROUP
+begin_table() {
+  group=$1
+  : >"$FIGURES"
+  say
+  say "| $1 | Cairn : $other | ratio (rounds) | p50, ms | p99, ms | CPU a request, ms | errors (timeouts) |"
+  say "|---|---|---|---|---|---|---|"
+}
+
+# show WORDS FIGURE [LABEL]
+show() {
+  local label=${3:-$1} both failed=
+  local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [mb]=MB)
+  both=$(medians "$1" "$2")
+  if [[ -z $both ]]; then
+    say "| $label | failed | | | | | |"
+    return
+  fi
+  [[ -z $(numbers "$1" cairn errors) ]] || failed="$(errors "$1" cairn) : $(errors "$1" "$other")"
+  ! grep -qsF -- "$group: $1: " "$FAILURES" || failed+=" and a failed turn"
+  say "| $label | $(pair <<<"$both") ${units[$2]} | $(ratio "$1" "$2") | $(medians "$1" p50 | pair) | $(medians "$1" p99 | pair)" \
+    "| $(medians "$1" cpu | pair) | $failed |"
+  [[ $2 != rate ]] || printf '%s\t%s\t%s\n' "$group: $label" "${both% *}" "${both#* }" >>"$PLOTTED"
+}
+
+# show_growth LABEL WORDS BASE_WORDS: each system's p50 to its own in another row.
+show_growth() {
+  say "| $1 | $(paste <(medians "$2" p50) <(medians "$3" p50) | awk 'NF == 4 { print $1 / $3, $2 / $4 }' | pair) times | | | | | |"
+}
+
+plot() {
+  touch "$PLOTTED"
+  awk -f "$CAIRN_HOME/scripts/dev/bench/plot.awk" "$PLOTTED"
+}
