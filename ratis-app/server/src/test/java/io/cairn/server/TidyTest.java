@@ -35,6 +35,7 @@ class TidyTest {
     /** The tests whose subject is the passing of real time, and why. All others wait with Await or simulate time. */
     private static final Map<String, String> MAY_SLEEP = Map.of(
             "ClientProtocolsTest.java", "a client sends its request one byte at a time",
+            "DelayingPortTest.java", "a message must overtake one that was sent clearly before it",
             "EtcdctlIT.java", "etcdctl does not signal that its watch has started",
             "GatewayTest.java", "clients read slowly or not at all",
             "LeaseIT.java", "leases age on real peers between renewals and leader changes",

@@ -19,6 +19,9 @@ public final class NetworkNamespaces implements Network {
     private static final int RANGES = 250;
     private static final int OUTSIDE = 254;
 
+    /** Added to a peer's number, gives the last part of its {@link #standIn}. */
+    private static final int STAND_INS = 100;
+
     /** The default ports of a peer. */
     private static final int CLIENT_PORT = 2379;
 
@@ -77,7 +80,8 @@ public final class NetworkNamespaces implements Network {
                 + " && ip link set " + outside + " master " + bridge + " up"
                 + " && ip -n " + namespace + " link set lo up"
                 + " && ip -n " + namespace + " addr add " + net + number + "/24 dev eth0"
-                + " && ip -n " + namespace + " link set eth0 up");
+                + " && ip -n " + namespace + " link set eth0 up"
+                + " && ip addr add " + standIn(number) + "/24 dev " + bridge);
         return addresses.get(number - 1);
     }
 
@@ -110,7 +114,7 @@ public final class NetworkNamespaces implements Network {
 
     /** Drops packets from one peer to another; the reverse direction is unaffected. */
     public void silence(int from, int to) {
-        filter(to, "ip saddr " + net + from + " drop");
+        filter(to, sentBy(from) + " drop");
     }
 
     /** Partitions a peer from all others in both directions. Clients can still reach it. */
@@ -134,7 +138,7 @@ public final class NetworkNamespaces implements Network {
 
     /** Rejects packets from one peer to another with a TCP reset, breaking all connections between them. */
     public void reset(int from, int to) {
-        filter(to, "ip saddr " + net + from + " meta l4proto tcp reject with tcp reset");
+        filter(to, sentBy(from) + " meta l4proto tcp reject with tcp reset");
     }
 
     /** Drops this percentage of packets from other peers. Client traffic is unaffected. */
@@ -142,30 +146,45 @@ public final class NetworkNamespaces implements Network {
         filter(to, "ip saddr != " + net + OUTSIDE + " numgen random mod 100 < " + percent + " drop");
     }
 
+    private String sentBy(int number) {
+        return "ip saddr { " + net + number + ", " + standIn(number) + " }";
+    }
+
     private void filter(int number, String rule) {
         Shell.run("ip netns exec " + namespace(number) + " nft 'add table inet testkit; add chain inet testkit in"
                 + " { type filter hook input priority 0; }; add rule inet testkit in iif eth0 " + rule + "'");
     }
 
-    /** Redirects connections from one peer to another to this port of {@link #outsideHost}; resets existing ones. */
+    /**
+     * Redirects connections from one peer to another to this port of the other's {@link #standIn}, and resets direct
+     * ones, so the opposite direction must be redirected too. Lasts until {@link #removeRedirections}, not {@link #heal}.
+     */
     public void redirect(int from, int to, int port) {
         Shell.run(redirection(from, to, port));
-        reset(from, to);
     }
 
     private String redirection(int from, int to, int port) {
         return "ip netns exec " + namespace(from) + " nft 'add table ip testkitway; add chain ip testkitway out"
                 + " { type nat hook output priority -100; }; add rule ip testkitway out ip daddr " + net + to
-                + " tcp dport " + addresses.get(to - 1).peerPort() + " dnat to " + outsideHost() + ":" + port + "'";
+                + " tcp dport " + addresses.get(to - 1).peerPort() + " dnat to " + standIn(to) + ":" + port
+                + "; add chain ip testkitway in { type filter hook input priority 0; }; add rule ip testkitway in"
+                + " iif eth0 ip saddr " + net + to + " meta l4proto tcp reject with tcp reset'";
+    }
+
+    /** Makes new connections between peers direct again. */
+    public void removeRedirections() {
+        for (int i = 1; i <= addresses.size(); i++) {
+            Shell.tryRun(removeRedirection(i));
+        }
     }
 
     private static String removeRedirection(int number) {
         return "ip netns exec " + namespace(number) + " nft delete table ip testkitway";
     }
 
-    /** The address of this process, seen from the peers. */
-    public String outsideHost() {
-        return net + OUTSIDE;
+    /** An address of this process under which a proxy acts for a peer. Filters treat its packets as that peer's. */
+    public String standIn(int number) {
+        return net + (STAND_INS + number);
     }
 
     /** Makes a peer unreachable, even for clients. */
@@ -184,7 +203,6 @@ public final class NetworkNamespaces implements Network {
         for (int i = 1; i <= addresses.size(); i++) {
             if (nft) {
                 Shell.tryRun("ip netns exec " + namespace(i) + " nft delete table inet testkit");
-                Shell.tryRun(removeRedirection(i));
             }
             Shell.tryRun("tc -n " + namespace(i) + " qdisc del dev eth0 root");
             Shell.run("ip link set " + outside(i) + " up");

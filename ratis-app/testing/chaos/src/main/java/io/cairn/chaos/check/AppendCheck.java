@@ -21,7 +21,7 @@ final class AppendCheck {
     private final LogHistory log;
     private final Findings findings = new Findings("appends");
     private final Map<Long, Append> owners = new HashMap<>();
-    private final Map<Integer, Append> lastQueued = new HashMap<>();
+    private final Map<Integer, Append> lastOrdered = new HashMap<>();
 
     private AppendCheck(LogHistory log) {
         this.log = log;
@@ -87,8 +87,9 @@ final class AppendCheck {
                     "it is at position " + position + ", but the log had reached " + known + " before the call",
                     append);
         }
-        if (append.way() == Way.QUEUED && append.ending().applied() == Applied.YES) {
-            Append earlier = lastQueued.put(append.client(), append);
+        boolean ordered = append.way() == Way.QUEUED || append.way() == Way.PIPELINED;
+        if (ordered && append.ending().applied() == Applied.YES) {
+            Append earlier = lastOrdered.put(append.client(), append);
             if (earlier != null && log.position(earlier) > position) {
                 findings.add("one client's appends are not in the order of their calls", earlier, append);
             }

@@ -32,6 +32,7 @@ final class DelayingPort implements AutoCloseable {
     private static final int POLL_INTERVAL_MILLIS = 500;
 
     private final ServerSocket entry;
+    private final InetSocketAddress source;
     private final InetSocketAddress target;
     private final long delayNanos;
     private final long jitterNanos;
@@ -43,11 +44,13 @@ final class DelayingPort implements AutoCloseable {
 
     /**
      * @param host the local address to listen on
+     * @param source the local address to connect from
      * @param target the address to forward to
      * @param delay the one-way delay of a chunk of bytes
      * @param jitter the maximum deviation from that delay, up or down
      */
-    DelayingPort(String host, InetSocketAddress target, Duration delay, Duration jitter) {
+    DelayingPort(String host, String source, InetSocketAddress target, Duration delay, Duration jitter) {
+        this.source = new InetSocketAddress(source, 0);
         this.target = target;
         this.delayNanos = delay.toNanos();
         this.jitterNanos = Math.max(1, jitter.toNanos());
@@ -87,6 +90,7 @@ final class DelayingPort implements AutoCloseable {
         try {
             Socket outbound = new Socket();
             track(outbound);
+            outbound.bind(source);
             outbound.connect(target, CONNECT_MILLIS);
             outbound.setTcpNoDelay(true);
             inbound.setTcpNoDelay(true);

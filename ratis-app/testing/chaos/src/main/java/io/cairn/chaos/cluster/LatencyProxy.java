@@ -4,18 +4,19 @@ import io.cairn.testkit.NetworkNamespaces;
 import io.cairn.testkit.ServerAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Proxies connections between peers through this process to add latency in both directions, because the test machines'
- * kernels cannot delay packets. Not thread-safe.
+ * kernels cannot delay packets. Each connection has its own jitter, so messages on different ones overtake each other.
+ * Other network faults work on top of it. Not thread-safe.
  */
 public final class LatencyProxy implements AutoCloseable {
     private final NetworkNamespaces network;
     private final Duration delay;
     private final Duration jitter;
-    private final Map<Integer, DelayingPort> ports = new HashMap<>();
+    private final List<DelayingPort> ports = new ArrayList<>();
 
     /**
      * @param delay the one-way delay of a chunk of bytes
@@ -27,21 +28,29 @@ public final class LatencyProxy implements AutoCloseable {
         this.jitter = jitter;
     }
 
-    /** Proxies connections from one peer to the other's port, responses included; resets existing connections. */
-    public void delay(int from, int to) {
-        DelayingPort port = ports.computeIfAbsent(to, this::open);
+    /** Delays the links between the slow peers and all others; resets their connections. Call once. */
+    public void delay(List<PeerUnderTest> slow, List<PeerUnderTest> all) {
+        for (PeerUnderTest from : all) {
+            for (PeerUnderTest to : all) {
+                if (from != to && (slow.contains(from) || slow.contains(to))) {
+                    delay(from.number(), to.number());
+                }
+            }
+        }
+    }
+
+    private void delay(int from, int to) {
+        ServerAddress address = network.addresses().get(to - 1);
+        InetSocketAddress target = new InetSocketAddress(address.host(), address.peerPort());
+        DelayingPort port = new DelayingPort(network.standIn(to), network.standIn(from), target, delay, jitter);
+        ports.add(port);
         network.redirect(from, to, port.port());
     }
 
-    private DelayingPort open(int to) {
-        ServerAddress address = network.addresses().get(to - 1);
-        return new DelayingPort(
-                network.outsideHost(), new InetSocketAddress(address.host(), address.peerPort()), delay, jitter);
-    }
-
-    /** Closes all proxied connections. Heal the network first, so that new connections are direct. */
+    /** Closes all proxied connections. New ones are direct. */
     @Override
     public void close() {
-        ports.values().forEach(DelayingPort::close);
+        network.removeRedirections();
+        ports.forEach(DelayingPort::close);
     }
 }

@@ -13,6 +13,7 @@ import io.cairn.chaos.fault.MemberFault.Learner;
 import io.cairn.chaos.fault.MemberFault.Replace;
 import io.cairn.chaos.fault.MemberFault.Wipe;
 import io.cairn.chaos.fault.NetworkFault.Delay;
+import io.cairn.chaos.fault.NetworkFault.Far;
 import io.cairn.chaos.fault.NetworkFault.Loss;
 import io.cairn.chaos.fault.NetworkFault.Partition;
 import io.cairn.chaos.fault.NetworkFault.Resets;
@@ -33,6 +34,19 @@ import java.util.function.Function;
 /** All fault kinds by command-line name, ordered by how likely they are to find a bug. */
 public final class Faults {
     private static final Map<String, Function<Random, Fault>> KINDS = new LinkedHashMap<>();
+
+    /** The faults that break a stream of batches or entries, or change its leader. */
+    private static final List<String> ALSO_FAR = List.of(
+            "kill-leader",
+            "resets",
+            "isolate-leader",
+            "mute-leader",
+            "deaf-leader",
+            "pause-leader",
+            "transfer",
+            "kill-all",
+            "one-way",
+            "cut-install");
 
     static {
         KINDS.put("kill-leader", r -> new Kill(Target.LEADER, millis(r, 0, 2_000)));
@@ -74,6 +88,9 @@ public final class Faults {
         KINDS.put("read-only", r -> new DiskFails(leaderOrAny(r), DiskFails.How.READ_ONLY));
         KINDS.put("slow-fsync", Faults::stalls);
         KINDS.put("delay", Faults::delay);
+        for (String name : ALSO_FAR) {
+            KINDS.put("far-" + name, r -> far(r, name));
+        }
         KINDS.put("ring", r -> cut(r, Target.ANY, Partition.Shape.RING));
         KINDS.put("renew-certificates", r -> new RenewCertificates(leaderOrAny(r)));
         KINDS.put("learner", r -> new Learner(r.nextInt(3) == 0, millis(r, 0, 1_500)));
@@ -124,6 +141,11 @@ public final class Faults {
         Duration each = millis(random, 20, 300);
         Target slow = random.nextBoolean() ? Target.ALL : leaderOrAny(random);
         return new Delay(slow, each, each.dividedBy(1 + random.nextInt(4)), millis(random, 2_000, 5_000));
+    }
+
+    private static Fault far(Random random, String name) {
+        Duration each = millis(random, 10, 50);
+        return new Far(each, each.dividedBy(1 + random.nextInt(4)), make(name, random));
     }
 
     private static Duration millis(Random random, int from, int to) {

@@ -106,15 +106,40 @@ sealed interface NetworkFault extends Fault {
             context.log(
                     "delays between " + slow.stream().map(PeerUnderTest::name).toList() + " and the others");
             try (LatencyProxy proxy = new LatencyProxy(context.network(), each, jitter)) {
-                for (PeerUnderTest one : context.cluster().peers()) {
-                    for (PeerUnderTest other : context.cluster().others(one)) {
-                        if (slow.contains(one) || slow.contains(other)) {
-                            proxy.delay(one.number(), other.number());
-                        }
-                    }
-                }
+                proxy.delay(slow, context.cluster().peers());
                 Await.pause(length);
-                context.network().heal();
+            }
+            context.log("delays removed");
+        }
+    }
+
+    /**
+     * Another fault, and the recovery from it, while all peers are far apart. It then hits several batches and entries in
+     * flight.
+     *
+     * @param each the delay in one direction
+     * @param jitter the maximum deviation from the delay, up or down
+     * @param fault one that needs no preparation and loses no data
+     */
+    record Far(Duration each, Duration jitter, Fault fault) implements NetworkFault {
+        /** For the peers to reconnect and adapt to the distance, and at the end to work at it again. */
+        private static final Duration TRAFFIC = Duration.ofSeconds(2);
+
+        @Override
+        public Set<Network.Capability> requiredCapabilities() {
+            return Set.of(Network.Capability.DELAY, Network.Capability.FILTER);
+        }
+
+        @Override
+        public void inject(FaultContext context) {
+            List<PeerUnderTest> all = context.cluster().peers();
+            try (LatencyProxy proxy = new LatencyProxy(context.network(), each, jitter)) {
+                proxy.delay(all, all);
+                context.log("delays between all peers");
+                Await.pause(TRAFFIC);
+                fault.inject(context);
+                context.cluster().awaitFaultTolerant();
+                Await.pause(TRAFFIC);
             }
             context.log("delays removed");
         }

@@ -47,6 +47,8 @@ public sealed interface LogCall extends HistoryEntry {
             /** Under a lock's guard, with a key that is named as the record and holds the lock's key. */
             GUARDED,
             COMMAND,
+            /** A command without a session or retries, sent on one connection before the previous one has returned. */
+            PIPELINED,
             /** A command that the state machine rejects, or fails on, after it has made its changes. */
             BAD_COMMAND
         }

@@ -54,6 +54,7 @@ public final class LogWorkload {
                 new LogTrimmer(anywhere(), trimmed, numbers()),
                 new Commander(anywhere(), journal, numbers())));
         for (int peer = 0; peer < cluster.peers().size(); peer++) {
+            actors.add(new Pipeliner(cluster, peer, journal, recorder));
             actors.add(new EndReader(at(peer), journal));
             followers.add(new RecordedFollower(at(peer), kept, recorder));
         }

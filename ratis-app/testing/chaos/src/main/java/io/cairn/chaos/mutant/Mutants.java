@@ -29,6 +29,7 @@ public final class Mutants {
             LogMutants.QueryServedLocally.MUTANT,
             LogMutants.LeadersOwnClock.MUTANT,
             LogMutants.TimerNotRemoved.MUTANT,
+            WriteMutants.BatchReversed.MUTANT,
             ImpatientProposers.MUTANT);
 
     private Mutants() {}

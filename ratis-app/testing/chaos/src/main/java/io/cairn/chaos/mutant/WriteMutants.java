@@ -1,6 +1,8 @@
 package io.cairn.chaos.mutant;
 
 import io.cairn.chaos.mutant.Mutant.MethodChange;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import net.bytebuddy.asm.Advice;
@@ -9,7 +11,7 @@ import net.bytebuddy.implementation.MethodCall;
 import net.bytebuddy.matcher.ElementMatchers;
 import net.bytebuddy.pool.TypePool;
 
-/** Bugs that lose writes or apply them twice, and the stress that exposes them. */
+/** Bugs that lose writes, reorder them or apply them twice, and the stress that exposes them. */
 final class WriteMutants {
     private WriteMutants() {}
 
@@ -52,6 +54,23 @@ final class WriteMutants {
                             .getOnly())
                     .withArgument(0)
                     .with(0L, 0L, 0L);
+        }
+    }
+
+    /** Linearizable, because the commands of a batch are concurrent. */
+    static final class BatchReversed {
+        static final Mutant MUTANT = new Mutant(
+                "batch-reversed",
+                "the writes that a peer has batched are applied from the last to the first",
+                true,
+                List.of(MethodChange.around("io.cairn.log.propose.WaitingQueue", "takeBatch", BatchReversed.class)));
+
+        private BatchReversed() {}
+
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return(readOnly = false) List<?> batch) {
+            batch = new ArrayList<>(batch);
+            Collections.reverse(batch);
         }
     }
 

@@ -32,6 +32,7 @@ record MutantScenario(Mutant mutant, List<Mutant> stressors, List<String> faults
             scenario("query-served-locally", "isolate-leader", "isolate-follower"),
             scenario("leaders-own-clock", "clock"),
             scenario("timer-not-removed", "transfer"),
+            scenario("batch-reversed", "far-kill-leader", "kill-leader"),
             scenario("impatient-proposers", "purge-install", "kill-leader", "kill-all"));
 
     private static MutantScenario scenario(String mutant, String... faults) {

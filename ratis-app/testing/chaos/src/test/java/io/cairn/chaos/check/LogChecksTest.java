@@ -119,6 +119,15 @@ class LogChecksTest {
     }
 
     @Test
+    void shouldFindPipelinedCommandsOutOfOrder() {
+        entries.add(new Append(LOG, 1, Way.PIPELINED, List.of("j step a"), 0, at(2), 0, 1, 5));
+        entries.add(new Append(LOG, 2, Way.PIPELINED, List.of("j step b"), 0, at(3), 0, 2, 5));
+        assertLegal();
+        entries.add(new Append(LOG, 1, Way.PIPELINED, List.of("j step c"), 0, at(1), 0, 3, 5));
+        assertFound("appends: one client's appends are not in the order");
+    }
+
+    @Test
     void shouldHoldAnAppendToItsExpectedPosition() {
         appendAt(1, at(1), "a");
         appendAt(1, new Ending(Applied.NO, 2, "WRONG_POSITION: 2"), "b");

@@ -1,9 +1,12 @@
 package io.cairn.chaos.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.testkit.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -26,7 +29,8 @@ class DelayingPortTest {
     void open() throws IOException {
         server = new ServerSocket(0, 10, InetAddress.getByName(HOST));
         server.setSoTimeout(WAIT_MILLIS);
-        port = new DelayingPort(HOST, new InetSocketAddress(HOST, server.getLocalPort()), EACH, Duration.ofMillis(30));
+        port = new DelayingPort(
+                HOST, HOST, new InetSocketAddress(HOST, server.getLocalPort()), EACH, Duration.ofMillis(30));
     }
 
     @AfterEach
@@ -57,6 +61,28 @@ class DelayingPortTest {
             assertArrayEquals(sent, back, "seed " + seed);
             long took = System.nanoTime() - began;
             assertTrue(took >= 2 * Duration.ofMillis(10).toNanos(), "took " + took + " ns");
+        }
+    }
+
+    @Test
+    void shouldLetOneConnectionOvertakeAnother() throws IOException {
+        try (Socket first = connected();
+                Socket firstAccepted = server.accept();
+                Socket second = connected();
+                Socket secondAccepted = server.accept()) {
+            Await.until("the later message arrives first", Duration.ofMillis(WAIT_MILLIS), () -> {
+                try {
+                    first.getOutputStream().write(1);
+                    Await.pause(Duration.ofMillis(10));
+                    second.getOutputStream().write(2);
+                    assertEquals(2, secondAccepted.getInputStream().read());
+                    boolean overtaken = firstAccepted.getInputStream().available() == 0;
+                    assertEquals(1, firstAccepted.getInputStream().read());
+                    return overtaken;
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
         }
     }
 
