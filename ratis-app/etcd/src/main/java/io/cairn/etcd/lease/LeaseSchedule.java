@@ -258,10 +258,16 @@ final class LeaseSchedule {
         return new Left(true, Math.floorDiv(left, TimeUnit.SECONDS.toMillis(1)));
     }
 
-    /** Returns the result if the term is unchanged; otherwise fails like {@link #restart}. */
-    synchronized <T> T still(long expected, T result) {
+    /**
+     * The results of {@link #restart}, with {@link #UNKNOWN} for leases that have been revoked since: another peer may have
+     * acknowledged that before the renewal began. Fails like {@link #restart}.
+     */
+    synchronized List<Long> confirmed(List<Long> ids, List<Long> results, long expected) {
+        drain();
         check(expected);
-        return result;
+        return IntStream.range(0, ids.size())
+                .mapToObj(i -> deadlines.get(ids.get(i)) == null ? UNKNOWN : results.get(i))
+                .toList();
     }
 
     /** The caller must hold the lock. */

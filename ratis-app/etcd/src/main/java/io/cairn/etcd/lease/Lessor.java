@@ -239,8 +239,8 @@ final class Lessor implements AutoCloseable {
                 }
             }
             return found
-                    ? leadership.barrier().index().thenApply(later -> schedule.still(before, second))
-                    : CompletableFuture.completedFuture(schedule.still(before, second));
+                    ? leadership.barrier().index().thenApply(later -> schedule.confirmed(ids, second, before))
+                    : CompletableFuture.completedFuture(schedule.confirmed(ids, second, before));
         });
     }
 

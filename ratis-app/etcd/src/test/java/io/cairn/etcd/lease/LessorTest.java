@@ -287,6 +287,19 @@ class LessorTest {
         assertTrue(run.barriers.isEmpty());
     }
 
+    /** A distant follower acknowledges the revocation before the leader has applied it. */
+    @Test
+    void shouldNotRenewALeaseWhoseRevocationTheBarrierReveals() {
+        run.lead(1).grant(7, 10);
+        run.grant(8, 10);
+        CompletableFuture<List<Long>> renewed = run.lessor.renew(List.of(7L, 8L));
+
+        run.apply(new LeaseRevoke(7));
+        run.confirm();
+
+        assertEquals(List.of(LeaseSchedule.UNKNOWN, 10L), renewed.join());
+    }
+
     @Test
     void shouldNeverRenewAnExpiredLease() {
         run.lead(1).grant(7, 10);
