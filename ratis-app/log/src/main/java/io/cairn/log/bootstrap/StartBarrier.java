@@ -2,6 +2,7 @@ package io.cairn.log.bootstrap;
 
 import io.cairn.common.concurrent.Clock;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +67,7 @@ public final class StartBarrier {
             now = clock.nanoTime();
             if (now - nextProbe >= 0) {
                 if (Boolean.TRUE.equals(resultOrNull(reachesMajority.get()))) {
+                    target = lowerTarget(target);
                     reached = clock.nanoTime();
                 } else if (now - reached >= ALONE_AFTER.toNanos()) {
                     // Uses the time from before the probe: a machine that was paused since then contacted no one.
@@ -79,6 +81,14 @@ public final class StartBarrier {
             }
             clock.sleep(POLL_INTERVAL);
         }
+    }
+
+    /** A read index may include entries that are lost with their leader, and a quiet cluster would never reach it. */
+    private @Nullable Long lowerTarget(@Nullable Long target) throws InterruptedException {
+        if (target == null) {
+            return null;
+        }
+        return Math.min(target, Objects.requireNonNullElse(resultOrNull(committed.get()), target));
     }
 
     /** Null on failure or timeout; a retry may find another leader. */

@@ -30,6 +30,23 @@ class StartBarrierTest {
         assertEquals(100, applied.get());
     }
 
+    /** The index included entries that were never committed, and the next leader's log is shorter. */
+    @Test
+    void shouldNotWaitForAnIndexThatWasLostWithItsLeader() throws Exception {
+        AtomicLong index = new AtomicLong(100);
+        long began = time.nanoTime();
+        StartBarrier barrier = new StartBarrier(
+                () -> CompletableFuture.completedFuture(index.getAndSet(95)),
+                () -> YES,
+                () -> {
+                    assertTrue(time.nanoTime() - began < StartBarrier.ALONE_AFTER.toNanos(), "still waiting");
+                    return 95;
+                },
+                time);
+
+        assertTrue(barrier.await());
+    }
+
     @Test
     void shouldKeepWaitingWhileAMajorityHasNoLeader() throws Exception {
         AtomicLong requests = new AtomicLong();
