@@ -13,6 +13,7 @@ import io.cairn.log.raft.Proposed;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Sends copies of a batch to the leader, local or remote. Called on the proposer thread. */
 public final class Forwarder {
@@ -21,6 +22,9 @@ public final class Forwarder {
     private final PeerCalls calls;
     private final Scheduler timer;
     private final Runnable wake;
+
+    /** Of the copies that have no response yet. The next one may have to wait for them on the network. */
+    private final AtomicLong forwardingBytes = new AtomicLong();
 
     private volatile long reportedRoundTripNanos;
 
@@ -69,6 +73,7 @@ public final class Forwarder {
                     : ProposalLimits.POLL_INTERVAL.toNanos();
         }
         forward(leader, proposed).whenComplete((response, failure) -> {
+            forwardingBytes.addAndGet(-batch.bytes().length);
             if (failure == null) {
                 reportedRoundTripNanos = response.getPropose().getRoundTripNanos();
                 batch.appended(copy);
@@ -87,7 +92,7 @@ public final class Forwarder {
                         .setAfter(proposed.after())
                         .setBatch(UnsafeByteOperations.unsafeWrap(proposed.bytes())));
         int bytes = proposed.bytes().length;
-        Duration timeout = ProposalLimits.forwardTimeout(bytes);
+        Duration timeout = ProposalLimits.forwardTimeout(forwardingBytes.addAndGet(bytes));
         return bytes <= ProposalLimits.QUICK_BATCH_BYTES_MAX
                 ? calls.quickCall(leader, request, timeout)
                 : calls.call(leader, request, timeout);

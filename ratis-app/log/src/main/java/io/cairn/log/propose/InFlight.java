@@ -115,6 +115,18 @@ final class InFlight {
         copy.updateAndGet(c -> c.term() < term ? lost(c) : c);
     }
 
+    /**
+     * The batch before this one is done and will not be sent again. Unless it reached the log of the same leader, that
+     * leader holds this one's copy back in vain.
+     */
+    void predecessorDone(InFlight predecessor) {
+        Copy before = predecessor.latest();
+        copy.updateAndGet(c -> {
+            boolean released = before.state() == State.APPENDED && before.term() == c.term();
+            return c.state() == State.SENT && !released ? lost(c) : c;
+        });
+    }
+
     private static Copy lost(Copy c) {
         return new Copy(State.UNSENT, c.term(), c.number());
     }

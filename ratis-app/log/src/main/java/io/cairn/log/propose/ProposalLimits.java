@@ -85,8 +85,8 @@ public final class ProposalLimits {
 
     private ProposalLimits() {}
 
-    /** Round-trip timeout for forwarding a batch of the given size. */
-    static Duration forwardTimeout(int bytes) {
+    /** Round-trip timeout for forwarding a batch; the bytes include those of the batches ahead of it. */
+    static Duration forwardTimeout(long bytes) {
         return FORWARD_TIMEOUT.plusMillis(1000L * bytes / LINE_BYTES_PER_SECOND);
     }
 }

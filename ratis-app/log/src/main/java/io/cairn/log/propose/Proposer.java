@@ -124,14 +124,22 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
         for (InFlight batch : inFlight) {
             explain(batch.expire(now), batch.copies() == 0 ? NO_LEADER : "sent, but not committed and applied here");
             if (batch.done()) {
-                inFlight.remove(batch);
-                window.completed(batch.bytes().length, batch.sinceNanos(), batch.waitingAtEnd(), now);
+                retire(batch, now);
             } else {
                 wait = Math.min(wait, forwarder.send(batch, after));
                 after = batch.sequence();
             }
         }
         return wait;
+    }
+
+    private void retire(InFlight batch, long now) {
+        inFlight.remove(batch);
+        window.completed(batch.bytes().length, batch.sinceNanos(), batch.waitingAtEnd(), now);
+        InFlight successor = pending(batch.sequence() + 1);
+        if (successor != null) {
+            successor.predecessorDone(batch);
+        }
     }
 
     private long sendNext() {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /** Hands peer calls to the test, which decides when to respond. */
 public final class ScriptedTransport implements PeerCalls.Transport {
     /** An in-flight call. */
-    public record Sent(String address, PeerRequest request, CompletableFuture<byte[]> answer) {
+    public record Sent(String address, PeerRequest request, Duration timeout, CompletableFuture<byte[]> answer) {
         /** Responds as the target peer. */
         public void answer(PeerResponse.Builder response) {
             answerAs(request.getTarget(), response);
@@ -33,7 +33,7 @@ public final class ScriptedTransport implements PeerCalls.Transport {
     public CompletableFuture<byte[]> call(String address, byte[] request, Duration timeout, boolean quick) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         try {
-            sent.add(new Sent(address, PeerRequest.parseFrom(request), answer));
+            sent.add(new Sent(address, PeerRequest.parseFrom(request), timeout, answer));
         } catch (InvalidProtocolBufferException e) {
             answer.completeExceptionally(e);
         }

@@ -77,6 +77,24 @@ class ForwarderTest {
         assertEquals(ProposalLimits.POLL_INTERVAL, pauseAfter(copy -> refuse(copy, Refusal.Reason.INVALID)));
     }
 
+    /** On a slow link, copies that time out behind others would be sent again, and delay the next ones further. */
+    @Test
+    void shouldAllowTimeForTheBatchesAhead() throws Exception {
+        Sent first = forwardMebibyte();
+        Sent second = forwardMebibyte();
+        assertEquals(1, second.timeout().minus(first.timeout()).toSeconds());
+
+        first.fail();
+        second.answer(PeerResponse.newBuilder());
+        assertEquals(first.timeout(), forwardMebibyte().timeout());
+    }
+
+    private Sent forwardMebibyte() throws InterruptedException {
+        Batch batch = new Batch(SELF, 7, 99, 1, List.of(PUT));
+        forwarder.send(new InFlight(batch, new byte[1 << 20], List.of(), 0), 0);
+        return transport.next();
+    }
+
     @Test
     void shouldNotSendInABusyLoopToALeaderThatRefuses() throws Exception {
         Proposer proposer = peer.create(Admissions.unless(() -> null));

@@ -324,6 +324,26 @@ class ProposerTest {
                 outcomes.stream().map(Future::isDone).toList());
     }
 
+    /** The new leader has the first batch from its predecessor, and holds the second back until it gets a copy of its own. */
+    @Test
+    void shouldResendABatchWhosePredecessorWasExecutedWithoutReachingTheNewLeader() throws Exception {
+        pipelineThree(new ArrayList<>());
+        lead(6, 3);
+        List<Sent> copies = List.of(forwarded(), forwarded(), forwarded());
+        copies.get(0)
+                .answer(PeerResponse.newBuilder()
+                        .setRefusal(Refusal.newBuilder().setReason(Refusal.Reason.NOT_READY)));
+
+        proposer.applied(sent(copies.get(0)), executed(2));
+
+        Sent again = forwarded();
+        assertEquals(2, sent(again).sequence());
+        assertEquals(List.of(0L), predecessors(List.of(again)));
+        accept(again);
+        proposer.applied(sent(again), executed(3));
+        assertNull(after(QUIET, transport.sent), "the third follows the second into the log");
+    }
+
     @Test
     void shouldGiveUpOnlyTheBatchesThatASnapshotCovers() {
         List<CompletableFuture<Outcome>> outcomes = pipelineThree(new ArrayList<>());
