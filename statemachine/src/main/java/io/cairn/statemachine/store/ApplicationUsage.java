@@ -56,6 +56,9 @@ public record ApplicationUsage(
 
     /** Call at the end of an entry. Costs a lookup for each changed row that is not a chunk. */
     static void update(TableOverlay entry, RowTable stored) {
+        if (entry.changes().isEmpty()) {
+            return;
+        }
         ApplicationUsage change = NONE;
         for (Map.Entry<Bytes, Optional<byte[]>> row : entry.changes().entrySet()) {
             Bytes key = row.getKey();

@@ -46,6 +46,10 @@ public record EntryLimit(long bytes, boolean published) {
         return new EntryLimit(smallest, true);
     }
 
+    static boolean isChangedBy(TableOverlay entry) {
+        return entry.changes().containsKey(ROW);
+    }
+
     static Map<Long, Long> byMember(RowTable state) {
         byte[] row = state.row(ROW);
         return row == null ? Map.of() : MetaRows.parse(row, EntryLimit::decode);

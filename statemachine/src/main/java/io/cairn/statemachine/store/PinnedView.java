@@ -146,16 +146,6 @@ final class PinnedView implements View {
         return metadata.versions();
     }
 
-    /** See {@link Store#nextDueMillis}. */
-    long nextDueMillis() {
-        RowTable table = rows().application();
-        Membership membership = metadata.membership();
-        return Math.min(
-                AlarmRules.allowsTimers(membership)
-                        ? Timers.nextDue(table, ApplicationRows.MACHINE_TIMER)
-                        : Timers.NEVER,
-                AlarmRules.allowsExpiry(membership) ? Timers.nextDue(table, ApplicationRows.LOG_EXPIRY) : Timers.NEVER);
-    }
 
     @Override
     public Events events(long from, long to, Events.Limits limits) {

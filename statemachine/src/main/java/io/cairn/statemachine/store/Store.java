@@ -60,6 +60,9 @@ public final class Store implements ReplicatedState, AutoCloseable {
     private StoreMetadata metadata;
 
     private Access access;
+    // Every entry needs these two and few change them, so they are kept in memory.
+    private EntryLimit entryLimit;
+    private volatile long nextDueMillis;
 
     private @Nullable StateMachine application;
     private Consumer<CallId> machineCalls = call -> {};
@@ -76,6 +79,8 @@ public final class Store implements ReplicatedState, AutoCloseable {
         this.database = database;
         this.metadata = load(database, generations.live());
         this.access = access(database);
+        this.entryLimit = readEntryLimit();
+        this.nextDueMillis = readNextDue();
         publish(new Published(new SharedSnapshot(database), metadata, access));
     }
 
@@ -116,6 +121,24 @@ public final class Store implements ReplicatedState, AutoCloseable {
         return Access.of(new Rows(from, lookups, null, 0, 0).meta());
     }
 
+    private EntryLimit readEntryLimit() {
+        return EntryLimit.of(stored().meta(), metadata.membership().configuration(), entryBytesMax);
+    }
+
+    private long readNextDue() {
+        RowTable table = stored().application();
+        Membership membership = metadata.membership();
+        return Math.min(
+                AlarmRules.allowsTimers(membership)
+                        ? Timers.nextDue(table, ApplicationRows.MACHINE_TIMER)
+                        : Timers.NEVER,
+                AlarmRules.allowsExpiry(membership) ? Timers.nextDue(table, ApplicationRows.LOG_EXPIRY) : Timers.NEVER);
+    }
+
+    private Rows stored() {
+        return new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision());
+    }
+
     /** Registers the application's state machine. Call before the first entry is applied. */
     public void use(StateMachine machine) {
         use(machine, call -> {});
@@ -152,10 +175,11 @@ public final class Store implements ReplicatedState, AutoCloseable {
         }
         Rows stored = current().pin().rows(metadata);
         Overlay overlay = new Overlay(stored);
-        EntryLimit limit = EntryLimit.of(overlay.meta(), metadata.membership().configuration(), entryBytesMax);
         StoreMetadata entry = metadata.at(position, timeMillis);
-        Execution execution = new Execution(overlay, entry, access, limit, application, machineCalls);
-        execution.fireTimers();
+        Execution execution = new Execution(overlay, entry, access, entryLimit, application, machineCalls);
+        if (nextDueMillis <= entry.timeMillis()) {
+            execution.fireTimers();
+        }
         DedupTable origins = metadata.origins();
         List<BatchResult> applied = new ArrayList<>(batches.size());
         for (Batch batch : batches) {
@@ -197,10 +221,18 @@ public final class Store implements ReplicatedState, AutoCloseable {
         return position.index() <= metadata.position().index();
     }
 
+    @SuppressWarnings("ReferenceEquality") // An unchanged membership is the same object.
     private void write(@Nullable Overlay state, StoreMetadata after) {
         writer.write(database, state, metadata, after);
         CrashPoint.ENTRY_WRITTEN.reached();
+        boolean membershipChanged = after.membership() != metadata.membership();
         metadata = after;
+        if (membershipChanged || (state != null && EntryLimit.isChangedBy(state.meta()))) {
+            entryLimit = readEntryLimit();
+        }
+        if (membershipChanged || (state != null && Timers.isNextDueChangedBy(state.application()))) {
+            nextDueMillis = readNextDue();
+        }
         publish(new Published(current().pin().next(state), metadata, access));
     }
 
@@ -299,12 +331,10 @@ public final class Store implements ReplicatedState, AutoCloseable {
 
     /**
      * The time from which an entry may fire a timer or expire a record, in milliseconds since the epoch;
-     * {@link Long#MAX_VALUE} if there is none, or while an alarm holds them back. Costs two lookups.
+     * {@link Long#MAX_VALUE} if there is none, or while an alarm holds them back. Cheap.
      */
     public long nextDueMillis() {
-        try (PinnedView view = pinned()) {
-            return view.nextDueMillis();
-        }
+        return nextDueMillis;
     }
 
     /** The {@link EntryLimit} that each member has published, in bytes by member id. Costs one lookup. */
@@ -394,6 +424,8 @@ public final class Store implements ReplicatedState, AutoCloseable {
                 ? last.metadata().position()
                 : read.position();
         access = access(replacement);
+        entryLimit = readEntryLimit();
+        nextDueMillis = readNextDue();
         publish(new Published(new SharedSnapshot(replacement), read.at(position), access));
         appendListener.appended(null);
         try {

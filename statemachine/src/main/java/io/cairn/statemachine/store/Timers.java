@@ -1,5 +1,7 @@
 package io.cairn.statemachine.store;
 
+import java.util.Optional;
+import java.util.Map;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.KeyRange;
@@ -42,6 +44,14 @@ final class Timers {
         return time(table.row(kind.key(NEXT)));
     }
 
+    /** Whether the entry may have changed {@link #nextDue} of any kind. */
+    static boolean isNextDueChangedBy(TableOverlay entry) {
+        Map<Bytes, Optional<byte[]>> rows = entry.changes();
+        return !rows.isEmpty()
+                && (rows.containsKey(ApplicationRows.MACHINE_TIMER.key(NEXT))
+                        || rows.containsKey(ApplicationRows.LOG_EXPIRY.key(NEXT)));
+    }
+
     private static long time(byte @Nullable [] row) {
         return row == null ? NEVER : MetaRows.parse(row, ByteReader::readFixed64);
     }
@@ -64,7 +74,7 @@ final class Timers {
         }
     }
 
-    /** Costs one lookup, which is all that most entries spend on timers. */
+    /** Costs one lookup. */
     boolean mayBeDue(long nowMillis) {
         return nextDue(table, kind) <= nowMillis;
     }

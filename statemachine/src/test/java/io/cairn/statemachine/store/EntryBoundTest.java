@@ -285,6 +285,7 @@ class EntryBoundTest {
         assertRefused(Reason.TOO_LARGE, readMebibytes(24));
 
         fixture.apply(new PublishEntryLimit(other, 28 << 20));
+        assertInstanceOf(Outcome.Txn.class, readMebibytes(27));
         fixture.close();
         open();
         assertInstanceOf(Outcome.Txn.class, readMebibytes(27));
@@ -294,6 +295,20 @@ class EntryBoundTest {
         assertInstanceOf(Outcome.Txn.class, readMebibytes(31));
         fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, 33 << 20));
         assertEquals(Map.of(Fixture.ORIGIN, 33L << 20), fixture.store.entryLimits());
+    }
+
+    @Test
+    void shouldApplyTheLimitOfAnInstalledSnapshot() throws Exception {
+        try (Fixture leader = new Fixture(directory.resolve("leader"))) {
+            leader.apply(put("k", "v".repeat(1 << 20)), new PublishEntryLimit(Fixture.ORIGIN, 32 << 20));
+            leader.store.writeCheckpoint(directory.resolve("snapshot"));
+            assertTrue(fixture.store.install(directory.resolve("snapshot")));
+            fixture.index = leader.index;
+            fixture.sequence = leader.sequence;
+        }
+
+        assertInstanceOf(Outcome.Txn.class, readMebibytes(31));
+        assertRefused(Reason.TOO_LARGE, readMebibytes(32));
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 
 /** Timers fire when an entry is applied. While this peer leads, it proposes a {@link Command.Tick} when one is due. Thread-safe. */
 public final class Ticker implements ReplicatedLog.Listener, AutoCloseable {
-    /** Entries within this time share one look at the timers, which keeps it off the path of a write. */
+    /** Entries within this time share one check, so that few of them wake the scheduler. */
     static final Duration CHECK_DELAY = Duration.ofMillis(10);
 
     /** The cluster's time may be corrected during a wait. Also the pause after a tick that failed. */
@@ -52,7 +52,7 @@ public final class Ticker implements ReplicatedLog.Listener, AutoCloseable {
 
     @Override
     public void applied(long index, List<BatchResult> batches) {
-        if (!checkScheduled.get() && leads.getAsBoolean()) {
+        if (nextDueMillis.getAsLong() != Long.MAX_VALUE && !checkScheduled.get() && leads.getAsBoolean()) {
             checkSoon();
         }
     }

@@ -18,13 +18,13 @@ class TickerTest {
     private final List<CompletableFuture<Outcome>> ticks = new ArrayList<>();
     private boolean leads = true;
     private long due = Long.MAX_VALUE;
-    private int lookups;
+    private int checks;
     private final Ticker ticker =
-            new Ticker(() -> leads, this::lookUp, time::currentTimeMillis, this::propose, time.newScheduler());
+            new Ticker(this::leads, () -> due, time::currentTimeMillis, this::propose, time.newScheduler());
 
-    private long lookUp() {
-        lookups++;
-        return due;
+    private boolean leads() {
+        checks++;
+        return leads;
     }
 
     private CompletableFuture<Outcome> propose(Command command, Requester requester) {
@@ -44,12 +44,22 @@ class TickerTest {
     }
 
     @Test
-    void shouldLookOnceForManyEntriesAndThenRestWithoutTimers() {
+    void shouldRestWhileThereAreNoTimers() {
         for (int i = 0; i < 1000; i++) {
             ticker.applied(i, List.of());
         }
         assertEquals(0, ticksAfter(3_600_000));
-        assertEquals(1, lookups);
+        assertEquals(0, checks);
+    }
+
+    @Test
+    void shouldCheckOnceForManyEntries() {
+        for (int i = 0; i < 1000; i++) {
+            applyEntryWithTimerIn(60_000);
+        }
+
+        assertEquals(0, ticksAfter(Ticker.CHECK_DELAY.toMillis()));
+        assertEquals(2, checks, "at the first entry, and after the delay");
     }
 
     @Test
