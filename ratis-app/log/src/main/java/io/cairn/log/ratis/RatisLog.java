@@ -218,7 +218,11 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
                 throwRejection(reply.join().getException());
             }
             long index = lastIndex();
-            entry.batches().forEach(batch -> expediteCommit(batch.origin(), index));
+            for (Participant member : configuration().current()) {
+                if (entry.isAwaitedAt(member.id())) {
+                    expediteCommit(member.id(), index);
+                }
+            }
             return reply;
         } catch (IOException | CompletionException e) {
             throwRejection(e instanceof CompletionException ? e.getCause() : e);
