@@ -146,7 +146,6 @@ final class PinnedView implements View {
         return metadata.versions();
     }
 
-
     @Override
     public Events events(long from, long to, Events.Limits limits) {
         return EventScan.read(rows(), from, to, limits);

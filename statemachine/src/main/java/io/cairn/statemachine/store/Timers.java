@@ -1,13 +1,13 @@
 package io.cairn.statemachine.store;
 
-import java.util.Optional;
-import java.util.Map;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 

@@ -12,26 +12,4 @@ public interface StepLoop {
 
     /** Makes another step begin after this call. Thread-safe; never blocks. */
     void wake();
-
-    /** A loop with a daemon thread of its own. */
-    static StepLoop onThread(String name) {
-        Wakeup wakeup = new Wakeup();
-        return new StepLoop() {
-            @Override
-            public void start(LongSupplier step) {
-                DaemonThreads.of(name, () -> run(step)).start();
-            }
-
-            private void run(LongSupplier step) {
-                for (long nanos = step.getAsLong(); nanos != DONE; nanos = step.getAsLong()) {
-                    wakeup.sleep(nanos);
-                }
-            }
-
-            @Override
-            public void wake() {
-                wakeup.wake();
-            }
-        };
-    }
 }

@@ -2,6 +2,7 @@ package io.cairn.log.node;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.StepLoop;
 import io.cairn.log.FailStop;
 import io.cairn.log.LogOptions;
 import io.cairn.log.StartRefusedException;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * What every part of a {@link RaftNode} builds on.
  *
  * @param identity this process among all that ever ran as this member
+ * @param proposerLoop on the event loop of the calls to other peers
  */
 record Core(
         LogOptions options,
@@ -41,6 +43,7 @@ record Core(
         ApplyProgress progress,
         RatisLog log,
         PeerNetwork network,
+        StepLoop proposerLoop,
         LogMetrics metrics,
         FailStop failStop) {
 
@@ -67,6 +70,7 @@ record Core(
                 new ApplyProgress(state.store(), state.from(), new ApplyMeter(metrics, clock)),
                 log,
                 new PeerNetwork(identity.id(), log::configuration, calls, new PeerService(identity.id(), clusterId)),
+                transport.newStepLoop(),
                 metrics,
                 host.failStop());
     }

@@ -6,7 +6,6 @@ import io.cairn.common.HostPort;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SharedScheduler;
-import io.cairn.common.concurrent.StepLoop;
 import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.log.FailStop;
 import io.cairn.log.LeaderTransfer;
@@ -97,7 +96,6 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private final Core core;
     private final Storage storage;
     private final MemberFeatures features;
-    private final StepLoop proposerLoop = StepLoop.onThread("proposer");
     private final ClusterClock clock;
     private final Proposer proposer;
     private final VersionGate gate;
@@ -135,7 +133,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         SlowRequests slow = new SlowRequests(core.options().slowRequest(), core.clock());
         Lag lag = new Lag(
                 core.log()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff, core.clock());
-        listeners = new LogListeners(core.log(), core.metrics(), proposerLoop);
+        listeners = new LogListeners(core.log(), core.metrics(), core.proposerLoop());
         clock = resources.push(new ClusterClock(
                 core.id(), core.log()::configuration, core.calls(), core.clock(), SharedScheduler.newScheduler()));
         core.serve(CallCase.CLOCK, clock);
@@ -167,17 +165,17 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                 storage.snapshots().schedule()::writeDelayNanos,
                 core.clock(),
                 timer,
-                proposerLoop::wake);
+                core.proposerLoop()::wake);
         core.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
         return new Proposer(
                 core.identity(),
-                new Forwarder(core.id(), groupCommit, core.calls(), timer, proposerLoop::wake),
+                new Forwarder(core.id(), groupCommit, core.calls(), timer, core.proposerLoop()::wake),
                 new WriteAdmission(() -> joined, storage.snapshots().schedule()::isLogFull, lag::entries, core.clock()),
                 slow,
                 traces(),
                 memory,
                 core.clock(),
-                proposerLoop);
+                core.proposerLoop());
     }
 
     private int clusterVersion() {
@@ -293,7 +291,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         storage.start();
         clock.start();
         joined = true;
-        proposerLoop.wake();
+        core.proposerLoop().wake();
     }
 
     /**

@@ -76,15 +76,6 @@ final class BatchQueue {
         return commands;
     }
 
-    boolean hasBatchOf(long origin) {
-        for (Waiting waiting : queue) {
-            if (waiting.batch().origin() == origin) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Rejects the batches of other terms, and successors that have waited so long that their peers will resend them. */
     void rejectStale(long term, long nowNanos) {
         for (Waiting waiting : List.copyOf(queue)) {

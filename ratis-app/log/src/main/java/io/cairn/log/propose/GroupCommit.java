@@ -38,8 +38,6 @@ public final class GroupCommit implements ProposalLog {
     private boolean appending;
     private long heldUntilNanos;
     private long timerNanos;
-    /** The peers whose batches were in the last entry. */
-    private final List<Long> lastOrigins = new ArrayList<>();
 
     /**
      * @param holdNanos maps an entry's size to how long the next one must wait
@@ -134,18 +132,7 @@ public final class GroupCommit implements ProposalLog {
     }
 
     private long remaining(long now) {
-        int commands = allOriginsAreBack() ? Integer.MAX_VALUE : queue.commands();
-        return window.remaining(log.roundTripNanos(log.leader()), commands, queue.bytes(), now);
-    }
-
-    /** Nearby peers have one batch in flight each, so then there is nothing left to linger for. */
-    private boolean allOriginsAreBack() {
-        for (long origin : lastOrigins) {
-            if (!queue.hasBatchOf(origin)) {
-                return false;
-            }
-        }
-        return true;
+        return window.remaining(log.roundTripNanos(log.leader()), queue.commands(), queue.bytes(), now);
     }
 
     private void pumpAfter(long wait, long now) {
@@ -178,10 +165,8 @@ public final class GroupCommit implements ProposalLog {
 
     private synchronized Window sent(long term, List<Waiting> entry, int bytes, long now) {
         int commands = 0;
-        lastOrigins.clear();
         for (Waiting waiting : entry) {
             commands += waiting.batch().commands().size();
-            lastOrigins.add(waiting.batch().origin());
         }
         queue.appended(term, entry);
         heldUntilNanos = now + holdNanos.applyAsLong(bytes);

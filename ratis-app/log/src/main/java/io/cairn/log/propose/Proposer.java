@@ -38,7 +38,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     private final WriteTrace.Source traces;
     private final Clock clock;
     private final StepLoop loop;
-    private final Window window = new Window();
+    private final BatchWindow window = new BatchWindow();
     private final WaitingQueue queue;
     /** Oldest first. Only the proposer thread changes it. */
     private final List<InFlight> inFlight = new CopyOnWriteArrayList<>();
@@ -135,7 +135,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
 
     private void retire(InFlight batch, long now) {
         inFlight.remove(batch);
-        window.completed(batch.bytes().length, batch.sinceNanos(), batch.waitingAtEnd(), now);
+        window.completed(batch, now);
         InFlight successor = pending(batch.sequence() + 1);
         if (successor != null) {
             successor.predecessorDone(batch);

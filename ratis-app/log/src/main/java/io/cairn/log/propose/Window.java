@@ -28,7 +28,7 @@ final class Window {
     /** How much longer the commands that wait must do so: 0, a duration, or {@link #FULL}. */
     synchronized long remaining(long roundTripNanos, int commands, long bytes, long nowNanos) {
         int depth = Pipelining.depth(roundTripNanos);
-        if (inFlight >= depth || bytesInFlight >= Pipelining.BYTES_MAX) {
+        if (holds(depth, Pipelining.BYTES_MAX)) {
             return FULL;
         }
         if (depth == 1) {
@@ -40,6 +40,15 @@ final class Window {
         // Without intervals, the first clients of a burst would take all places, and the rest would wait a round trip.
         long interval = Math.max(roundTripNanos / depth, (latencyNanos - roundTripNanos) / IN_PROCESSING);
         return Math.max(0, lastSentNanos + interval - nowNanos);
+    }
+
+    /** Whether this many are in flight, or this many bytes. */
+    synchronized boolean holds(int count, long bytes) {
+        return inFlight >= count || bytesInFlight >= bytes;
+    }
+
+    synchronized boolean isEmpty() {
+        return inFlight == 0;
     }
 
     synchronized void sent(int commands, long bytes, long nowNanos) {

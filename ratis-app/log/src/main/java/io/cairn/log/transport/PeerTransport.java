@@ -1,5 +1,6 @@
 package io.cairn.log.transport;
 
+import io.cairn.common.concurrent.StepLoop;
 import io.cairn.tls.endpoint.TlsEndpoint;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -41,6 +42,11 @@ public final class PeerTransport implements AutoCloseable {
     /** The thread on which responses arrive. Rejects tasks after {@link #close}. */
     public ScheduledExecutorService thread() {
         return loop;
+    }
+
+    /** A loop on {@link #thread}, so that its requests leave without a thread switch. It ends with this transport. */
+    public StepLoop newStepLoop() {
+        return new EventStepLoop(loop);
     }
 
     /** Sends one of Cairn's own calls; see {@link RpcMethod#QUICK_CALL}. */

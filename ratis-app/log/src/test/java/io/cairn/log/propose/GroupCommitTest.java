@@ -279,12 +279,15 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldNotWaitWhenNoFurtherBatchCanCome() {
-        appendTens(1);
+    void shouldWaitForTheClientsOfTheLastEntryAtWhicheverPeersTheyReturn() {
+        appendTens(1, 2);
         time.advance(ROUND_TRIP);
         log.land(0);
+
         commit.append(new Proposed(5, 0, batch(1, 1), BatchCodec.encode(batch(1, 1))));
-        assertEquals(2, log.entries.size());
+        assertEquals(1, log.entries.size(), "only one of ten is back");
+        appendTens(3);
+        assertEquals(3, log.entries.get(1).batches().size());
     }
 
     @Test

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
-import io.cairn.common.concurrent.StepLoop;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.peer.ScriptedTransport;
 import io.cairn.log.peer.ScriptedTransport.Sent;
@@ -20,6 +19,7 @@ import io.cairn.log.proto.Refusal;
 import io.cairn.log.raft.Proposed;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.log.raft.ScriptedLog;
+import io.cairn.log.transport.PeerTransport;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
 import io.cairn.statemachine.command.Operation.Put;
@@ -47,6 +47,7 @@ class ProposerTest {
     private static final long SELF = 1;
     private static final Duration QUIET = Duration.ofMillis(200);
     private static final Duration ROUND_TRIP = Duration.ofMillis(3);
+    private static final Duration INTERVAL = ROUND_TRIP.dividedBy(BatchWindow.BATCHES_PER_LATENCY);
     private static final Duration TIMEOUT =
             ProposalLimits.REQUEST_TIMEOUT.plus(ProposalLimits.POLL_INTERVAL.multipliedBy(2));
 
@@ -273,7 +274,7 @@ class ProposerTest {
     }
 
     @Test
-    void shouldKeepOneBatchInFlightAmongNearbyPeers() throws Exception {
+    void shouldKeepOneBatchInFlightUnlessTheLeaderCanOrderSeveral() throws Exception {
         lead(5, SELF);
         proposer.start();
         put("a");
@@ -367,6 +368,53 @@ class ProposerTest {
         time.advance(TIMEOUT);
         assertEquals(UnavailableException.Reason.NOT_SENT, failure(queued));
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(sent));
+    }
+
+    /** Has a first batch of that many commands applied after {@link #ROUND_TRIP}. */
+    private void respondNearby(int commands) throws Exception {
+        log.roundTripNanos = TimeUnit.MICROSECONDS.toNanos(100);
+        lead(5, SELF);
+        proposer.start();
+        IntStream.range(0, commands).forEach(i -> put("k" + i));
+        Batch first = appended().batch();
+        time.advance(ROUND_TRIP);
+        proposer.applied(first, new BatchResult.Executed(Collections.nCopies(commands, new Outcome.Put(2, null))));
+        time.advance(Duration.ZERO);
+    }
+
+    @Test
+    void shouldSendANearbyLeaderTheReturningClientsAtOnceAndOthersAtIntervals() throws Exception {
+        respondNearby(2);
+        put("a");
+        assertNull(after(Duration.ZERO, log.appended), "one of two is back");
+        put("b");
+        Proposed returning = appended();
+        assertEquals(2, returning.batch().commands().size());
+
+        put("c");
+        put("d");
+        assertNull(after(INTERVAL.minusNanos(1), log.appended));
+        Proposed overlapping = after(Duration.ofNanos(1), log.appended);
+        assertEquals(2, overlapping.batch().commands().size());
+        assertEquals(returning.batch().sequence(), overlapping.after());
+    }
+
+    @Test
+    void shouldWaitOneIntervalForClientsThatWentToAnotherPeer() throws Exception {
+        respondNearby(8);
+        put("a");
+
+        assertEquals(1, after(INTERVAL, log.appended).batch().commands().size());
+    }
+
+    @Test
+    void shouldSendANearbyLeaderNothingBehindALargeBatch() throws Exception {
+        respondNearby(1);
+        proposer.propose(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[ProposalLimits.LINGER_BYTES_MAX])));
+        appended();
+        put("a");
+
+        assertNull(after(QUIET, log.appended));
     }
 
     /** Once a batch is sent, a client timeout must not be reported as "not applied" or free its sequence number. */
@@ -501,20 +549,22 @@ class ProposerTest {
     /** Requests that arrive during shutdown, or that the proposer was about to send, must get a response too. */
     @Test
     void shouldFailEveryWriteThatRacesWithClose() throws Exception {
-        for (int round = 0; round < 200; round++) {
-            Proposer stopping = peer.create(Admissions.unless(() -> null), StepLoop.onThread("proposer"));
-            stopping.start();
-            List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
-            Thread client = new Thread(() -> {
-                for (int i = 0; i < 50; i++) {
-                    outcomes.add(stopping.propose(Put.of(Bytes.utf8("k" + i), Bytes.utf8("v"))));
+        try (PeerTransport threads = new PeerTransport("proposer", null)) {
+            for (int round = 0; round < 200; round++) {
+                Proposer stopping = peer.create(Admissions.unless(() -> null), threads.newStepLoop());
+                stopping.start();
+                List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+                Thread client = new Thread(() -> {
+                    for (int i = 0; i < 50; i++) {
+                        outcomes.add(stopping.propose(Put.of(Bytes.utf8("k" + i), Bytes.utf8("v"))));
+                    }
+                });
+                client.start();
+                stopping.close();
+                client.join();
+                for (CompletableFuture<Outcome> outcome : outcomes) {
+                    assertEquals(UnavailableException.Reason.STOPPED, failure(outcome));
                 }
-            });
-            client.start();
-            stopping.close();
-            client.join();
-            for (CompletableFuture<Outcome> outcome : outcomes) {
-                assertEquals(UnavailableException.Reason.STOPPED, failure(outcome));
             }
         }
     }
