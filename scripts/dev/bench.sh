@@ -9,7 +9,7 @@
 #   start      the first 25,000 puts after a start
 #   embedded   commands of an embedded cluster, beside SOFAJRaft
 #   api        watches, leases and other calls; runs only if it is named
-# Without a GROUP it takes about 16 minutes. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
+# Without a GROUP it takes about 17 minutes. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
 # Needs curl, Maven and Go, which builds etcd, its load generator and Toxiproxy. Stop your local cluster first: the peers use its ports.
 # Other benchmarks, each with its own --help: bench.sh logs | quiet | recovery | secure | zookeeper
 set -euo pipefail
@@ -39,8 +39,9 @@ group_distance() {
   require_toxiproxy
   delay_peers 50
   both start_cluster
-  warm put --clients=256
-  row "put, 64 clients*" rate generate 1000 put --clients=64
+  # A distance lets fewer entries through, so the code for them warms more slowly.
+  warm_seconds=$((warm_seconds * 2)) warm put --clients=256
+  row "put, 64 clients*" rate generate 2000 put --clients=64
   row "put, 16 clients at 50 a second: p50*" p50 generate 150 put --clients=16 --rate=50
   take_turns
   row "a follower catches up 25 MB" ms catch_up 25000000
@@ -63,7 +64,7 @@ group_size() {
 }
 
 group_million() {
-  local seconds=1
+  local seconds=1 settle_seconds=20
   both start_cluster
   once "writing a million keys" ms fill keys/ $((1000000 / shrink))
   once "on disk: a snapshot; etcd: its database" mb store_size
@@ -74,6 +75,8 @@ group_million() {
 }
 
 group_age() {
+  # A list takes long.
+  local seconds=3
   local fresh="first key of a new prefix*" deleted="first key after 100,000 were deleted*" compacted="the same after a compaction*"
   both start_cluster
   warm put --clients=64
@@ -81,7 +84,7 @@ group_age() {
   row "put, then list of 10,000 keys in pages of 500, 4 clients" rate cairn_bench list --clients=4
   take_turns
 
-  local seconds=1
+  seconds=1
   both drain new/ 0
   both drain old/ $((100000 / shrink))
   row "$fresh" p50 generate 30 range new/ --prefix --limit=1

@@ -17,7 +17,8 @@ source "$CAIRN_HOME/scripts/dev/bench/delay.sh"
 declare -Ar ENDPOINTS=([cairn]="127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379" [etcd]="$ETCD_ENDPOINTS")
 # Three servers that need less than this share of a core have finished their compactions and compilations.
 readonly IDLE_PERCENT=20
-readonly SETTLE_SECONDS=5
+# The longest wait for that.
+settle_seconds=5
 
 # require_clusters: builds what is missing, so that no start has to.
 require_clusters() {
@@ -101,9 +102,9 @@ memory_mb() {
   done | awk '{ kb += $2 } END { printf "%d", kb / NR / 1024 }'
 }
 
-# settle SYSTEM [SECONDS]: waits for the work that a load left behind, so that it does not slow the other system's turn.
+# settle SYSTEM: waits for the work that a load left behind, so that it does not slow the other system's turn.
 settle() {
-  local before now deadline=$((SECONDS + ${2:-$SETTLE_SECONDS}))
+  local before now deadline=$((SECONDS + settle_seconds))
   now=$(cpu_ms "$1")
   while ((SECONDS < deadline)); do
     before=$now

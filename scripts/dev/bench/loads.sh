@@ -139,16 +139,27 @@ catch_up() {
 
 # write_without SYSTEM ENDPOINT BYTES: prints the revision after the writes.
 write_without() {
-  local others port value_bytes=65536
+  local others port server value_bytes=65536
   others=$(tr , '\n' <<<"${ENDPOINTS[$1]}" | grep -vxF "$2" | paste -sd ,)
   # Otherwise the writes would wait for the stopped server in the proxy, already across the distance.
   for port in $(peer_ports "$1"); do
     cut_connections "$port" || return
   done
+  for server in ${others/,/ }; do
+    await_write "$server" || return
+  done
   timeout --foreground "$TURN_SECONDS_MAX" "$GENERATOR" put --endpoints="$others" --clients=64 --key-space-size=10000 \
     --val-size="$value_bytes" --total=$(($3 / value_bytes)) >"$DIR/behind.out" 2>/dev/null || return
   ! grep -A 5 'Error distribution' "$DIR/behind.out" >&2 || return
   "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$others" get none -w json | field revision
+}
+
+# await_write ENDPOINT: etcd loses a write that it forwards on a connection that was just cut.
+await_write() {
+  local deadline=$((SECONDS + TURN_SECONDS_MAX))
+  until "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$1" --command-timeout=500ms put probe '' >/dev/null 2>&1; do
+    ((SECONDS < deadline)) || return
+  done
 }
 
 megabytes() { du -sb "$1" | awk '{ print "mb", $1 / 1e6 }'; }

@@ -2,7 +2,8 @@
 # Lets Cairn and another system take turns at loads, and prints the medians as Markdown. Sourced after clusters.sh and figures.sh.
 #
 # A load is a function that is called as LOAD SYSTEM ARGUMENT... and prints lines of "FIGURE NUMBER". The figures are rate (a second),
-# p50, p99, ms and cpu (milliseconds), mb, and the counts of requests, errors and timeouts. WORDS name a row.
+# p50, p99, ms and cpu (milliseconds), mb, and the counts of requests, errors and timeouts. WORDS name a row. A load may read
+# the variables words and round of its turn.
 
 # Lines of words, system, round, figure and number, separated by tabs. Each group begins a new file.
 readonly FIGURES=$DIR/figures
@@ -12,7 +13,7 @@ other=etcd
 rounds=3
 # The length of a turn and of a warm-up, and what divides the numbers of keys and requests.
 # shellcheck disable=SC2034 # for the loads
-seconds=3 warm_seconds=10 shrink=1
+seconds=2 warm_seconds=8 shrink=1
 rows=()
 
 # fail WHAT: the run goes on, but ends with an error.
