@@ -125,11 +125,12 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     }
 
     /**
-     * RocksDB's memory, outside the heap. In a small limit the JVM leaves little, so the share of the cache grows with the
+     * The store's memory, mostly outside the heap. In a small limit the JVM leaves little, so the share of the cache grows with the
      * limit: from 1/64 at 256 MiB and 1/32 at 1 GiB up to a sixth.
      */
     public StoreOptions store() {
         long cache = Math.max(4 * MIB, limitBytes / Math.max(6, 32 * LIMIT_DEFAULT / limitBytes));
-        return new StoreOptions(cache, Math.min(cache, StoreOptions.DEFAULT_MEMTABLE_BYTES));
+        return new StoreOptions(cache, Math.min(cache, StoreOptions.DEFAULT_MEMTABLE_BYTES))
+                .withRangeCacheUpTo(heapBytes / 8);
     }
 }

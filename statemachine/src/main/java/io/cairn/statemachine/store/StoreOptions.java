@@ -4,9 +4,10 @@ package io.cairn.statemachine.store;
  * How much memory a store may use.
  *
  * @param cacheBytes for decoded ranges on the heap and decompressed blocks outside it; see also {@link #partitionsIndexes}
+ * @param rangeCacheBytes the part of the cache that is on the heap; 0 for none
  * @param memtableBytes bytes written before a flush starts; up to three times as much is held during flushes
  */
-public record StoreOptions(long cacheBytes, long memtableBytes) {
+public record StoreOptions(long cacheBytes, long rangeCacheBytes, long memtableBytes) {
     /** Sized for three peers on a laptop: the cache holds a small working set, the page cache the rest. */
     public static final long DEFAULT_CACHE_BYTES = 32L << 20;
 
@@ -19,11 +20,19 @@ public record StoreOptions(long cacheBytes, long memtableBytes) {
         if (cacheBytes <= 0 || memtableBytes <= 0) {
             throw new IllegalArgumentException("sizes must be above 0: " + cacheBytes + ", " + memtableBytes);
         }
+        if (rangeCacheBytes < 0 || rangeCacheBytes >= cacheBytes) {
+            throw new IllegalArgumentException("not a part of a cache of " + cacheBytes + ": " + rangeCacheBytes);
+        }
     }
 
-    /** The part of the cache that is on the heap: by default, enough for 20,000 values of 256 bytes. */
-    long rangeCacheBytes() {
-        return cacheBytes / 4;
+    /** With a quarter of the cache on the heap: by default, enough for 20,000 values of 256 bytes. */
+    public StoreOptions(long cacheBytes, long memtableBytes) {
+        this(cacheBytes, cacheBytes / 4, memtableBytes);
+    }
+
+    /** Moves what exceeds this size from the heap to the cache of blocks. */
+    public StoreOptions withRangeCacheUpTo(long bytes) {
+        return new StoreOptions(cacheBytes, Math.min(rangeCacheBytes, bytes), memtableBytes);
     }
 
     long blockCacheBytes() {

@@ -27,6 +27,12 @@ final class MemoryLimitTest {
     }
 
     @Test
+    void shouldKeepTheCacheOfRangesWithinAHeapThatIsSmallerThanTheLimitAllows() {
+        assertEquals(8 * MIB, MemoryPlan.DEFAULT.store().rangeCacheBytes());
+        assertEquals(32 * MIB, new MemoryPlan(16_384 * MIB, 256 * MIB).store().rangeCacheBytes());
+    }
+
+    @Test
     void shouldTakeAQuarterOfTheHeapOfAProgramWithinBounds() {
         assertEquals(
                 96 * MIB, MemoryPlan.of(MemoryPlan.limitInSharedHeap(128 * MIB)).heapBytes());
