@@ -9,11 +9,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Walks the latest keys of a range part by part: in a page of the {@link RangeCache} if there is one, else in RocksDB. */
 final class CachedCursor implements State.Cursor {
+    /**
+     * Each read of an empty range leaves a page, and each part may cost an iterator. After this many parts without a key,
+     * the rest is read from RocksDB in one.
+     */
+    private static final int EMPTY_PARTS_MAX = 16;
+
     private final RangeCache cache;
     private final Function<KeyRange, State.Cursor> stored;
     private final KeyRange range;
     private final long revision;
     private State.Cursor part = new PageCursor(List.of());
+    private int emptyParts;
 
     /** Where the next part begins; null after the last. */
     private @Nullable Bytes rest;
@@ -29,12 +36,15 @@ final class CachedCursor implements State.Cursor {
 
     @Override
     public boolean next() {
-        while (!part.next()) {
+        for (boolean justOpened = false; !part.next(); justOpened = true) {
             if (rest == null || !range.contains(rest)) {
                 return false;
             }
+            if (justOpened) {
+                emptyParts++;
+            }
             State.Cursor finished = part;
-            part = open(rest);
+            part = emptyParts < EMPTY_PARTS_MAX ? open(rest) : stored.apply(take(rest, null));
             finished.close();
         }
         return true;

@@ -2,14 +2,17 @@ package io.cairn.statemachine.store;
 
 import static io.cairn.statemachine.store.Fixture.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Operation.Range;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
@@ -62,6 +65,31 @@ class RangeCacheTest {
         fill(KEYS, 8 << 10);
         assertEquals(0, cachedKeys());
         assertEquals(0, cachedKeys());
+    }
+
+    /** As when each client looks for the holders of its own lock, and finds none. */
+    @Test
+    void shouldNotOpenAnIteratorForEachEmptyRangeThatWasRead() {
+        for (int i = 0; i < 2000; i++) {
+            fixture.range(Range.of(KeyRange.prefix(Bytes.utf8("a/" + i + "/"))));
+        }
+        List<Bytes> keys = new ArrayList<>();
+        List<KeyRange> opened = new ArrayList<>();
+        try (PinnedView view = (PinnedView) fixture.store.view();
+                State.Cursor cursor = new CachedCursor(
+                        view.database().ranges(),
+                        part -> {
+                            opened.add(part);
+                            return new Rows.LatestCursor(view.rows(), part);
+                        },
+                        KeyRange.all(),
+                        view.revision())) {
+            while (cursor.next()) {
+                keys.add(cursor.key());
+            }
+        }
+        assertEquals(IntStream.range(0, KEYS).mapToObj(i -> Bytes.utf8(key(i))).toList(), keys);
+        assertTrue(opened.size() < 20, opened.size() + " iterators");
     }
 
     /** Old views stay open, so they meet newer pages, and offer keys that have changed since. */
