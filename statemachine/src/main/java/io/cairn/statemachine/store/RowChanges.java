@@ -2,10 +2,12 @@ package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.store.Overlay.Change;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /** The rows that one entry added to and deleted from the families of a {@link Layout}, each in ascending order. */
@@ -17,6 +19,7 @@ final class RowChanges {
 
     private final Map<Family, List<Bytes>> added = new EnumMap<>(Family.class);
     private final Map<Family, List<Bytes>> deleted = new EnumMap<>(Family.class);
+    private final IndexRows index = new IndexRows();
     private long bytes = ENTRY_BYTES;
 
     /** @param entry null if only the metadata changed */
@@ -36,7 +39,8 @@ final class RowChanges {
 
     private void addKey(Change newest) {
         for (Change change = newest; change != null; change = change.older()) {
-            add(added, Family.INDEX, Bytes.unsafeWrap(RowKeys.index(change.key(), change.main(), change.sub())));
+            index.rows.add(new IndexRows.Row(change.key(), change.main(), change.sub()));
+            bytes += 2L * ROW_BYTES + change.key().length();
         }
         int growth = newest.growth();
         if (growth != 0) {
@@ -51,7 +55,7 @@ final class RowChanges {
 
     /** Exact for the latest keys; in other families, overwritten rows are included. */
     List<Bytes> added(Family family) {
-        return added.getOrDefault(family, List.of());
+        return family == Family.INDEX ? index : added.getOrDefault(family, List.of());
     }
 
     /** Exact for the latest keys; in other families, only a hint. */
@@ -62,5 +66,23 @@ final class RowChanges {
     /** An estimate of the heap that this holds. */
     long bytes() {
         return bytes;
+    }
+
+    /** Encodes a row only when it is read: the {@link EntryBudget} has no room for another copy of each key. */
+    private static final class IndexRows extends AbstractList<Bytes> implements RandomAccess {
+        private record Row(Bytes key, long main, long sub) {}
+
+        private final List<Row> rows = new ArrayList<>();
+
+        @Override
+        public Bytes get(int position) {
+            Row row = rows.get(position);
+            return Bytes.unsafeWrap(RowKeys.index(row.key(), row.main(), row.sub()));
+        }
+
+        @Override
+        public int size() {
+            return rows.size();
+        }
     }
 }

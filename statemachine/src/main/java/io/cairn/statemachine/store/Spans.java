@@ -137,12 +137,13 @@ final class Spans {
         int next = 0;
         while (next < rows.size()) {
             int first = next++;
-            int index = indexFrom(rows.get(first));
+            Bytes row = rows.get(first);
+            int index = indexFrom(row);
             if (index == spans.size()) {
                 break;
             }
             Span span = spans.get(index);
-            if (span.range().contains(rows.get(first))) {
+            if (span.range().contains(row)) {
                 while (next < rows.size() && span.range().contains(rows.get(next))) {
                     next++;
                 }
