@@ -31,7 +31,9 @@ final class RowIterator implements AutoCloseable {
             long skipsMax,
             boolean cached) {
         bound = end == null ? null : new Slice(end);
-        options = new ReadOptions().setMaxSkippableInternalKeys(skipsMax).setFillCache(cached);
+        options = new ReadOptions().setMaxSkippableInternalKeys(skipsMax);
+        // A scan needs few rows of a block of the history, or reads it only once. The cache is left to lookups.
+        options.setFillCache(cached && family != Family.HISTORY);
         if (snapshot != null) {
             options.setSnapshot(snapshot);
         }

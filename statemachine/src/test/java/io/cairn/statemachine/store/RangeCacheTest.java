@@ -52,6 +52,16 @@ class RangeCacheTest {
     }
 
     @Test
+    void shouldNotFillAPageWithKeysThatHaveChangedSince() {
+        try (View old = fixture.store.view()) {
+            fixture.apply(put(key(1), "changed"));
+            old.range(Range.of(KeyRange.all()));
+            old.range(Range.of(KeyRange.all()));
+        }
+        assertEquals("changed", fixture.all().get(1).value().text());
+    }
+
+    @Test
     void shouldDropAPageThatKeepsChanging() {
         cachedKeys();
         for (int i = 0; i <= RangeCache.PAGE_CHANGES_MAX; i++) {
