@@ -48,6 +48,15 @@ class CensusTest {
     }
 
     @Test
+    void shouldNotJoinSpansAcrossKeysThatWereNotCounted() {
+        fill();
+        for (int first = 0; first < KEYS; first += 2 * Census.STRIDE) {
+            count(new KeyRange(Bytes.utf8(key(first).text() + "x".repeat(20_000)), key(first + Census.STRIDE + 1)));
+        }
+        assertEquals(KEYS, count(KeyRange.all()));
+    }
+
+    @Test
     void shouldDivideASpanThatHasGrown() {
         for (int i = 0; i < Census.STRIDE; i++) {
             state.keys.add(key(i));

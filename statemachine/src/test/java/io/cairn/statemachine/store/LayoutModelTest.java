@@ -102,6 +102,21 @@ class LayoutModelTest {
         }
     }
 
+    /** The records of logs come right after the keys of the state machine. */
+    @Test
+    void shouldReadALogThatBeginsInAGap() throws IOException {
+        open(directory);
+        fixture.apply(
+                new Command.Upgrade(ClusterVersion.LATEST, Versions.Machine.of(MACHINE)),
+                new Command.LeaseGrant(LEASE, 60));
+        change(0, RUN_MAX, 1);
+        change(0, RUN_MAX, 0);
+        fixture.apply(Fixture.append("log", 0, "record"));
+        assertEquals(1, fixture.read("log", 1).size());
+        pin();
+        assertGapsAreEmpty(views.get(0).view());
+    }
+
     private void open(Path store) throws IOException {
         files = store;
         fixture = new Fixture(store).upgraded();

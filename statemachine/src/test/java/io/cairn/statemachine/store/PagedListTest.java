@@ -54,6 +54,19 @@ class PagedListTest {
         }
     }
 
+    @Test
+    void shouldCountARevisionWhoseLaterChangesAreTooLargeToWindBack(@TempDir Path directory) throws IOException {
+        try (Fixture fixture = new Fixture(directory)) {
+            change(fixture, KEYS);
+            long revision = fixture.store.revision();
+            long count = ((Outcome.Range) fixture.range(page(Bytes.EMPTY, 1, revision))).count();
+            for (int i = 0; i < 6; i++) {
+                fixture.apply(Fixture.put("large" + i, "v".repeat(RecentCursor.CHANGES_BYTES_MAX / 4)));
+            }
+            assertEquals(count, ((Outcome.Range) fixture.range(page(Bytes.EMPTY, 1, revision))).count());
+        }
+    }
+
     private void list(Fixture fixture, List<KeyValue> all, long revision) {
         Bytes start = Bytes.EMPTY;
         int from = 0;

@@ -102,6 +102,29 @@ class RangeCacheTest {
         assertTrue(opened.size() < 20, opened.size() + " iterators");
     }
 
+    @Test
+    void shouldNotLetAnOldViewFillAPage() {
+        try (View old = fixture.store.view()) {
+            fixture.apply(put(key(1), "changed"));
+            old.range(Range.of(KeyRange.all()));
+            old.range(Range.of(KeyRange.all()));
+        }
+        assertEquals("changed", fixture.all().get(1).value().text());
+    }
+
+    @Test
+    void shouldNotFillAPageThatChangedWhileItWasRead() {
+        fixture.all();
+        try (View view = fixture.store.view()) {
+            view.scan(Range.of(KeyRange.all()), kv -> {
+                if (kv.key().text().equals(key(2))) {
+                    fixture.apply(put(key(1), "changed"));
+                }
+            });
+        }
+        assertEquals("changed", fixture.all().get(1).value().text());
+    }
+
     /** Old views stay open, so they meet newer pages, and offer keys that have changed since. */
     @Test
     void shouldShowEachViewItsOwnState() {
