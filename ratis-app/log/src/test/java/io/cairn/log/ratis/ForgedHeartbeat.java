@@ -24,8 +24,9 @@ public record ForgedHeartbeat(long clusterId, long term, long leader, long follo
 
     /** Whether it was appended. Blocks. */
     static boolean isTaken(AppendEntriesRequestProto append, int port) throws Exception {
+        RpcMethod method = append.getEntriesCount() == 0 ? RpcMethod.HEARTBEAT : RpcMethod.APPEND_ENTRIES;
         try {
-            return AppendEntriesReplyProto.parseFrom(ScriptedPeer.send(port, RpcMethod.APPEND_ENTRIES, append))
+            return AppendEntriesReplyProto.parseFrom(ScriptedPeer.send(port, method, append))
                             .getResult()
                     == AppendResult.SUCCESS;
         } catch (IOException refused) {

@@ -284,6 +284,21 @@ class JetcdAdminIT {
         assertEquals(List.of(), result(auth.userList()).getUsers());
     }
 
+    /** Each peer checks credentials against the state that it has applied, and jetcd takes turns among the peers. */
+    private static void awaitOnAllPeers(boolean authentication) {
+        for (ComparedServer endpoint : cairn.endpoints()) {
+            try (Client anonymous = client(List.of(endpoint))) {
+                Await.until(
+                        "authentication is " + authentication + " on " + endpoint.address(),
+                        () -> authentication
+                                == result(anonymous
+                                        .getKVClient()
+                                        .get(bytes("1"))
+                                        .handle((read, denied) -> denied != null)));
+            }
+        }
+    }
+
     /** jetcd logs in automatically, and again when its token becomes invalid. */
     @Test
     void shouldLogIn() throws Exception {
@@ -297,18 +312,22 @@ class JetcdAdminIT {
         result(auth.roleGrantPermission(bytes("janes"), bytes("jane/"), bytes("jane0"), Permission.Type.READWRITE));
         result(auth.userGrantRole(bytes("jane"), bytes("janes")));
         result(auth.authEnable());
+        awaitOnAllPeers(true);
         try (Client admin = as("root", "secret");
                 Client jane = as("jane", "hers")) {
             result(jane.getKVClient().put(bytes("jane/1"), bytes("1")));
             fails(jane.getKVClient().put(bytes("1"), bytes("1")), "etcdserver: permission denied");
             result(admin.getAuthClient().authDisable());
+            awaitOnAllPeers(false);
             fails(client.getAuthClient().userGet(bytes("nobody")), "etcdserver: user name not found");
             result(auth.authEnable());
+            awaitOnAllPeers(true);
             result(jane.getKVClient().put(bytes("jane/1"), bytes("2")));
         }
         // Disabling authentication invalidates tokens. jetcd renews them for KV requests, but not for user requests.
         try (Client admin = as("root", "secret")) {
             result(admin.getAuthClient().authDisable());
+            awaitOnAllPeers(false);
         }
         result(auth.userDelete(root));
         result(auth.userDelete(bytes("jane")));
