@@ -23,8 +23,11 @@ public final class ClusterVersion {
     /** Adds pipelining, and stores a value once: the latest row of a key refers to its row in the history. */
     public static final int REFERENCES = 3;
 
+    /** Adds the running checksum, the full check of the data, and the times of revisions. */
+    public static final int CHECKSUMS = 4;
+
     /** The highest version that this build can run at. */
-    public static final int LATEST = REFERENCES;
+    public static final int LATEST = CHECKSUMS;
 
     private ClusterVersion() {}
 
