@@ -75,6 +75,14 @@ groups:
           summary: "Two backups of {{ $labels.job }} were missed."
           runbook: docs/operations.md#cairnbackupoverdue
 
+      - alert: CairnShippedLogBehind
+        expr: min by (namespace, job) (cairn_backup_log_age_seconds >= 0) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The shipped log of {{ $labels.job }} is more than a minute behind."
+          runbook: docs/operations.md#cairnshippedlogbehind
+
       - alert: CairnCertificateExpiring
         expr: cairn_certificate_days_left < 14
         for: 10m

@@ -55,6 +55,8 @@ backup:
   # s3://BUCKET/PREFIX, or this directory on the volume of that pod.
   target: /var/lib/cairn/backups
   every: 6h
+  # Also ship the log, so that losing every peer loses at most 5 s of writes, and any moment can be restored.
+  continuous: false
   keep: {hourly: 24, daily: 7, weekly: 4}
   # A secret whose keys become variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL.
   # They are also files in /s3: for a private CA, add its certificate as ca.crt, and AWS_CA_BUNDLE=/s3/ca.crt.

@@ -8,9 +8,11 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=s3.sh
+source "$CAIRN_HOME/scripts/dev/test/s3.sh"
 
 readonly SCRIPTS=$CAIRN_HOME/scripts
-readonly S3_PORT=28333 MASTER_PORT=29333 VOLUME_PORT=28080 FILER_PORT=28888 TLS_PORT=28443
+readonly TLS_PORT=28443
 readonly TARGET=s3://backups/cairn
 readonly INITIAL_CLUSTER=n1=http://127.0.0.1:2380,n2=http://127.0.0.1:22380
 # Enough that it takes a while to upload them.
@@ -19,8 +21,7 @@ readonly KEYS=6000 VALUE_BYTES=4096
 readonly UNDER_WAY_KB=2048
 readonly UPLOADS_MAX=5
 
-PATH=${WEED_BIN:+$WEED_BIN:}$PATH
-if ! weed=$(command -v weed) || ! command -v rclone >/dev/null; then
+if [[ -z $weed ]] || ! command -v rclone >/dev/null; then
   say "NOT RUN: it needs two S3 servers: SeaweedFS (weed) and rclone"
   exit 0
 fi
@@ -28,11 +29,7 @@ fi
 work=$(realpath "$(mktemp -d)")
 export CAIRN_DATA=$work/data
 export XDG_CACHE_HOME=$work/cache
-export AWS_ACCESS_KEY_ID=cairn AWS_SECRET_ACCESS_KEY=secret AWS_EC2_METADATA_DISABLED=true
-export AWS_ENDPOINT_URL=http://127.0.0.1:$S3_PORT
-unset AWS_PROFILE AWS_REGION AWS_DEFAULT_REGION AWS_CA_BUNDLE CAIRN_ENDPOINTS
-mkdir -p "$work/s3" "$work/full"
-server=
+mkdir -p "$work/full"
 tls_server=
 full=
 
@@ -57,29 +54,7 @@ trap clean_up EXIT
 
 cairn() { "$SCRIPTS/cairn" "$@"; }
 
-start_s3() {
-  cat >"$work/s3.json" <<EOF
-{"identities": [{"name": "cairn", "credentials": [{"accessKey": "cairn", "secretKey": "secret"}],
-  "actions": ["Admin", "Read", "Write", "List", "Tagging"]}]}
-EOF
-  "$weed" server -dir="$work/s3" -ip=127.0.0.1 -master.port=$MASTER_PORT -volume.port=$VOLUME_PORT -volume.max=8 -filer -filer.port=$FILER_PORT \
-    -s3 -s3.port=$S3_PORT -s3.config="$work/s3.json" >"$work/weed.log" 2>&1 &
-  server=$!
-}
-
-# store COMMAND...: queries the S3 server itself, which is quicker than a JVM.
-store() { printf '%s\n' "$@" | "$weed" shell -master=127.0.0.1:$MASTER_PORT 2>/dev/null; }
-
-has_bucket() { store "s3.bucket.create -name backups" "s3.bucket.list" | grep -w backups >/dev/null; }
-
 backups() { s3 lsf -R :s3:backups/cairn/backups | grep -c /manifest || true; }
-
-metric() {
-  exec 7<>"/dev/tcp/127.0.0.1/$(($(client_port "$1") + 2))"
-  printf 'GET /metrics HTTP/1.0\r\n\r\n' >&7
-  sed -n "s/^$2 //p" <&7
-  exec 7>&-
-}
 
 # field NAME: prints that field of the JSON in $saved.
 field() { [[ $saved =~ \"$1\":\"?([0-9a-f]+) ]] && say "${BASH_REMATCH[1]}"; }
@@ -159,7 +134,7 @@ survives_damage() {
 }
 
 step "an S3 server, and a cluster with some data"
-start_s3
+start_s3 "$work"
 "$SCRIPTS/start-cluster.sh" 1 >/dev/null
 cairn bench fill --key-space=$KEYS --val-size=$VALUE_BYTES >/dev/null
 eventually has_bucket

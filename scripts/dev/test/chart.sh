@@ -34,6 +34,10 @@ expect "with a certificate" 'valid: 6 objects' check Certificate tls.issuer.name
 expect "with metrics" 'valid: 6 objects' check ServiceMonitor metrics.serviceMonitor=true
 expect "with backups" 'valid: 6 objects' check StatefulSet backup.enabled=true backup.target=s3://backups/shop backup.secret=s3 \
   backup.storage.className=cheap tls.secret=mine 'env[0].name=CAIRN_USER' 'env[0].value=root'
+expect "with continuous backups" 'valid: 6 objects' check StatefulSet backup.enabled=true backup.continuous=true
+for rendered in '- --continuous$' 'value: http://shop-0\.shop-peers\..*,http://shop-2\.shop-peers\.[a-z]+\.svc:2379$'; do
+  expect "with continuous backups" "$rendered" helm template shop "$CHART" --set=backup.enabled=true,backup.continuous=true
+done
 expect "to restore" 'valid: 7 objects' check Job bootstrap.method=restore bootstrap.from=s3://backups/shop backup.secret=s3
 expect "to recover" 'valid: 7 objects' check Job bootstrap.method=recover 'bootstrap.from=data-old-3/old-3 data-old-4/old-4'
 expect "with the values of an older chart" 'valid: 5 objects' check StatefulSet bootstrap=null storage.claimPrefix=null stateMachine=null

@@ -20,6 +20,7 @@ clean_up() {
   if ((code != 0)); then
     warn "failed; the last lines of each log:"
     tail -n 20 "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out 2>/dev/null >&2 || true
+    [[ -z ${schedule:-} ]] || kill "$schedule" || true
   fi
   [[ -z $cluster_runs ]] || "$SCRIPTS/stop-cluster.sh" --purge >/dev/null || true
   rm -rf "$CAIRN_DATA"
@@ -175,6 +176,18 @@ cairn put after-backup yes
 expect "second backup" . cairn backup save "$CAIRN_DATA/backups"
 [[ $(cairn backup list "$CAIRN_DATA/backups" -w json | grep -o '"verified"' | wc -l) == 2 ]] || die "two verified backups"
 expect "backup verify" . cairn backup verify "$CAIRN_DATA/backups"
+
+step "a continuous backup has a write that no backup has; continuous-backup.sh does this with faults and S3"
+"$SCRIPTS/cairn" backup schedule "$CAIRN_DATA/backups" --continuous >"$CAIRN_DATA/schedule.out" 2>&1 &
+schedule=$!
+revision=$(cairn put shipped yes -w json | grep -oE '"revision":[0-9]+' | cut -d: -f2)
+has_shipped() { compgen -G "$CAIRN_DATA/backups/log/*/*_${revision}_*_????????.log" >/dev/null; }
+eventually has_shipped
+kill "$schedule"
+wait "$schedule" || true
+schedule=
+expect "the range" " $revision\$" cairn backup list "$CAIRN_DATA/backups"
+cairn backup unschedule
 
 step "a fourth peer joins in two commands"
 expect "member add" 'added to cluster' cairn member add n4 --peer-urls=http://127.0.0.1:12380

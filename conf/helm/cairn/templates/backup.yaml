@@ -30,11 +30,19 @@ spec:
             - --keep-hourly={{ $backup.keep.hourly }}
             - --keep-daily={{ $backup.keep.daily }}
             - --keep-weekly={{ $backup.keep.weekly }}
+            {{- if $backup.continuous }}
+            - --continuous
+            {{- end }}
             - --staging=/var/lib/cairn/staging
           securityContext: {{- include "cairn.confined" . | nindent 12 }}
           env:
             - name: CAIRN_ENDPOINTS
+              {{- if $backup.continuous }}
+              # Each pod, since a connection through the service would stay with a peer that is cut off.
+              value: {{ range $i := until (int .Values.replicas) }}{{ if $i }},{{ end }}{{ include "cairn.scheme" $ }}://{{ $name }}-{{ $i }}.{{ include "cairn.domain" $ }}:2379{{ end }}
+              {{- else }}
               value: {{ include "cairn.endpoint" . }}
+              {{- end }}
             {{- if $secret }}
             {{- include "cairn.client" . | nindent 12 }}
             {{- end }}

@@ -145,6 +145,23 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'cairn_backup_log_age_seconds{job="bad",instance="a"}', values: 61+60x60}
+      - {series: 'cairn_backup_log_age_seconds{job="bad",instance="lagging"}', values: -1+0x60}
+      - {series: 'cairn_backup_log_age_seconds{job="good",instance="a"}', values: 2+0x60}
+      - {series: 'cairn_backup_log_age_seconds{job="good",instance="b"}', values: 61+60x60}
+      - {series: 'cairn_backup_log_age_seconds{job="off",instance="a"}', values: -1+0x60}
+    alert_rule_test:
+      - {alertname: CairnShippedLogBehind, eval_time: 4m, exp_alerts: []}
+      - alertname: CairnShippedLogBehind
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: The shipped log of bad is more than a minute behind.
+              runbook: docs/operations.md#cairnshippedlogbehind
+
+  - interval: 1m
+    input_series:
       - {series: 'cairn_certificate_days_left{job="bad",instance="a"}', values: 13+0x60}
       - {series: 'cairn_certificate_days_left{job="good",instance="a"}', values: 14+0x60}
     alert_rule_test:

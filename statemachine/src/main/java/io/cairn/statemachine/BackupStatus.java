@@ -5,8 +5,9 @@ package io.cairn.statemachine;
  *
  * @param verifiedMillis creation time of the newest verified backup, in epoch milliseconds; 0 if none
  * @param intervalMillis the backup interval; 0 if no backups are expected
+ * @param continuous whether the log is shipped too; since cluster version 4
  */
-public record BackupStatus(long verifiedMillis, long intervalMillis) {
+public record BackupStatus(long verifiedMillis, long intervalMillis, boolean continuous) {
     public static final BackupStatus NONE = new BackupStatus(0, 0);
 
     /** @throws IllegalArgumentException when either is negative */
@@ -16,9 +17,14 @@ public record BackupStatus(long verifiedMillis, long intervalMillis) {
         }
     }
 
+    /** Of a schedule that does not ship the log. */
+    public BackupStatus(long verifiedMillis, long intervalMillis) {
+        this(verifiedMillis, intervalMillis, false);
+    }
+
     /** Returns this status, inheriting the previous verified backup if it has none. */
     public BackupStatus after(BackupStatus before) {
-        return verifiedMillis == 0 ? new BackupStatus(before.verifiedMillis, intervalMillis) : this;
+        return verifiedMillis == 0 ? new BackupStatus(before.verifiedMillis, intervalMillis, continuous) : this;
     }
 
     /** Age of the newest verified backup; -1 if there is none. */

@@ -1,5 +1,6 @@
 package io.cairn.statemachine;
 
+import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.SessionWrite;
 import io.cairn.statemachine.command.Command.Tick;
@@ -38,6 +39,9 @@ public final class ClusterVersion {
         }
         if (command instanceof SessionWrite session) {
             return requiredBy(session.write());
+        }
+        if (command instanceof RecordBackup backup && backup.status().continuous()) {
+            return CHECKSUMS;
         }
         boolean newer = command instanceof Tick
                 || command instanceof Operation operation

@@ -49,6 +49,10 @@ class ClusterCommandsTest {
         cluster.noteBackup(Duration.ofHours(13), Duration.ofHours(6));
         String line = "the last good backup is 13h0m0s old, and one is scheduled every 6h0m0s";
         assertTrue(at(0, "doctor").out().contains("\n" + line + "\n"), line);
+        cluster.noteShippedLog(Duration.ofSeconds(2));
+        assertFalse(at(0, "doctor").out().contains("shipped"), "one peer knows that it is recent");
+        cluster.noteShippedLog(Duration.ofSeconds(90));
+        assertTrue(at(0, "doctor").out().contains("\nthe shipped log is 1m30s behind\n"));
         assertEquals(0, at(0, "backup", "unschedule").exitCode());
         assertFalse(at(0, "doctor").out().contains("backup"));
     }

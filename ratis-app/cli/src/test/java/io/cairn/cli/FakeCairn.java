@@ -81,6 +81,7 @@ final class FakeCairn implements AutoCloseable {
     private volatile int upgraded;
     private volatile long skewMillis;
     private volatile NoteBackupRequest backups = NoteBackupRequest.getDefaultInstance();
+    private volatile Duration shippedLogAge = Duration.ZERO;
 
     FakeCairn(long[] revisions, int... hashes) throws IOException {
         this.revisions = revisions;
@@ -123,6 +124,12 @@ final class FakeCairn implements AutoCloseable {
                 .setGoodMs(System.currentTimeMillis() - age.toMillis())
                 .setIntervalMs(interval.toMillis())
                 .build();
+    }
+
+    /** Simulates a schedule that ships the log, and reads it from the first peer. */
+    void noteShippedLog(Duration age) {
+        backups = backups.toBuilder().setContinuous(true).build();
+        shippedLogAge = age;
     }
 
     /** The first peers run a build of cluster version 2; the others, and the cluster, are at version 1. */
@@ -231,6 +238,8 @@ final class FakeCairn implements AutoCloseable {
                                     .setReserveBytes(32_000_000)
                                     .setLevel(leader ? "refusing" : "ok"))
                             .setBackupAgeMs(System.currentTimeMillis() - backups.getGoodMs())
+                            .setBackupContinuous(backups.getContinuous())
+                            .setBackupLogAgeMs(peer == 0 ? shippedLogAge.toMillis() : -1)
                             .setBackupIntervalMs(backups.getIntervalMs())
                             .addAllTransfers(leader ? List.of(TO_N3) : List.of())
                             .build());

@@ -6,6 +6,7 @@ import io.cairn.common.CloseStack;
 import io.cairn.common.Version;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.etcd.admin.AdminService;
+import io.cairn.etcd.admin.EntrySender;
 import io.cairn.etcd.auth.AuthService;
 import io.cairn.etcd.auth.Passwords;
 import io.cairn.etcd.auth.Tokens;
@@ -98,10 +99,13 @@ final class Services {
         context = new ServiceContext(peer, proposals, log, options.limits(), replies);
         members = new AuthorizedMembers(context, log.members());
         backups = new SnapshotBackups(log.replica().snapshotFiles(), log.snapshots(), log::local);
+        EntrySender entries = new EntrySender(log.replica().committed(), peer::clusterId, Clock.SYSTEM);
+        PeerGauges.registerShippedLog(host.metrics(), peer, log, entries::shippedAgeMillis);
         admin = new AdminService(
                 context,
                 log.snapshots(),
                 backups,
+                entries,
                 backend.housekeeping().size(),
                 members,
                 log.upgrades(),

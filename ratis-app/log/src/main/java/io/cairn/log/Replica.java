@@ -41,6 +41,8 @@ public interface Replica {
 
     SnapshotStore snapshotFiles();
 
+    CommittedLog committed();
+
     /** Reads the disk, so do not call it for every request. */
     LogStatus status();
 }

@@ -41,6 +41,9 @@ public interface SnapshotControl {
     /** Takes a snapshot now; completes when the log has been purged up to it. Fails with {@link UnavailableException}. */
     CompletableFuture<SnapshotResult> create();
 
+    /** Like {@link #create}, but leaves the purge to the schedule, which retains entries for whoever reads the log. */
+    CompletableFuture<SnapshotMetadata> createWithoutPurge();
+
     /** Finished snapshots, newest first. */
     List<SnapshotMetadata> list();
 

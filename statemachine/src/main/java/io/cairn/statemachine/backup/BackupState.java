@@ -14,8 +14,10 @@ import java.util.List;
  * @param compactedRevision of the files; -1 before the first compaction
  * @param hash etcd's HashKV at the revision
  * @param lineage the restores that led to the cluster, newest first
+ * @param timeMillis by the log's clock, the files hold nothing later; 0 if that is not known
  */
-public record BackupState(String peer, long revision, long compactedRevision, int hash, List<Restore> lineage) {
+public record BackupState(
+        String peer, long revision, long compactedRevision, int hash, List<Restore> lineage, long timeMillis) {
     /** Name of the file beside the manifest. */
     public static final String NAME = "state";
 
@@ -23,6 +25,7 @@ public record BackupState(String peer, long revision, long compactedRevision, in
     private static final String FORMAT = "1";
 
     private static final String RESTORE = "restore ";
+    private static final String TIME = "time ";
 
     public BackupState {
         lineage = List.copyOf(lineage);
@@ -38,6 +41,9 @@ public record BackupState(String peer, long revision, long compactedRevision, in
         for (Restore restore : lineage) {
             lines.add(RESTORE + HexFormat.of().toHexDigits(restore.sourceCluster()) + " " + restore.sourceRevision()
                     + " " + restore.firstRevision() + " " + restore.millis());
+        }
+        if (timeMillis != 0) {
+            lines.add(TIME + timeMillis);
         }
         return CheckedText.encode(lines);
     }
@@ -66,7 +72,13 @@ public record BackupState(String peer, long revision, long compactedRevision, in
                             .skip(LINES.length)
                             .filter(line -> line.startsWith(RESTORE))
                             .map(BackupState::restore)
-                            .toList());
+                            .toList(),
+                    values.stream()
+                            .skip(LINES.length)
+                            .filter(line -> line.startsWith(TIME))
+                            .mapToLong(line -> Long.parseLong(line.substring(TIME.length())))
+                            .findFirst()
+                            .orElse(0));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new CorruptSnapshotException(NAME, "is malformed: " + e.getMessage(), e);
         }

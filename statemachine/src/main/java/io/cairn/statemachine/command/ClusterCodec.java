@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * remove  = 32 id:fixed64
  * update  = 33 id:fixed64 count peerUrl*
  * alarm   = 34 member:fixed64 type:byte flags:byte                        flags: 1 active, 2 automatic
- * backup  = 35 good:varint every:varint                                   milliseconds
+ * backup  = 35 good:varint every:varint                                   milliseconds; 36 if continuous
  * </pre>
  */
 final class ClusterCodec {
@@ -48,7 +48,7 @@ final class ClusterCodec {
             out.writeByte(Tag.SET_ALARM).writeFixed64(alarm.member());
             out.writeByte(alarm.type().ordinal()).writeByte(flags);
         } else if (command instanceof RecordBackup backup) {
-            out.writeByte(Tag.RECORD_BACKUP);
+            out.writeByte(backup.status().continuous() ? Tag.RECORD_CONTINUOUS_BACKUP : Tag.RECORD_BACKUP);
             out.writeVarint(backup.status().verifiedMillis())
                     .writeVarint(backup.status().intervalMillis());
         }
@@ -64,7 +64,8 @@ final class ClusterCodec {
             case Tag.REMOVE_MEMBER -> new RemoveMember(in.readFixed64());
             case Tag.UPDATE_MEMBER -> new UpdateMember(in.readFixed64(), in.readTexts());
             case Tag.SET_ALARM -> setAlarm(in);
-            case Tag.RECORD_BACKUP -> new RecordBackup(new BackupStatus(in.readVarint(), in.readVarint()));
+            case Tag.RECORD_BACKUP, Tag.RECORD_CONTINUOUS_BACKUP ->
+                new RecordBackup(new BackupStatus(in.readVarint(), in.readVarint(), tag != Tag.RECORD_BACKUP));
             default -> null;
         };
     }

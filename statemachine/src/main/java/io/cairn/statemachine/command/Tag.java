@@ -36,6 +36,8 @@ final class Tag {
     static final int UPDATE_MEMBER = 33;
     static final int SET_ALARM = 34;
     static final int RECORD_BACKUP = 35;
+    // Since cluster version 4.
+    static final int RECORD_CONTINUOUS_BACKUP = 36;
 
     static final int ADD_USER = 20;
     static final int DELETE_USER = 21;

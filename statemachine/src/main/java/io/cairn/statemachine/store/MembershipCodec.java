@@ -40,6 +40,10 @@ final class MembershipCodec {
         }
         out.writeVarint(membership.backups().verifiedMillis());
         out.writeVarint(membership.backups().intervalMillis());
+        if (membership.backups().continuous()) {
+            // Only then, so that the row is that of earlier builds while they may be members.
+            out.writeByte(1);
+        }
         return out.toArray();
     }
 
@@ -60,8 +64,9 @@ final class MembershipCodec {
                 () -> new Invitation(in.readFixed64(), in.readTexts(), in.readByte() == 1, in.readFixed64()));
         List<Alarm> alarms =
                 in.readList(() -> new Alarm(in.readFixed64(), alarmType(in.readByte()), in.readByte() == 1));
-        BackupStatus backups =
-                in.remaining() == 0 ? BackupStatus.NONE : new BackupStatus(in.readVarint(), in.readVarint());
+        BackupStatus backups = in.remaining() == 0
+                ? BackupStatus.NONE
+                : new BackupStatus(in.readVarint(), in.readVarint(), in.remaining() > 0 && in.readByte() == 1);
         return new Membership(configuration, members, invitations, alarms, backups);
     }
 

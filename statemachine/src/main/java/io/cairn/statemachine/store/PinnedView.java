@@ -58,6 +58,11 @@ final class PinnedView implements View {
     }
 
     @Override
+    public long timeMillis() {
+        return metadata.timeMillis();
+    }
+
+    @Override
     public Outcome range(Range range) {
         return Query.run(rows(), range);
     }

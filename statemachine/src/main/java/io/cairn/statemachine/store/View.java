@@ -38,6 +38,9 @@ public interface View extends AutoCloseable {
     /** The last entry that is in this view. */
     Position position();
 
+    /** The latest time of an entry up to the {@link #position}, in milliseconds since the epoch; 0 if none had one. */
+    long timeMillis();
+
     /**
      * {@link Outcome.Range}, or {@link Outcome.Rejected} for a compacted or future revision. Holds up to twice the result
      * on the heap; use {@link #scan} where a client decides its size.

@@ -303,7 +303,8 @@ class BatchCodecTest {
                 + "20" + "000000000000000a"
                 + "21" + "000000000000000a" + "01" + "0162"
                 + "22" + "000000000000000c" + "00" + "03"
-                + "23" + "8001" + "05";
+                + "23" + "8001" + "05"
+                + "24" + "8001" + "05";
         Batch batch = new Batch(
                 1,
                 2,
@@ -315,7 +316,8 @@ class BatchCodecTest {
                         new RemoveMember(10),
                         new UpdateMember(10, List.of("b")),
                         new SetAlarm(new Alarm(12, Alarm.Type.NOSPACE, true), true),
-                        new RecordBackup(new BackupStatus(128, 5))));
+                        new RecordBackup(new BackupStatus(128, 5)),
+                        new RecordBackup(new BackupStatus(128, 5, true))));
         assertEquals(batch, BatchCodec.decode(HexFormat.of().parseHex(bytes)));
         assertEquals(bytes, HexFormat.of().formatHex(BatchCodec.encode(batch)));
     }

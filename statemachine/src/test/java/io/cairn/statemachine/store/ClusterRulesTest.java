@@ -8,6 +8,7 @@ import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Invitation;
@@ -171,6 +172,14 @@ class ClusterRulesTest {
         try (View view = fixture.store.view()) {
             return view.backups();
         }
+    }
+
+    @Test
+    void shouldRecordContinuousBackupsOnlyFromVersion4() {
+        BackupStatus status = new BackupStatus(2000, 60, true);
+        assertEquals(ClusterVersion.CHECKSUMS, ClusterVersion.requiredBy(new RecordBackup(status)));
+        Membership membership = Membership.NONE.with(status);
+        assertEquals(membership, MembershipCodec.decode(new ByteReader(MembershipCodec.encode(membership))));
     }
 
     @Test

@@ -10,7 +10,9 @@ import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +92,8 @@ public final class BackupCommand extends CommandGroup {
             name = "verify",
             description = {
                 "Verifies a backup",
-                "Reads all files, opens a scratch copy and compares its hash with that of the source peer."
+                "Reads all files, opens a scratch copy and compares its hash with that of the source peer.",
+                "Also reads the shipped log up to the next backup."
             })
     static final class Verify extends CliCommand {
         @Parameters(paramLabel = "BACKUP", description = SOURCE)
@@ -104,6 +107,7 @@ public final class BackupCommand extends CommandGroup {
             StoreReport report = staging.local(source, found -> StoreProcess.verify(console(), found.path()));
             String path = BackupStaging.named(source, report);
             BackupStaging.recordIntact(source, Path.of(report.text("path")));
+            verifyLog(Path.of(report.text("path")));
             boolean compared = report.flag("compared");
             output(
                     new Json()
@@ -120,6 +124,30 @@ public final class BackupCommand extends CommandGroup {
                             + report.text("hash")
                             + (compared ? " as on the peer" : " (a snapshot file does not record the peer's hash)"));
             return ExitCode.OK;
+        }
+
+        /** @param backup where it was verified */
+        private void verifyLog(Path backup) throws IOException {
+            Path root = DurableFiles.parent(backup.toAbsolutePath().normalize());
+            if (!S3Address.is(source) && !Files.isDirectory(root.resolve(LogFolder.ROOT))) {
+                return;
+            }
+            List<String> problems = new ArrayList<>();
+            try (BackupStore store = BackupStore.open(S3Address.is(source) ? source : root.toString())) {
+                List<StoredBackup> all = store.list();
+                Optional<StoredBackup> verified = BackupStore.named(all, DirectoryBackups.name(backup));
+                Optional<Long> clusterId = verified.flatMap(StoredBackup::clusterId);
+                if (clusterId.isPresent()) {
+                    long next = new BackupInventory(source, clusterId.get(), all)
+                            .indexAfter(verified.get())
+                            .orElse(Long.MAX_VALUE);
+                    store.log(clusterId.get()).verify(verified.get().index(), next, () -> false, problems::add);
+                }
+            }
+            if (!problems.isEmpty()) {
+                throw new IOException(problems.get(0)
+                        + "; the backup itself is intact. `cairn backup list` shows what can" + " still be restored");
+            }
         }
     }
 

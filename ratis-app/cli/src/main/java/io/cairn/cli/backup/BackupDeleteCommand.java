@@ -27,7 +27,7 @@ final class BackupDeleteCommand extends CliCommand {
     @Option(
             names = "--cluster-id",
             paramLabel = "ID",
-            description = "delete all backups of this cluster, except renamed ones")
+            description = "delete the shipped log and all backups of this cluster, except renamed ones")
     private @Nullable String cluster;
 
     @Override
@@ -52,6 +52,12 @@ final class BackupDeleteCommand extends CliCommand {
                 all &= store.delete(backup, console()::line);
             }
             store.deleteLeftovers(clusterIds, console()::line);
+            for (long clusterId : clusterIds) {
+                long files = store.log(clusterId).deleteAll();
+                if (files > 0) {
+                    console().line("deleted " + files + " files of the shipped log");
+                }
+            }
             return all ? ExitCode.OK : ExitCode.ERROR;
         }
     }

@@ -2,8 +2,11 @@ package io.cairn.cli.backup;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -25,6 +28,24 @@ record BackupInventory(String location, long clusterId, List<StoredBackup> all) 
                 .filter(StoredBackup::isGood)
                 .map(BackupInventory::name)
                 .toList();
+    }
+
+    /** The good backup that is furthest in the log. */
+    Optional<StoredBackup> newest() {
+        return own().stream().filter(StoredBackup::isGood).max(Comparator.comparingLong(StoredBackup::index));
+    }
+
+    /** The index of the first backup, good or not; 0 if there is none. */
+    long oldestIndex() {
+        return own().stream().mapToLong(StoredBackup::index).min().orElse(0);
+    }
+
+    /** The index of the backup that follows this one in the log, if there is one. */
+    OptionalLong indexAfter(StoredBackup backup) {
+        return own().stream()
+                .mapToLong(StoredBackup::index)
+                .filter(index -> index > backup.index())
+                .min();
     }
 
     private static BackupName name(StoredBackup own) {

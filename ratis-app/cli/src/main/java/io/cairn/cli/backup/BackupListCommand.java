@@ -13,7 +13,9 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "list", description = "Lists the backups in TARGET, oldest first, without reading their data")
+@Command(
+        name = "list",
+        description = "Lists the backups in TARGET and the ranges that can be restored, without reading data")
 final class BackupListCommand extends CliCommand {
     @Parameters(paramLabel = "TARGET", description = BackupCommand.TARGET)
     private String target = "";
@@ -22,7 +24,15 @@ final class BackupListCommand extends CliCommand {
     protected int run() throws IOException {
         try (BackupStore store = BackupStore.open(target)) {
             List<StoredBackup> backups = store.list();
-            output(backups.stream().map(BackupListCommand::json).toList(), table(backups));
+            List<RestorableRange> ranges = RestorableRange.of(store, backups);
+            output(() -> backups.stream().map(backup -> json(backup, ranges)).toList(), () -> {
+                printColumns(table(backups));
+                if (ranges.stream()
+                        .anyMatch(range -> range.to().index() > range.from().index())) {
+                    console().line("");
+                    printColumns(rangeTable(ranges));
+                }
+            });
             return backups.stream().anyMatch(backup -> backup.problem().isPresent()) ? ExitCode.ERROR : ExitCode.OK;
         }
     }
@@ -47,13 +57,37 @@ final class BackupListCommand extends CliCommand {
         return table;
     }
 
+    private static Table rangeTable(List<RestorableRange> ranges) {
+        Table table = new Table("restorable in cluster", "from", "to", "from revision", "to revision");
+        for (RestorableRange range : ranges) {
+            table.row(
+                    Long.toHexString(range.clusterId()),
+                    range.from().time(),
+                    range.to().time(),
+                    range.from().revision(),
+                    range.to().revision());
+        }
+        return table;
+    }
+
     private static String age(Instant then) {
         return GoDuration.format(Duration.ofSeconds(
                 Math.max(0, Duration.between(then, Instant.now()).toSeconds())));
     }
 
-    private static Json json(StoredBackup backup) {
+    private static Json json(RestorableRange range) {
+        return new Json()
+                .put("from_time", range.from().time().toString())
+                .put("to_time", range.to().time().toString())
+                .put("from_revision", range.from().revision())
+                .put("to_revision", range.to().revision());
+    }
+
+    private static Json json(StoredBackup backup, List<RestorableRange> ranges) {
         Json json = new Json().put("name", backup.name());
+        ranges.stream()
+                .filter(range -> range.backups().contains(backup))
+                .forEach(range -> json.put("range", json(range)));
         backup.state().value("revision").ifPresent(revision -> json.put("revision", Long.parseLong(revision)));
         backup.manifest()
                 .ifPresent(manifest -> json.put("files", manifest.files().size())

@@ -32,8 +32,8 @@ final class BackupLoop {
 
     static final int ONCE_ATTEMPTS = 6;
 
-    /** How often to recheck while waiting: clocks jump, machines get suspended, and clusters get restored. */
-    private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
+    /** How often to recheck while waiting: clocks jump, clusters get restored, and the shipped log gets gaps. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     /** A backup is due soon if at most 1/SOON of the interval is left. */
     private static final int SOON = 10;
@@ -50,9 +50,29 @@ final class BackupLoop {
         void recordSchedule(Optional<Instant> good, Duration every);
     }
 
+    /** What ships the log beside the backups. Thread-safe. */
+    interface Shipping {
+        Shipping NONE = new Shipping() {
+            @Override
+            public void backedUp(long clusterId, long index) {}
+
+            @Override
+            public boolean needsBackup() {
+                return false;
+            }
+        };
+
+        /** @param index of the newest good backup; 0 if there is none */
+        void backedUp(long clusterId, long index);
+
+        /** Whether the shipped log has a gap after that backup. */
+        boolean needsBackup();
+    }
+
     private final BackupSchedule schedule;
     private final BackupTarget target;
     private final Cluster cluster;
+    private final Shipping shipping;
     private final Clock clock;
     private final Consumer<String> steps;
     private Optional<Long> announced = Optional.empty();
@@ -60,10 +80,17 @@ final class BackupLoop {
     private Optional<Instant> recorded = Optional.empty();
 
     /** @param steps receives one log line per step */
-    BackupLoop(BackupSchedule schedule, BackupTarget target, Cluster cluster, Clock clock, Consumer<String> steps) {
+    BackupLoop(
+            BackupSchedule schedule,
+            BackupTarget target,
+            Cluster cluster,
+            Shipping shipping,
+            Clock clock,
+            Consumer<String> steps) {
         this.schedule = schedule;
         this.target = target;
         this.cluster = cluster;
+        this.shipping = shipping;
         this.clock = clock;
         this.steps = steps;
     }
@@ -113,7 +140,7 @@ final class BackupLoop {
         long clusterId = cluster.id();
         announce(clusterId);
         BackupInventory backups = inventory(clusterId);
-        if (schedule.untilNext(backups.good(), now()).compareTo(early) <= 0) {
+        if (shipping.needsBackup() || schedule.untilNext(backups.good(), now()).compareTo(early) <= 0) {
             String name = cluster.backUp(target);
             backups = inventory(clusterId);
             StoredBackup added = BackupStore.named(backups.own(), name)
@@ -145,6 +172,7 @@ final class BackupLoop {
         Set<String> current = backups.notices();
         current.stream().filter(notice -> !notices.contains(notice)).forEach(steps);
         notices = current;
+        shipping.backedUp(clusterId, backups.newest().map(StoredBackup::index).orElse(0L));
         return backups;
     }
 
@@ -154,8 +182,12 @@ final class BackupLoop {
         kept.removeAll(backups.outdated(schedule, now()));
         Scrub scrub = new Scrub(target.store(), backups.all(), now());
         scrub.trust(added);
+        LogArchive log = target.store().log(backups.clusterId());
         scrub.rotate(
-                kept, Math.max(Scrub.BYTES_MIN, added.manifest().orElseThrow().bytes()));
+                kept,
+                Math.max(Scrub.BYTES_MIN, added.manifest().orElseThrow().bytes()),
+                backup ->
+                        log.verify(backup.index(), backups.indexAfter(backup).orElse(0), shipping::needsBackup, steps));
         scrub.record();
     }
 
@@ -164,6 +196,11 @@ final class BackupLoop {
             target.store().delete(backup, steps);
         }
         target.store().deleteLeftovers(Set.of(backups.clusterId()), steps);
+        long oldest = inventory(backups.clusterId()).oldestIndex();
+        long files = target.store().log(backups.clusterId()).expire(oldest, now(), shipping::needsBackup);
+        if (files > 0) {
+            steps.accept("deleted " + files + " files of the shipped log from before the oldest backup");
+        }
     }
 
     /** Once for each new backup, and once for each start: the cluster may have been restored. */
@@ -175,13 +212,13 @@ final class BackupLoop {
         }
     }
 
-    /** Returns early if the cluster was restored, since it has no backup then. */
+    /** Returns early if the cluster was restored, since it has no backup then, or if the shipped log has a gap. */
     private void awaitNext(BackupInventory backups) throws InterruptedException {
         List<BackupName> good = backups.good();
         Duration left = schedule.untilNext(good, now());
         while (!left.isZero() && !isReplaced(backups.clusterId())) {
             clock.sleep(min(left, POLL_INTERVAL));
-            left = schedule.untilNext(good, now());
+            left = shipping.needsBackup() ? Duration.ZERO : schedule.untilNext(good, now());
         }
     }
 

@@ -9,11 +9,17 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.PeerStatus;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,6 +34,9 @@ import picocli.CommandLine.Parameters;
                     + " cairn_backup_age_seconds."
         })
 final class BackupScheduleCommand extends ClientCommand {
+    /** From this cluster version on, the peers can record that the log is shipped. */
+    private static final int CONTINUOUS_VERSION = 4;
+
     @Parameters(
             paramLabel = "TARGET",
             description = BackupCommand.TARGET + "; only backups of this cluster are deleted there")
@@ -54,6 +63,11 @@ final class BackupScheduleCommand extends ClientCommand {
                     "save a backup if one is due, then exit; for a cron job that runs at least as often as --every")
     private boolean once;
 
+    @Option(
+            names = "--continuous",
+            description = "also ship the log every 2s, so that any moment since the oldest backup can be restored")
+    private boolean continuous;
+
     @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for each transfer; default: 1h")
     private Duration timeout = Duration.ofHours(1);
 
@@ -63,6 +77,9 @@ final class BackupScheduleCommand extends ClientCommand {
     @Override
     protected void check() {
         schedule();
+        if (once && continuous) {
+            throw badArguments("--continuous runs until it is stopped, so it cannot go with --once");
+        }
     }
 
     private BackupSchedule schedule() {
@@ -81,18 +98,48 @@ final class BackupScheduleCommand extends ClientCommand {
     @Override
     protected int run(CairnClient client) throws IOException, InterruptedException {
         try (BackupTarget opened = staging.open(target)) {
-            BackupLoop loop = new BackupLoop(schedule(), opened, new LiveCluster(client), Clock.SYSTEM, this::log);
-            if (once) {
-                loop.once();
+            if (continuous) {
+                runWithShipper(client, opened);
+            } else if (once) {
+                loop(client, opened, BackupLoop.Shipping.NONE).once();
             } else {
-                loop.run();
+                loop(client, opened, BackupLoop.Shipping.NONE).run();
             }
             return ExitCode.OK;
         }
     }
 
+    private BackupLoop loop(CairnClient client, BackupTarget opened, BackupLoop.Shipping shipping) {
+        return new BackupLoop(schedule(), opened, new LiveCluster(client), shipping, Clock.SYSTEM, this::log);
+    }
+
+    /** The log is shipped while a backup is saved. If either thread ends, so does the command. */
+    private void runWithShipper(CairnClient client, BackupTarget opened) throws IOException, InterruptedException {
+        ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("backup-schedule"));
+        // A connection of its own, where entries do not wait behind a backup.
+        try (CairnClient reader = connect();
+                BackupStore store = BackupStore.open(target)) {
+            LogShipper shipper = new LogShipper(
+                    new PeerEntries(reader.endpoints(), reader.backups()::readEntries), store, Clock.SYSTEM, this::log);
+            CompletionService<Boolean> running = new ExecutorCompletionService<>(threads);
+            running.submit(() -> {
+                shipper.run();
+                return true;
+            });
+            running.submit(() -> {
+                loop(client, opened, shipper).run();
+                return true;
+            });
+            running.take().get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
     /** With JSON, standard output has nothing but the backups that were made. */
-    private void log(String line) {
+    private synchronized void log(String line) {
         if (wantsJson()) {
             console().error(line);
         } else {
@@ -147,7 +194,12 @@ final class BackupScheduleCommand extends ClientCommand {
 
         @Override
         public void recordSchedule(Optional<Instant> good, Duration interval) {
-            client.backups().recordSchedule(good, interval);
+            boolean expectsLog = continuous
+                    && client.status().peer(healthyEndpoint()).activeVersions().cluster() >= CONTINUOUS_VERSION;
+            if (continuous && !expectsLog) {
+                log("the peers report the age of the shipped log only after: cairn upgrade finalize");
+            }
+            client.backups().recordSchedule(good, interval, expectsLog);
         }
     }
 }

@@ -33,6 +33,9 @@ interface BackupStore extends AutoCloseable {
     /** All backups, also damaged ones, sorted by name. Reads no data files. */
     List<StoredBackup> list() throws IOException;
 
+    /** The shipped log of a cluster, which may be empty. Unlike this store, it is thread-safe. */
+    LogArchive log(long clusterId);
+
     /** Identifies the stored copy of a file: equal for all backups that share it. */
     Object copyOf(StoredBackup backup, DataFile file);
 

@@ -28,6 +28,13 @@ interface Bucket extends AutoCloseable {
      */
     List<StoredObject> list(String prefix, Predicate<String> wanted) throws IOException;
 
+    /**
+     * Passes on the keys with this prefix in order and without it, until the visitor returns false.
+     *
+     * @param after begins with the first key whose rest sorts after this
+     */
+    void scan(String prefix, String after, LogFolder.Visitor visitor) throws IOException;
+
     /** Uploads a file atomically. Only some stores reject content that does not match the checksum. */
     void put(String key, Path file, int crc32c) throws IOException;
 

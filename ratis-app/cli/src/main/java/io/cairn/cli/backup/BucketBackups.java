@@ -105,6 +105,11 @@ final class BucketBackups implements BackupStore {
     }
 
     @Override
+    public LogArchive log(long clusterId) {
+        return new LogArchive(clusterId, new BucketLogFolder(objects, address.prefix() + LogFolder.path(clusterId)));
+    }
+
+    @Override
     public Object copyOf(StoredBackup backup, DataFile file) {
         return file;
     }

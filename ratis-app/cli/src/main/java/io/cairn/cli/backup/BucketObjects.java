@@ -98,7 +98,7 @@ record BucketObjects(S3Address address, Bucket bucket) {
     }
 
     /** Some stores return an error for a corrupt object. A listing distinguishes that from an outage. */
-    private <T> Optional<T> read(String key, long size, Bucket.Reader<T> reader) throws IOException {
+    <T> Optional<T> read(String key, long size, Bucket.Reader<T> reader) throws IOException {
         try {
             return bucket.read(key, size, reader);
         } catch (IOException first) {
@@ -113,7 +113,10 @@ record BucketObjects(S3Address address, Bucket bucket) {
     }
 
     void writeText(String backup, String text, byte[] content) throws IOException {
-        String key = key(backup, text);
+        write(key(backup, text), content);
+    }
+
+    void write(String key, byte[] content) throws IOException {
         write(key, Checksum.of(content), () -> bucket.put(key, content));
     }
 

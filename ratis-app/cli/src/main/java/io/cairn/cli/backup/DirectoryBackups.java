@@ -132,10 +132,25 @@ record DirectoryBackups(Path root) implements BackupStore {
 
     @Override
     public void record(StoredBackup backup, ScrubRecord scrubRecord) throws IOException {
-        Path next = temporary();
-        Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        DurableFiles.write(next, scrubRecord.encode());
-        replace(root.resolve(backup.name()).resolve(BackupText.VERIFIED), next);
+        replace(root.resolve(backup.name()).resolve(BackupText.VERIFIED), writeTemporary(scrubRecord.encode()));
+    }
+
+    /** A synced file that only its owner can read. */
+    Path writeTemporary(byte[] content) throws IOException {
+        Path file = Files.createFile(
+                temporary(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        try {
+            DurableFiles.write(file, content);
+            return file;
+        } catch (IOException e) {
+            Files.deleteIfExists(file);
+            throw e;
+        }
+    }
+
+    @Override
+    public LogArchive log(long clusterId) {
+        return new LogArchive(clusterId, new DirectoryLogFolder(this, root.resolve(LogFolder.path(clusterId))));
     }
 
     /** Replaces a file of a backup with a link to the intact copy that another one has. */

@@ -14,6 +14,7 @@ import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,7 +35,9 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** A bucket of Amazon S3, or of any store that speaks its protocol. */
 record S3Bucket(S3Address address, S3Client client) implements Bucket {
@@ -140,6 +143,24 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
                                 && wanted.test(object.key().substring(prefix.length())))
                         .map(object -> new StoredObject(object.key(), object.size(), object.lastModified()))
                         .toList());
+    }
+
+    @Override
+    public void scan(String prefix, String after, LogFolder.Visitor visitor) throws IOException {
+        Iterator<ListObjectsV2Response> pages = client.listObjectsV2Paginator(
+                        request -> request.bucket(address.bucket())
+                                .prefix(prefix)
+                                .startAfter(prefix + after)
+                                .overrideConfiguration(timeoutFor(0)))
+                .iterator();
+        while (pages.hasNext()) {
+            for (S3Object object : call("list", pages::next).contents()) {
+                if (object.key().startsWith(prefix)
+                        && !visitor.visit(object.key().substring(prefix.length()))) {
+                    return;
+                }
+            }
+        }
     }
 
     @Override

@@ -19,6 +19,9 @@ final class Scrub {
     /** Costs a round little, and lets a small cluster have most of its backups read in each. */
     static final long BYTES_MIN = 64 << 20;
 
+    /** What a file of the shipped log counts as. Most are small, but each takes a request. */
+    private static final long LOG_FILE_BYTES = 64 << 10;
+
     private final BackupStore store;
     private final List<StoredBackup> backups;
     private final Instant now;
@@ -84,8 +87,17 @@ final class Scrub {
         }
     }
 
-    /** Reads the backups that were read longest ago, and begins no further one once {@code bytes} have been read. */
-    void rotate(List<StoredBackup> candidates, long bytes) throws IOException {
+    /** The shipped log from a backup to the next. */
+    interface LogAfter {
+        /** Returns the number of files that it has read. */
+        long verify(StoredBackup backup) throws IOException;
+    }
+
+    /**
+     * Reads the backups that were read longest ago, each with its log, and begins no further one once {@code bytes} have
+     * been read.
+     */
+    void rotate(List<StoredBackup> candidates, long bytes, LogAfter log) throws IOException {
         List<StoredBackup> queue = candidates.stream()
                 .filter(backup -> backup.scrubRecord().checked().isPresent())
                 .sorted(Comparator.comparing(this::lastChecked))
@@ -93,6 +105,7 @@ final class Scrub {
         for (StoredBackup backup : queue) {
             if (bytesRead < bytes) {
                 check(backup);
+                bytesRead += log.verify(backup) * LOG_FILE_BYTES;
             }
         }
         recheckDamaged(bytesRead + bytes);

@@ -80,6 +80,11 @@ record StoredBackup(
         return manifest.map(BackupManifest::clusterId);
     }
 
+    /** It has all entries up to this one, and maybe a few more; 0 if the manifest is damaged. */
+    long index() {
+        return manifest.map(BackupManifest::index).orElse(0L);
+    }
+
     /** None if the manifest is damaged. */
     List<DataFile> files() {
         return manifest.map(BackupManifest::files).orElse(List.of());

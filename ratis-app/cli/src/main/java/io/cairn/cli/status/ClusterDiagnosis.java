@@ -54,6 +54,9 @@ record ClusterDiagnosis(
     /** Allows time for one failed backup to be retried. */
     private static final int MISSED_BACKUPS = 2;
 
+    /** As in the alert CairnShippedLogBehind; it outlasts an election and a restart of the schedule. */
+    private static final Duration SHIPPED_LOG_AGE_MAX = Duration.ofMinutes(1);
+
     /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
 
@@ -192,6 +195,7 @@ record ClusterDiagnosis(
         findings.addAll(data.findings(peers.size()));
         alarms.forEach(alarm -> findings.add(alarm(alarm)));
         backups(findings);
+        shippedLog(findings);
         versions(findings);
         return findings;
     }
@@ -386,6 +390,22 @@ record ClusterDiagnosis(
                                         .orElse("there is no good backup yet")
                                 + ", and one is scheduled every " + seconds(status.backupInterval()),
                         "check the output of 'cairn backup schedule'; if it was stopped on purpose:"
+                                + " cairn backup unschedule")));
+    }
+
+    /** Uses the lowest reported age, since only the peer that the log is read from knows the present one. */
+    private void shippedLog(List<Finding> findings) {
+        reportedStatuses().stream()
+                .filter(PeerStatus::backupContinuous)
+                .map(status -> status.backupLogAge().orElse(NEVER))
+                .min(Comparator.naturalOrder())
+                .filter(age -> age.compareTo(SHIPPED_LOG_AGE_MAX) > 0)
+                .ifPresent(age -> findings.add(new Finding(
+                        "",
+                        age.equals(NEVER)
+                                ? "backups are continuous, but no peer that responds knows of a shipped log"
+                                : "the shipped log is " + seconds(age) + " behind",
+                        "check the output of 'cairn backup schedule --continuous'; if it was stopped on purpose:"
                                 + " cairn backup unschedule")));
     }
 

@@ -160,6 +160,10 @@ public final class StatusCommand extends ClientCommand {
                 .put("disk_level", status.disk().level())
                 .put("backup_age_ms", status.backupAge().map(Duration::toMillis).orElse(NOT_KNOWN))
                 .put("backup_interval_ms", status.backupInterval().toMillis())
+                .put("backup_continuous", status.backupContinuous())
+                .put(
+                        "backup_log_age_ms",
+                        status.backupLogAge().map(Duration::toMillis).orElse(NOT_KNOWN))
                 .put("cairn_version", status.cairnVersion())
                 .put("etcd_version", status.etcdVersion())
                 .put("active_versions", VersionText.json(status.activeVersions()))

@@ -30,6 +30,7 @@ class BackupLoopTest {
     @TempDir
     Path directory;
 
+    private BackupLoop.Shipping shipping = BackupLoop.Shipping.NONE;
     private final FakeTime time = new FakeTime();
     private final FakeCluster cluster = new FakeCluster();
     private final List<String> steps = new ArrayList<>();
@@ -94,7 +95,7 @@ class BackupLoopTest {
                 throw new IOException(fails);
             }
             BackupName name = BackupNames.of(revision++, time.now);
-            SampleBackups.make(target.directory(), name, id, List.of("a.sst"));
+            SampleBackups.make(target.directory(), name, id, name.revision(), List.of("a.sst"));
             made.add(time.slept);
             return name.text();
         }
@@ -107,7 +108,7 @@ class BackupLoopTest {
 
     private BackupLoop loop(RetentionRule rule) throws IOException {
         return new BackupLoop(
-                new BackupSchedule(EVERY, rule), new DirectoryTarget(directory), cluster, time, steps::add);
+                new BackupSchedule(EVERY, rule), new DirectoryTarget(directory), cluster, shipping, time, steps::add);
     }
 
     /** Runs the loop like a process that is stopped after the given time. */
@@ -243,6 +244,48 @@ class BackupLoopTest {
             cron();
         }
         assertEquals(List.of(105L, 106L), revisions(), "it goes when a good one would, but not within a day");
+    }
+
+    @Test
+    void shouldBackUpSoonAfterAGapInTheShippedLog() throws Exception {
+        shipping = new BackupLoop.Shipping() {
+            private long index;
+
+            @Override
+            public void backedUp(long clusterId, long newest) {
+                index = newest;
+            }
+
+            @Override
+            public boolean needsBackup() {
+                return time.slept.toHours() >= 1 && index < 101;
+            }
+        };
+        run(Duration.ofHours(2));
+        assertEquals(List.of(Duration.ZERO, Duration.ofHours(1)), cluster.made);
+    }
+
+    @Test
+    void shouldReadTheShippedLogAgainAndDeleteItADayAfterItsBackup() throws Exception {
+        BackupStore store = new DirectoryBackups(directory);
+        LogArchive log = store.log(cluster.id);
+        for (long index = 101; index <= 110; index++) {
+            log.add(SampleLog.entries(index, index));
+        }
+        Files.writeString(
+                Path.of(log.folder().locate(log.after(101, file -> true).get(0).name())), "rot");
+        for (int i = 0; i < 3; i++) {
+            cron();
+        }
+        assertEquals(List.of("101-101", "102-110"), SampleLog.ranges(store));
+        assertEquals(1, output("the shipped log is corrupt").size(), steps.toString());
+        for (int i = 0; i < 3; i++) {
+            cron();
+        }
+        assertEquals(1, log.after(100, file -> true).size(), "its backup went 18 hours ago");
+        cron();
+        assertEquals(List.of(), log.after(100, file -> true));
+        assertEquals(List.of("105-110"), SampleLog.ranges(store));
     }
 
     @Test

@@ -371,7 +371,7 @@ class BucketBackupsTest {
         Scrub.recordDamage(backups, name(1).text());
         assertFalse(stored(1).isGood());
         Scrub scrub = new Scrub(backups, backups.list(), bucket.now);
-        scrub.rotate(backups.list(), Scrub.BYTES_MIN);
+        scrub.rotate(backups.list(), Scrub.BYTES_MIN, backup -> 0);
         scrub.record();
         assertFalse(stored(1).isGood(), "checksums do not clear it");
 

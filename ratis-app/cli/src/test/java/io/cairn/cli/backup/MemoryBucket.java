@@ -25,6 +25,9 @@ class MemoryBucket implements Bucket {
     /** Each is a verb and a key. */
     final List<String> requests = new ArrayList<>();
 
+    /** The keys that scans have passed on. */
+    int scanned;
+
     Instant now = Instant.parse("2030-01-01T00:00:00Z");
     Hook hook = (verb, key) -> {};
 
@@ -58,6 +61,16 @@ class MemoryBucket implements Bucket {
                         object.getValue().bytes().length,
                         object.getValue().modified()))
                 .toList();
+    }
+
+    @Override
+    public void scan(String prefix, String after, LogFolder.Visitor visitor) throws IOException {
+        for (StoredObject object : list(prefix, name -> name.compareTo(after) > 0)) {
+            scanned++;
+            if (!visitor.visit(object.key().substring(prefix.length()))) {
+                return;
+            }
+        }
     }
 
     @Override

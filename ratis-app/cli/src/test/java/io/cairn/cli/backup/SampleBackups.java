@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,10 +19,21 @@ final class SampleBackups {
     /** @param state further lines of its state file */
     static Path make(Path root, BackupName name, long clusterId, List<String> files, String... state)
             throws IOException {
+        return make(root, name, clusterId, 0, files, state);
+    }
+
+    /** Of {@link #CLUSTER}, with one revision for each entry. */
+    static Path at(Path root, long index, Instant time) throws IOException {
+        return make(root, BackupNames.of(index, time), CLUSTER, index, List.of("a.sst"));
+    }
+
+    static Path make(Path root, BackupName name, long clusterId, long index, List<String> files, String... state)
+            throws IOException {
         Path backup = root.resolve(name.text());
         Files.createDirectories(backup.resolve("files"));
         List<String> manifest = new ArrayList<>(List.of(
                 "cairn-checkpoint 1",
+                "index " + index,
                 "created " + name.time().toEpochMilli(),
                 "cluster " + HexFormat.of().toHexDigits(clusterId),
                 "files " + files.size()));

@@ -40,7 +40,7 @@ class ScrubTest {
         List<StoredBackup> all = store.list();
         bucket.requests.clear();
         Scrub scrub = new Scrub(store, all, now);
-        scrub.rotate(all.stream().filter(backup -> backup.belongsTo(1)).toList(), 1);
+        scrub.rotate(all.stream().filter(backup -> backup.belongsTo(1)).toList(), 1, backup -> 0);
         scrub.record();
         return bucket.requests.stream()
                 .filter(request -> request.startsWith("read files/"))

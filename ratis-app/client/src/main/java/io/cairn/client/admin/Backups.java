@@ -2,6 +2,7 @@ package io.cairn.client.admin;
 
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.NoteBackupRequest;
+import io.cairn.api.admin.ReadEntriesRequest;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.api.channel.Endpoint;
@@ -105,11 +106,45 @@ public final class Backups {
      * @param interval the backup interval; zero if backups are no longer scheduled
      */
     public void recordSchedule(Optional<Instant> lastSuccess, Duration interval) {
+        recordSchedule(lastSuccess, interval, false);
+    }
+
+    /**
+     * Like {@link #recordSchedule(Optional, Duration)}.
+     *
+     * @param continuous whether the log is shipped too; true needs cluster version 4
+     */
+    public void recordSchedule(Optional<Instant> lastSuccess, Duration interval, boolean continuous) {
         NoteBackupRequest request = NoteBackupRequest.newBuilder()
+                .setContinuous(continuous)
                 .setGoodMs(lastSuccess.map(Instant::toEpochMilli).orElse(0L))
                 .setIntervalMs(interval.toMillis())
                 .build();
         Calls.await(calls.write(AdminGrpc.getNoteBackupMethod(), request, Function.identity()));
+    }
+
+    /**
+     * Reads about a MiB of the committed log from the peer at {@code endpoint}, which must reach a majority. Blocks.
+     *
+     * @param clusterId if the peer's is another, it returns no entries
+     * @param firstIndex from 1; if that entry was purged, the oldest that is left comes first
+     * @param shippedAge how long ago the caller had stored all acknowledged writes, for the peer to report
+     * @return a serialized {@code CommittedEntries} of admin.proto
+     * @throws CairnException if the peer fails or exceeds the timeout
+     */
+    public byte[] readEntries(
+            String endpoint, long clusterId, long firstIndex, Optional<Duration> shippedAge, Duration timeout) {
+        ReadEntriesRequest.Builder request =
+                ReadEntriesRequest.newBuilder().setClusterId(clusterId).setFirstIndex(firstIndex);
+        shippedAge.ifPresent(age -> request.setShippedAgeMs(age.toMillis()));
+        calls.connections().reconnect();
+        return Calls.await(calls.at(
+                endpoint,
+                AdminGrpc.getReadEntriesMethod(),
+                request.build(),
+                false,
+                timeout,
+                response -> response.getEntries().toByteArray()));
     }
 
     private BackupSaved save(

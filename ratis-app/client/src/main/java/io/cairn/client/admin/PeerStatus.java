@@ -30,6 +30,8 @@ import java.util.OptionalInt;
  * @param application what the logs and the state machine hold
  * @param backupAge age of the newest good scheduled backup known to this peer; empty if there is none
  * @param backupInterval time between scheduled backups; zero if there is no schedule
+ * @param backupContinuous whether the schedule ships the log
+ * @param backupLogAge time since the shipped log had all acknowledged writes; only a peer that it is read from knows
  * @param transfers snapshots that it is sending or receiving
  * @param activeVersions that the cluster runs at, as far as this peer has applied the log
  * @param supportedVersions the highest that it can run
@@ -62,6 +64,8 @@ public record PeerStatus(
         Disk disk,
         Optional<Duration> backupAge,
         Duration backupInterval,
+        boolean backupContinuous,
+        Optional<Duration> backupLogAge,
         List<Transfer> transfers,
         VersionInfo activeVersions,
         VersionInfo supportedVersions,
@@ -159,6 +163,8 @@ public record PeerStatus(
                 Disk.of(wire.getDisk()),
                 duration(wire.getBackupAgeMs()),
                 Duration.ofMillis(wire.getBackupIntervalMs()),
+                wire.getBackupContinuous(),
+                wire.getBackupContinuous() ? duration(wire.getBackupLogAgeMs()) : Optional.empty(),
                 wire.getTransfersList().stream().map(Transfer::of).toList(),
                 VersionInfo.of(wire.getActiveVersions()),
                 VersionInfo.of(wire.getSupportedVersions()),

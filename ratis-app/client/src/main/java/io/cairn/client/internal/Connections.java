@@ -108,6 +108,11 @@ public final class Connections implements AutoCloseable {
     /** Moves on to the next endpoint, unless another call has already done so, and reconnects broken connections. */
     public void failOver(int position) {
         current.compareAndSet(position, (position + 1) % endpoints.size());
+        reconnect();
+    }
+
+    /** Has broken connections try again now, unless they have just done so. */
+    public void reconnect() {
         long tried = triedNanos.get();
         long now = System.nanoTime();
         if (now - tried >= RECONNECT_INTERVAL.toNanos() && triedNanos.compareAndSet(tried, now)) {

@@ -21,6 +21,8 @@ import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.ProbePeersRequest;
 import io.cairn.api.admin.ProbePeersResponse;
+import io.cairn.api.admin.ReadEntriesRequest;
+import io.cairn.api.admin.ReadEntriesResponse;
 import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.admin.ReplaceMemberResponse;
 import io.cairn.api.admin.SaveBackupRequest;
@@ -67,11 +69,13 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private final Supplier<CompletableFuture<HashApplicationResponse>> hashes;
     private final Replies replies;
     private final BackupSender backups;
+    private final EntrySender entries;
 
     public AdminService(
             ServiceContext context,
             SnapshotControl snapshots,
             BackupSource backups,
+            EntrySender entries,
             StoreSize size,
             MemberControl members,
             UpgradeControl upgrades,
@@ -80,6 +84,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         this.context = context;
         this.peer = context.peer();
         this.snapshots = snapshots;
+        this.entries = entries;
         this.size = size;
         this.members = members;
         this.upgrades = upgrades;
@@ -147,8 +152,18 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     }
 
     @Override
+    public void readEntries(ReadEntriesRequest request, StreamObserver<ReadEntriesResponse> call) {
+        Caller caller = Caller.ofCall();
+        replies.respond(context.reads().linearizable(), replies.reader(), call, view -> {
+            caller.check(view, RequiredPermission.ADMIN);
+            return entries.read(request, view);
+        });
+    }
+
+    @Override
     public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
-        BackupStatus note = new BackupStatus(Math.max(0, request.getGoodMs()), Math.max(0, request.getIntervalMs()));
+        BackupStatus note = new BackupStatus(
+                Math.max(0, request.getGoodMs()), Math.max(0, request.getIntervalMs()), request.getContinuous());
         replies.write(
                 context.proposals()
                         .propose(new RecordBackup(note), Caller.ofCall().requester()),
@@ -194,12 +209,14 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         PeerStatusResponse.Builder response = peer.status().toBuilder()
                 .setCairnVersion(Version.current())
                 .setEtcdVersion(EtcdVersion.SERVER)
+                .setBackupLogAgeMs(entries.shippedAgeMillis())
                 .setDbBytes(size.bytesOnDisk());
         try (View view = context.reads().local()) {
             response.setRevision(view.revision())
                     .setCompactRevision(view.compactedRevision())
                     .setApplication(AdminMessages.application(view.usage()))
                     .setBackupAgeMs(view.backups().ageMillis(System.currentTimeMillis()))
+                    .setBackupContinuous(view.backups().continuous())
                     .setBackupIntervalMs(view.backups().intervalMillis());
         } catch (UnavailableException e) {
             response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);

@@ -121,7 +121,12 @@ final class BackupSender implements Streaming {
     private ByteString proof(PinnedFiles files) {
         StoredState state = files.state();
         BackupState proof = new BackupState(
-                peerName.get(), state.revision(), state.compactedRevision(), files.hash(), files.lineage());
+                peerName.get(),
+                state.revision(),
+                state.compactedRevision(),
+                files.hash(),
+                files.lineage(),
+                files.timeMillis());
         return UnsafeByteOperations.unsafeWrap(proof.encode());
     }
 }

@@ -14,6 +14,7 @@ import io.cairn.log.metrics.MetricName;
 import io.cairn.statemachine.store.View;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /** A peer's status as gauges, under etcd's names where the meaning matches and Cairn's otherwise. */
@@ -39,6 +40,19 @@ public final class PeerGauges {
         gauges.addLog();
         gauges.addDisk();
         gauges.addBackups();
+    }
+
+    /**
+     * Adds the age of the shipped log: -1 if none is expected, and infinite unless the shipper has read from this peer.
+     *
+     * @param ageMillis negative if it is not known
+     */
+    public static void registerShippedLog(MetricRegistry registry, PeerInfo peer, Reads reads, LongSupplier ageMillis) {
+        new PeerGauges(registry, peer, reads).view("cairn_backup_log_age_seconds", view -> {
+            long millis = ageMillis.getAsLong();
+            double seconds = millis < 0 ? Double.POSITIVE_INFINITY : millis / MILLIS_PER_SECOND;
+            return view.backups().continuous() ? seconds : -1;
+        });
     }
 
     /** Adds the versions as labels, as etcd does: dashboards show which peers run what. */

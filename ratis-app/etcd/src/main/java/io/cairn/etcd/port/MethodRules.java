@@ -169,7 +169,7 @@ final class MethodRules {
                 entry(TrafficGrpc.getAuthorsMethod(), ADMIN));
     }
 
-    /** A backup contains all keys and the password hashes. */
+    /** A backup contains all keys and the password hashes, and so does the log. */
     private static Map<MethodDescriptor<?, ?>, Rule> own() {
         return Map.ofEntries(
                 entry(AdminGrpc.getStatusMethod(), USER),
@@ -182,6 +182,7 @@ final class MethodRules {
                 entry(AdminGrpc.getFinalizeUpgradeMethod(), ADMIN),
                 entry(AdminGrpc.getHashApplicationMethod(), ADMIN),
                 entry(AdminGrpc.getSaveBackupMethod(), ADMIN),
+                entry(AdminGrpc.getReadEntriesMethod(), ADMIN),
                 entry(AdminGrpc.getNoteBackupMethod(), ADMIN));
     }
 }

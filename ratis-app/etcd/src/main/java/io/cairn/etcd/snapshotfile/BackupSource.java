@@ -31,6 +31,9 @@ public interface BackupSource {
         /** The restores that led to this cluster, newest first. */
         List<Restore> lineage();
 
+        /** A time of the log that no entry in the files is later than, in milliseconds since the epoch. */
+        long timeMillis();
+
         /**
          * A part of a file.
          *

@@ -45,7 +45,7 @@ public final class SnapshotBackups implements BackupSource {
     }
 
     private CompletableFuture<PinnedFiles> pinFiles(int tries) {
-        return snapshots.create().thenCompose(created -> {
+        return snapshots.createWithoutPurge().thenCompose(created -> {
             Pin pin = pinNewest();
             StoredState state;
             try {
@@ -90,6 +90,11 @@ public final class SnapshotBackups implements BackupSource {
         @Override
         public List<Restore> lineage() {
             return view.lineage();
+        }
+
+        @Override
+        public long timeMillis() {
+            return view.timeMillis();
         }
 
         @Override

@@ -18,6 +18,7 @@ import io.cairn.api.admin.CreateSnapshotRequest;
 import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.ProbePeersRequest;
+import io.cairn.api.admin.ReadEntriesRequest;
 import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.etcd.AlarmRequest;
@@ -271,6 +272,9 @@ class AuthorizationTest {
                 wire(EtcdError.PERMISSION_DENIED),
                 error(() ->
                         eve.saveBackup(SaveBackupRequest.getDefaultInstance()).next()));
+        assertEquals(
+                wire(EtcdError.PERMISSION_DENIED),
+                error(() -> eve.readEntries(ReadEntriesRequest.getDefaultInstance())));
     }
 
     /** Membership changes have no log entry that names a user, so permission is checked up front. */

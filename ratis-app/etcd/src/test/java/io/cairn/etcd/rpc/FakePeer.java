@@ -306,6 +306,11 @@ public final class FakePeer
     }
 
     @Override
+    public CompletableFuture<SnapshotMetadata> createWithoutPurge() {
+        return created.thenApply(SnapshotResult::snapshot);
+    }
+
+    @Override
     public List<SnapshotMetadata> list() {
         return List.of(new SnapshotMetadata(new Position(3, 80), 40, 512, 1_700_000_000_000L));
     }
@@ -467,6 +472,11 @@ public final class FakePeer
         @Override
         public List<Restore> lineage() {
             return List.of();
+        }
+
+        @Override
+        public long timeMillis() {
+            return 0;
         }
 
         @Override

@@ -13,6 +13,7 @@ import io.cairn.api.etcd.MaintenanceGrpc;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.etcd.admin.AdminService;
+import io.cairn.etcd.admin.EntrySender;
 import io.cairn.etcd.auth.AuthService;
 import io.cairn.etcd.auth.Passwords;
 import io.cairn.etcd.auth.SimpleTokens;
@@ -40,6 +41,7 @@ import io.cairn.etcd.port.GrpcServices;
 import io.cairn.etcd.traffic.TrafficMonitor;
 import io.cairn.etcd.watch.WatchPump;
 import io.cairn.etcd.watch.WatchService;
+import io.cairn.log.CommittedLog;
 import io.cairn.log.MemoryPlan;
 import io.cairn.log.metrics.SlowRequests;
 import io.cairn.log.peer.MemberFeatures;
@@ -150,6 +152,10 @@ public final class TestServer implements AutoCloseable {
                         context,
                         peer,
                         peer,
+                        new EntrySender(
+                                (first, last, bytes) -> new CommittedLog.Page(first, List.of()),
+                                peer::clusterId,
+                                Clock.SYSTEM),
                         peer,
                         members,
                         new Finalizer(

@@ -93,10 +93,11 @@ public final class ApplyProgress {
     }
 
     synchronized void installed(Position snapshot) {
+        // First, so that no reader of the log takes the skipped entries for delivered ones.
+        reportedPurgeLimit = snapshot;
         delivered = snapshot;
         lastIncluded = snapshot;
         purgeLimit = snapshot;
-        reportedPurgeLimit = snapshot;
         lastChange = store.position().index();
     }
 

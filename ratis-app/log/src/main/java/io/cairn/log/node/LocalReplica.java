@@ -1,5 +1,6 @@
 package io.cairn.log.node;
 
+import io.cairn.log.CommittedLog;
 import io.cairn.log.DiskHeadroom;
 import io.cairn.log.DiskSpace.Level;
 import io.cairn.log.LogStatus;
@@ -36,7 +37,8 @@ record LocalReplica(
         Lag lag,
         ClusterClock clock,
         Versions supported,
-        Supplier<String> waitingFor)
+        Supplier<String> waitingFor,
+        CommittedLog committed)
         implements Replica {
     /** Maximum number of committed but unapplied entries for a peer to count as ready. */
     private static final long READY_LAG_MAX = 1000;

@@ -7,6 +7,7 @@ import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.log.CommittedLog;
 import io.cairn.log.FailStop;
 import io.cairn.log.LeaderTransfer;
 import io.cairn.log.LocalMachine;
@@ -21,6 +22,7 @@ import io.cairn.log.StartRefusedException;
 import io.cairn.log.UpgradeControl;
 import io.cairn.log.WriteTrace;
 import io.cairn.log.apply.Applier;
+import io.cairn.log.apply.ApplyProgress;
 import io.cairn.log.bootstrap.Bootstrap;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.Identity;
@@ -44,6 +46,7 @@ import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.ratis.RatisServer;
 import io.cairn.log.ratis.metrics.RatisRegistries;
 import io.cairn.log.ratis.repair.RatisInternals;
+import io.cairn.log.ratis.storage.SegmentReader;
 import io.cairn.log.read.LinearizableReads;
 import io.cairn.log.read.QuorumProbe;
 import io.cairn.log.read.ReadIndex;
@@ -152,7 +155,8 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
         members = memberCalls();
         bootstrap = bootstrap();
-        replica = new LocalReplica(core, storage, readIndex, lag, clock, features.supported(), bootstrap::waitingFor);
+        replica = new LocalReplica(
+                core, storage, readIndex, lag, clock, features.supported(), bootstrap::waitingFor, committedLog(core));
     }
 
     private Proposer proposer(Lag lag, SlowRequests slow) {
@@ -383,6 +387,14 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     @Override
     public UpgradeControl upgrades() {
         return new Finalizer(reads::linearizable, features::query, proposer);
+    }
+
+    private static CommittedLog committedLog(Core core) {
+        ApplyProgress progress = core.progress();
+        return new SegmentReader(
+                core.log()::files,
+                () -> progress.reported().index(),
+                () -> progress.delivered().index());
     }
 
     @Override

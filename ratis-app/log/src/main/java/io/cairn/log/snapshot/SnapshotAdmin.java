@@ -28,12 +28,22 @@ record SnapshotAdmin(
         return snapshotter.submit(this::snapshotAndPurge);
     }
 
-    private SnapshotResult snapshotAndPurge() throws IOException {
-        LogExtent before = log.extent();
+    @Override
+    public CompletableFuture<SnapshotMetadata> createWithoutPurge() {
+        return snapshotter.submit(() -> metadata(take().snapshot()));
+    }
+
+    private Snapshotter.Taken take() throws IOException {
         Snapshotter.Taken taken = snapshotter.take();
         if (taken == null) {
             throw new UnavailableException(UnavailableException.Reason.NOT_READY);
         }
+        return taken;
+    }
+
+    private SnapshotResult snapshotAndPurge() throws IOException {
+        LogExtent before = log.extent();
+        Snapshotter.Taken taken = take();
         schedule.logMeasured(log.files().bytes());
         Position target = schedule.forcedPurgeTarget();
         if (target != null) {

@@ -146,7 +146,8 @@ class RestoreBackupTest {
     @Test
     void shouldRejectAnotherStateThanThePeerHad() throws Exception {
         Files.write(
-                backup.resolve("state"), new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of()).encode());
+                backup.resolve("state"),
+                new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of(), 0).encode());
         assertThrows(CorruptSnapshotException.class, () -> SampleBackup.run("verify", "--path=" + backup));
         assertThrows(CorruptSnapshotException.class, () -> restore("a", "n1", "t"));
         assertTrue(Files.notExists(folder.resolve("a/n1")));

@@ -53,7 +53,7 @@ final class SampleBackup {
             try (View view = entries.store().view()) {
                 View.HashResult.Hash hash = (View.HashResult.Hash) view.hash(0);
                 BackupState state =
-                        new BackupState("n1", hash.revision(), hash.compactedRevision(), hash.hash(), List.of());
+                        new BackupState("n1", hash.revision(), hash.compactedRevision(), hash.hash(), List.of(), 0);
                 Files.write(backup.resolve("state"), state.encode());
             }
             return backup;

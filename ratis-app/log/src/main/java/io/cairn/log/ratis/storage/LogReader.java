@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * closed segment, and any segment whose first bytes were lost.
  */
 final class LogReader {
-    private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+    static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
     private final LogFiles files;
     private final @Nullable EntryConsumer consumer;

@@ -1,0 +1,245 @@
+package io.cairn.cli.backup;
+
+import io.cairn.api.admin.CommittedEntries;
+import io.cairn.api.admin.CommittedEntry;
+import io.cairn.api.shipping.ShippedFile;
+import io.cairn.cli.backup.RestorableRange.Point;
+import io.cairn.cli.text.CliException;
+import io.cairn.client.CairnException;
+import io.cairn.common.concurrent.Clock;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies committed entries to the {@link LogArchive}. It continues where the archive ends, so it keeps no state of its
+ * own. If entries were purged before it read them, it goes on after the gap and asks for a backup. One thread runs it;
+ * any other may call the methods of {@link BackupLoop.Shipping}.
+ */
+final class LogShipper implements BackupLoop.Shipping {
+    /** Leaves 3 s of the promised 5 s for a peer that hangs and for the upload. */
+    static final Duration FILE_INTERVAL = Duration.ofSeconds(2);
+
+    /** Reading more often than that keeps it close to the end of the log, and far from the purge. */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /** A file is written early at this size, which bounds the memory here and in a restore. */
+    static final int FILE_BYTES = 8 << 20;
+
+    /** How often a failure that lasts is logged again. */
+    private static final Duration REMINDER_INTERVAL = Duration.ofMinutes(1);
+
+    /** The cluster's log; see {@link io.cairn.client.admin.Backups#readEntries}. May throw {@link CairnException}. */
+    interface Source {
+        CommittedEntries read(long clusterId, long firstIndex, Optional<Duration> shippedAge) throws IOException;
+    }
+
+    /** An index in the log of a cluster. */
+    private record Place(long clusterId, long index) {}
+
+    private final Source source;
+    private final BackupStore store;
+    private final Clock clock;
+    private final Consumer<String> steps;
+
+    /** The log is shipped without a gap after this entry. */
+    private volatile Place runStart = new Place(0, 0);
+
+    /** Of the newest good backup. */
+    private volatile Place backedUp = new Place(0, 0);
+
+    /** The next file. */
+    private CommittedEntries.Builder pending = CommittedEntries.newBuilder();
+
+    private long pendingBytes;
+    private long writtenNanos;
+
+    /** The highest revision that the cluster is known to have reached. */
+    private long revision;
+
+    /** Whether another cluster with the same ID has taken its place. */
+    private boolean replaced;
+
+    /** Every write that was acknowledged before this time has been read. */
+    private OptionalLong readNanos = OptionalLong.empty();
+
+    /** Every write that was acknowledged before this time can be restored. */
+    private OptionalLong shippedNanos = OptionalLong.empty();
+
+    private OptionalLong failureLoggedNanos = OptionalLong.empty();
+
+    /** @param store for this shipper alone */
+    LogShipper(Source source, BackupStore store, Clock clock, Consumer<String> steps) {
+        this.source = source;
+        this.store = store;
+        this.clock = clock;
+        this.steps = steps;
+        this.writtenNanos = clock.nanoTime() - FILE_INTERVAL.toNanos();
+    }
+
+    @Override
+    public void backedUp(long clusterId, long index) {
+        backedUp = new Place(clusterId, index);
+    }
+
+    @Override
+    public boolean needsBackup() {
+        Place start = runStart;
+        Place backup = backedUp;
+        return start.clusterId() == backup.clusterId() && start.index() > backup.index();
+    }
+
+    /** Runs until interrupted, retrying failures. */
+    void run() throws InterruptedException {
+        while (true) {
+            long began = clock.nanoTime();
+            if (!step()) {
+                Duration left = POLL_INTERVAL.minus(since(began));
+                clock.sleep(left.isNegative() ? Duration.ZERO : left);
+            }
+        }
+    }
+
+    /** Reads once, and writes a file if one is due. Returns whether there is more to read at once. */
+    boolean step() {
+        try {
+            boolean more;
+            try {
+                more = pendingBytes >= FILE_BYTES || read();
+            } finally {
+                // What was read must be stored above all when the cluster is gone.
+                if (pendingBytes >= FILE_BYTES || since(writtenNanos).compareTo(FILE_INTERVAL) >= 0) {
+                    write();
+                }
+            }
+            recovered();
+            return more;
+        } catch (IOException | CairnException e) {
+            failed(e instanceof IOException io ? CliException.describe(io) : e.getMessage());
+            return false;
+        }
+    }
+
+    private boolean read() throws IOException {
+        long began = clock.nanoTime();
+        CommittedEntries page = source.read(pending.getClusterId(), nextIndex(), shippedAge());
+        if (page.getClusterId() != pending.getClusterId()) {
+            write();
+            resume(page.getClusterId());
+            return true;
+        }
+        refuseStranger(page);
+        if (page.getFirstIndex() > nextIndex()) {
+            skipTo(page.getFirstIndex());
+        }
+        for (CommittedEntry entry : page.getEntriesList()) {
+            pending.addEntries(entry);
+            pendingBytes += entry.getSerializedSize();
+        }
+        if (page.getStateIndex() != nextIndex() - 1) {
+            return page.getEntriesCount() > 0;
+        }
+        pending.setStateIndex(page.getStateIndex())
+                .setRevision(page.getRevision())
+                .setTimeMs(page.getTimeMs());
+        readNanos = OptionalLong.of(began);
+        if (pending.getEntriesCount() == 0) {
+            caughtUp();
+        }
+        return false;
+    }
+
+    private long nextIndex() {
+        return pending.getFirstIndex() + pending.getEntriesCount();
+    }
+
+    /** Continues after the newest good backup of this cluster and the files that follow it. */
+    private void resume(long clusterId) throws IOException {
+        Optional<StoredBackup> newest = BackupInventory.of(store, clusterId).newest();
+        long backup = newest.map(StoredBackup::index).orElse(0L);
+        List<ShippedFile> files = store.log(clusterId).after(backup, file -> false);
+        Point end = files.stream().map(Point::after).reduce(new Point(backup, 0, Instant.EPOCH), Point::max);
+        pending = CommittedEntries.newBuilder()
+                .setClusterId(clusterId)
+                .setFirstIndex(end.index() + 1)
+                .setRevision(end.revision())
+                .setTimeMs(end.time().toEpochMilli());
+        revision = newest.map(Point::of).orElse(end).max(end).revision();
+        replaced = false;
+        readNanos = OptionalLong.empty();
+        shippedNanos = OptionalLong.empty();
+        runStart = new Place(clusterId, backup);
+        steps.accept("shipping the log of cluster " + Long.toHexString(clusterId) + " from entry " + nextIndex());
+    }
+
+    /** Peers that lost all their data start a cluster with the same ID, whose entries must never follow the old ones. */
+    private void refuseStranger(CommittedEntries page) throws IOException {
+        replaced |= page.getRevision() < revision && page.getStateIndex() < nextIndex() - 1;
+        if (replaced) {
+            throw new IOException("the cluster has started again without its data: " + store.location()
+                    + " has its log up to a higher revision. Restore it, or give the schedule another target");
+        }
+        revision = page.getRevision();
+    }
+
+    private void skipTo(long index) throws IOException {
+        write();
+        if (nextIndex() > 1) {
+            steps.accept("entries " + nextIndex() + " to " + (index - 1) + " were purged before they were shipped:"
+                    + " the log has a gap until the next backup, which is due now");
+        }
+        pending.setFirstIndex(index);
+        readNanos = OptionalLong.empty();
+        runStart = new Place(pending.getClusterId(), index - 1);
+    }
+
+    private void write() throws IOException {
+        if (pending.getEntriesCount() > 0) {
+            long began = clock.nanoTime();
+            store.log(pending.getClusterId()).add(pending.build());
+            pending.setFirstIndex(nextIndex()).clearEntries();
+            pendingBytes = 0;
+            writtenNanos = began;
+            caughtUp();
+        }
+    }
+
+    /** Files count only if they continue a backup. */
+    private void caughtUp() {
+        Place backup = backedUp;
+        if (readNanos.isPresent()
+                && backup.clusterId() == pending.getClusterId()
+                && backup.index() > 0
+                && !needsBackup()) {
+            shippedNanos = readNanos;
+        }
+    }
+
+    private Optional<Duration> shippedAge() {
+        return shippedNanos.isPresent() ? Optional.of(since(shippedNanos.getAsLong())) : Optional.empty();
+    }
+
+    private void failed(@Nullable String reason) {
+        if (failureLoggedNanos.isEmpty()
+                || since(failureLoggedNanos.getAsLong()).compareTo(REMINDER_INTERVAL) >= 0) {
+            steps.accept("cannot ship the log: " + reason + "; retrying");
+            failureLoggedNanos = OptionalLong.of(clock.nanoTime());
+        }
+    }
+
+    private void recovered() {
+        if (failureLoggedNanos.isPresent()) {
+            steps.accept("shipping the log again");
+            failureLoggedNanos = OptionalLong.empty();
+        }
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(clock.nanoTime() - nanos);
+    }
+}

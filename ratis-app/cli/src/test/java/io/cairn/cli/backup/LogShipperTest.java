@@ -1,0 +1,225 @@
+package io.cairn.cli.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.cairn.api.admin.CommittedEntries;
+import io.cairn.api.shipping.ShippedFile;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.common.concurrent.Clock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** In simulated time, with two peers. */
+class LogShipperTest implements Clock {
+    private static final int PAGE_ENTRIES = 100;
+
+    @TempDir
+    Path directory;
+
+    private final MemoryBucket bucket = new MemoryBucket();
+    private final BucketBackups store = new BucketBackups(S3Address.parse("s3://bucket"), bucket);
+    private final List<String> steps = new ArrayList<>();
+    private final Set<String> hanging = new HashSet<>();
+    private final Map<String, Long> purged = new HashMap<>(Map.of("a", 0L, "b", 0L));
+    private long clusterId = SampleBackups.CLUSTER;
+    private long last = 10;
+    private int entryBytes;
+    private Optional<Duration> age = Optional.empty();
+    private long nanos;
+    private LogShipper shipper;
+
+    @Override
+    public long nanoTime() {
+        return nanos;
+    }
+
+    @Override
+    public long currentTimeMillis() {
+        return 0;
+    }
+
+    private byte[] read(String peer, long cluster, long firstIndex, Optional<Duration> shippedAge, Duration timeout) {
+        if (hanging.contains(peer)) {
+            nanos += timeout.toNanos();
+            throw new CairnException(Kind.TIMEOUT, Applied.NO, peer + " hangs", null);
+        }
+        age = shippedAge;
+        long first = Math.max(firstIndex, purged.get(peer) + 1);
+        CommittedEntries.Builder page = SampleLog.entries(first, Math.min(last, first + PAGE_ENTRIES - 1)).toBuilder();
+        if (entryBytes > 0) {
+            page.getEntriesBuilderList().forEach(entry -> entry.setCommands(ByteString.copyFrom(new byte[entryBytes])));
+        }
+        if (cluster != clusterId) {
+            page.clear();
+        }
+        return page.setClusterId(clusterId)
+                .setStateIndex(last)
+                .setRevision(last)
+                .build()
+                .toByteArray();
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        shipper = newShipper();
+        backUp();
+        run(1, 0);
+    }
+
+    private LogShipper newShipper() {
+        LogShipper next = new LogShipper(new PeerEntries(List.of("a", "b"), this::read), store, this, steps::add);
+        next.backedUp(clusterId, 10);
+        return next;
+    }
+
+    private void backUp() throws IOException {
+        store.upload(SampleBackups.at(directory, last, Instant.ofEpochSecond(last)), step -> {});
+        shipper.backedUp(clusterId, last);
+    }
+
+    /** Runs the shipper while the cluster commits entries. */
+    private void run(int seconds, int entriesPerPoll) {
+        long end = nanos + Duration.ofSeconds(seconds).toNanos();
+        while (nanos < end) {
+            last += entriesPerPoll;
+            boolean more = true;
+            while (more) {
+                more = shipper.step();
+            }
+            nanos += LogShipper.POLL_INTERVAL.toNanos();
+        }
+    }
+
+    private List<ShippedFile> files() throws IOException {
+        return store.log(clusterId).after(10, file -> false);
+    }
+
+    private long lines(String part) {
+        return steps.stream().filter(step -> step.contains(part)).count();
+    }
+
+    @Test
+    void shouldWriteAFileEveryTwoSecondsAndNoneWhileIdle() throws IOException {
+        run(20, 3);
+        run(3600, 0);
+        assertEquals(11, files().size());
+        assertEquals(List.of("10-130"), SampleLog.ranges(store));
+        assertEquals(
+                SampleLog.entries(14, 25).getEntriesList(),
+                store.log(clusterId).read(files().get(1)).getEntriesList());
+        assertEquals(Optional.of(LogShipper.POLL_INTERVAL), age);
+    }
+
+    @Test
+    void shouldStayWithinFourSecondsWhenAPeerHangs() {
+        run(5, 1);
+        hanging.add("a");
+        for (int i = 0; i < 10; i++) {
+            run(1, 1);
+            assertTrue(age.orElseThrow().toMillis() <= 4000, age.toString());
+        }
+    }
+
+    @Test
+    void shouldStoreWhatItHasReadWhenTheClusterIsGone() throws IOException {
+        run(1, 1);
+        assertEquals(List.of("10-11"), SampleLog.ranges(store));
+        hanging.addAll(List.of("a", "b"));
+        run(30, 0);
+        assertEquals(List.of("10-12"), SampleLog.ranges(store));
+        assertEquals(1, lines("cannot ship the log"), steps.toString());
+    }
+
+    @Test
+    void shouldContinueAfterARestartAndBesideAnotherShipper() throws IOException {
+        run(3, 1);
+        LogShipper first = shipper;
+        shipper = newShipper();
+        run(3, 1);
+        assertEquals(16, files().get(2).firstIndex(), "it begins where the files end");
+        shipper = first;
+        run(3, 0);
+        assertEquals(List.of("10-22"), SampleLog.ranges(store));
+        assertFalse(shipper.needsBackup());
+    }
+
+    @Test
+    void shouldTurnToAPeerThatStillHasTheEntries() throws IOException {
+        last = 50;
+        purged.put("a", 40L);
+        run(3, 0);
+        assertEquals(List.of("10-50"), SampleLog.ranges(store));
+    }
+
+    @Test
+    void shouldAskForABackupAndShowTheGapAfterTheBucketWasAwayForAnHour() throws IOException {
+        entryBytes = 10_000;
+        bucket.hook = (verb, key) -> {
+            throw new TransientStoreException("the bucket is away", null);
+        };
+        run(60, 10);
+        bucket.hook = (verb, key) -> {};
+        nanos += Duration.ofHours(1).toNanos();
+        last = 5000;
+        purged.replaceAll((peer, index) -> 4990L);
+        run(5, 1);
+        assertEquals(1, lines("entries 851 to 4990 were purged"), steps.toString());
+        assertTrue(shipper.needsBackup());
+        assertTrue(age.orElseThrow().toHours() >= 1, "nothing after the gap can be restored yet");
+        backUp();
+        run(5, 1);
+        run(3, 0);
+        assertFalse(shipper.needsBackup());
+        assertEquals(List.of("10-850", "5010-5020"), SampleLog.ranges(store));
+        assertEquals(Optional.of(LogShipper.POLL_INTERVAL), age);
+    }
+
+    @Test
+    void shouldSplitABacklogIntoFilesOfBoundedSize() throws IOException {
+        entryBytes = 10_000;
+        last = 2010;
+        run(3, 0);
+        for (ShippedFile file : files()) {
+            assertTrue(file.lastIndex() - file.firstIndex() < 900, file.name());
+            assertTrue(file.revision() <= file.lastIndex(), file.name());
+        }
+        assertEquals(List.of("10-2010"), SampleLog.ranges(store));
+    }
+
+    @Test
+    void shouldFollowARestoredClusterIntoItsOwnFolder() throws IOException {
+        run(1, 1);
+        clusterId++;
+        run(3, 1);
+        assertEquals(List.of("10-12"), SampleLog.ranges(store));
+        assertFalse(files().isEmpty());
+        assertEquals(Optional.empty(), age, "it has no backup yet");
+    }
+
+    @Test
+    void shouldNeverAppendTheLogOfAClusterThatStartedAgainWithoutItsData() throws IOException {
+        run(3, 5);
+        run(3, 0);
+        last = 2;
+        run(30, 5);
+        assertEquals(List.of("10-40"), SampleLog.ranges(store));
+        assertEquals(1, lines("has started again without its data"), steps.toString());
+    }
+}
