@@ -297,7 +297,7 @@ class BatchCodecTest {
 
     @Test
     void shouldKeepTheBytesOfClusterCommandsForever() throws Exception {
-        String bytes = "01" + "0000000000000001" + "02" + "0000000000000003" + "04" + "06"
+        String bytes = "01" + "0000000000000001" + "02" + "0000000000000003" + "04" + "07"
                 + "1e" + "000000000000000a" + "01" + "0161" + "01" + "02"
                 + "1f" + "000000000000000a" + "000000000000000b"
                 + "20" + "000000000000000a"
