@@ -118,6 +118,7 @@ if [[ $tier != --quick ]]; then
     section "upgrades from the earlier cluster versions"
     "$DEV/test/upgrade.sh" 1
     "$DEV/test/upgrade.sh" 2
+    "$DEV/test/upgrade.sh" 3
     section "Cairn on the class paths of other programs"
     "$DEV/test/class-paths.sh" --installed
     section "the release artifacts"

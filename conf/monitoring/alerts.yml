@@ -83,6 +83,14 @@ groups:
           summary: "The shipped log of {{ $labels.job }} is more than a minute behind."
           runbook: docs/operations.md#cairnshippedlogbehind
 
+      - alert: CairnPeerRepaired
+        expr: cairn_repair_age_seconds >= 0 and cairn_repair_age_seconds < 86400
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has repaired damaged data; check its disk and memory."
+          runbook: docs/operations.md#cairnpeerrepaired
+
       - alert: CairnCertificateExpiring
         expr: cairn_certificate_days_left < 14
         for: 10m

@@ -11,7 +11,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
 # The last commit of each cluster version.
-readonly LAST_COMMITS=([1]=dcf7f1c4 [2]=64b97b17) TO=3
+readonly LAST_COMMITS=([1]=dcf7f1c4 [2]=64b97b17 [3]=0d6ab5c9) TO=4
 readonly FROM=${1:-$((TO - 1))}
 readonly PREVIOUS_COMMIT=${LAST_COMMITS[FROM]:?is not an earlier cluster version}
 readonly PROGRAMS=$CAIRN_HOME/scripts/dev/test/upgrade

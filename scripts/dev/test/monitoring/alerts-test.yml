@@ -173,3 +173,17 @@ tests:
             exp_annotations:
               summary: A certificate of a expires in less than 14 days.
               runbook: docs/operations.md#cairncertificateexpiring
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_repair_age_seconds{job="bad",instance="a"}', values: 0+60x60}
+      - {series: 'cairn_repair_age_seconds{job="good",instance="never"}', values: -1+0x60}
+      - {series: 'cairn_repair_age_seconds{job="good",instance="yesterday"}', values: 86400+60x60}
+    alert_rule_test:
+      - alertname: CairnPeerRepaired
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has repaired damaged data; check its disk and memory.
+              runbook: docs/operations.md#cairnpeerrepaired

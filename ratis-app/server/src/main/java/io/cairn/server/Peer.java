@@ -1,9 +1,11 @@
 package io.cairn.server;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.etcd.EtcdServer;
 import io.cairn.etcd.port.ClientConnections;
 import io.cairn.etcd.rpc.ClientAddresses;
@@ -17,8 +19,10 @@ import io.cairn.log.StartRefusedException;
 import io.cairn.log.application.Application;
 import io.cairn.log.application.MachineFile;
 import io.cairn.log.bootstrap.DataDirectory;
+import io.cairn.log.bootstrap.Evidence;
 import io.cairn.log.bootstrap.FirstStart;
 import io.cairn.log.bootstrap.StopReason;
+import io.cairn.log.integrity.DivergenceCheck;
 import io.cairn.log.node.RaftNode;
 import io.cairn.log.raft.LogState;
 import io.cairn.log.ratis.repair.RatisInternals;
@@ -32,6 +36,7 @@ import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -121,6 +126,10 @@ public final class Peer implements AutoCloseable {
                 options.name(),
                 options.cluster().token()));
         failStop = new StopReason(directory, onFault);
+        Evidence evidence = Evidence.in(options.dataDir());
+        metrics.register("cairn_repair_age_seconds", (Gauge<Long>) () -> evidence.time()
+                .map(time -> Math.max(0, Duration.between(time, Instant.now()).toSeconds()))
+                .orElse(-1L));
         PortCredentials tls = resources.push(PortCredentials.open(config));
         tls.register(metrics);
         EventLoops loops = resources.push(new EventLoops());
@@ -135,6 +144,15 @@ public final class Peer implements AutoCloseable {
                 log.features(),
                 config.etcd().limits().bytes(),
                 failStop));
+        resources
+                .push(new DivergenceCheck(
+                        log.store(),
+                        log.replica().network(),
+                        log,
+                        application::isDisputed,
+                        failStop,
+                        SharedScheduler.newScheduler()))
+                .start();
         var etcdHost = new EtcdServer.Host(
                 options, application, loops, tls.client(), config.tlsProtocols(), metrics, failStop);
         etcd = resources.push(EtcdServer.open(log, config.etcd(), etcdHost));
@@ -236,6 +254,11 @@ public final class Peer implements AutoCloseable {
             CloseStack.inOrder(() -> log.leave(false), log.store()::skipLastFlush);
         }
         close();
+    }
+
+    /** Call after {@link #close}. Completes when nothing touches the files of its store any more. */
+    CompletableFuture<Void> released() {
+        return log.store().released();
     }
 
     /** Stops the peer and releases its resources. */

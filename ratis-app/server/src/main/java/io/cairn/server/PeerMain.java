@@ -1,7 +1,10 @@
 package io.cairn.server;
 
 import io.cairn.common.HostPort;
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.log.FailStop;
 import io.cairn.log.FailStop.RemovedException;
+import io.cairn.log.FailStop.RepairableException;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.disk.StartSpace;
@@ -10,15 +13,19 @@ import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
 import java.io.IOException;
 import java.security.Security;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** The process of one peer: {@code scripts/start-peer.sh} runs it. */
+/** The process of one peer: {@code scripts/start-peer.sh} runs it. Restarts a peer whose store is damaged, which repairs it. */
 public final class PeerMain {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMain.class);
 
@@ -37,6 +44,13 @@ public final class PeerMain {
     /** Shorter than a restart, and still spares the name service most reconnection attempts. */
     private static final String NAME_CACHE_SECONDS = "1";
 
+    /** A store that fails again and again, yet is intact when it is verified, must not keep the peer restarting. */
+    private static final Duration RESTART_INTERVAL_MIN = Duration.ofMinutes(1);
+
+    /** For a damaged peer to close its ports and files, which takes less than a second unless the disk hangs. */
+    private static final Duration HALT_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final AtomicReference<@Nullable Peer> RUNNING = new AtomicReference<>();
     private static final AtomicBoolean STOPPED = new AtomicBoolean();
 
     private PeerMain() {}
@@ -77,24 +91,57 @@ public final class PeerMain {
                     "!!! {} can be reached from other machines and there is no TLS: anyone who can connect can read and change all data !!!",
                     endpoint.hostPort());
         }
-        requireFreeSpace(config);
-        Peer peer = start(config);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(peer), "stop"));
-        LOG.info("{} started, data in {}", config.log().name(), config.log().dataDir());
-        SystemdNotifier.sendWhen(peer::serves);
-        waitForever();
-    }
-
-    /** Keeps the JVM alive: all other threads of an idle peer are daemons. */
-    private static void waitForever() {
+        Runtime.getRuntime().addShutdownHook(new Thread(PeerMain::stop, "stop"));
+        long restartedAt = System.nanoTime() - RESTART_INTERVAL_MIN.toNanos();
         while (true) {
-            LockSupport.park();
+            CompletableFuture<Damage> found = new CompletableFuture<>();
+            Peer peer = start(config, (what, cause) -> onFault(found, what, cause));
+            RUNNING.set(peer);
+            LOG.info("{} started, data in {}", config.log().name(), config.log().dataDir());
+            SystemdNotifier.sendWhen(peer::serves, found::isDone);
+            // This also keeps the JVM alive: all other threads of an idle peer are daemons.
+            Damage damage = found.join();
+            if (System.nanoTime() - restartedAt < RESTART_INTERVAL_MIN.toNanos()) {
+                failStop(damage.what(), damage.cause());
+            }
+            halt(peer, damage);
+            restartedAt = System.nanoTime();
         }
     }
 
-    private static Peer start(PeerConfig config) throws StartRefusedException {
+    private record Damage(String what, Throwable cause) {}
+
+    /** Once damage is found, further faults of that peer are only its consequences. */
+    private static void onFault(CompletableFuture<Damage> found, String what, Throwable cause) {
+        if (cause instanceof RepairableException) {
+            found.complete(new Damage(what, cause));
+        } else if (!found.isDone()) {
+            failStop(what, cause);
+        }
+    }
+
+    /** If the peer does not let go of its files, only the end of the process makes a repair safe. */
+    private static void halt(Peer peer, Damage damage) {
+        RUNNING.set(null);
+        LOG.error(
+                "repairing this peer, which serves nothing meanwhile: {}",
+                damage.cause().getMessage(),
+                damage.cause());
         try {
-            return Peer.start(config, PeerMain::failStop);
+            CompletableFuture.runAsync(peer::halt, task -> DaemonThreads.start("halt", task))
+                    .thenCompose(halted -> peer.released())
+                    .orTimeout(HALT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            LOG.error("the peer did not stop", e.getCause());
+            failStop(damage.what(), damage.cause());
+        }
+    }
+
+    private static Peer start(PeerConfig config, FailStop failStop) throws StartRefusedException {
+        requireFreeSpace(config);
+        try {
+            return Peer.start(config, failStop);
         } catch (StartRefusedException e) {
             if (e.getCause() instanceof IOException) {
                 requireFreeSpace(config);
@@ -111,7 +158,11 @@ public final class PeerMain {
     }
 
     /** After SIGTERM the JVM would exit with 143 regardless of its hooks, making a clean stop look like a kill. */
-    private static void stop(Peer peer) {
+    private static void stop() {
+        Peer peer = RUNNING.get();
+        if (peer == null) {
+            return;
+        }
         int status = EXIT_FAULT;
         try {
             LOG.info("stopping");

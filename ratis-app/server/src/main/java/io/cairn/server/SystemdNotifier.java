@@ -17,13 +17,16 @@ final class SystemdNotifier {
 
     private SystemdNotifier() {}
 
-    /** Blocks until the notification is issued; returns immediately if systemd expects none. */
-    static void sendWhen(BooleanSupplier serves) {
+    /** Blocks until the notification is issued or the peer has failed; returns immediately if systemd expects none. */
+    static void sendWhen(BooleanSupplier serves, BooleanSupplier failed) {
         if (System.getenv("NOTIFY_SOCKET") == null) {
             return;
         }
         try {
             while (!serves.getAsBoolean()) {
+                if (failed.getAsBoolean()) {
+                    return;
+                }
                 TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
             }
             new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();

@@ -146,12 +146,17 @@ final class SnapshotDirectory {
         DurableFiles.delete(aside);
         DurableFiles.rename(directory, aside);
         DurableFiles.sync(dir);
-        List<String> all = DurableFiles.names(dir).stream()
-                .filter(n -> n.endsWith(CORRUPT))
-                .toList();
-        for (String oldest : all.subList(0, Math.max(0, all.size() - MAX_QUARANTINED))) {
-            DurableFiles.delete(dir.resolve(oldest));
+        List<Path> all = quarantined();
+        for (Path oldest : all.subList(0, Math.max(0, all.size() - MAX_QUARANTINED))) {
+            DurableFiles.delete(oldest);
         }
+    }
+
+    /** Oldest first. */
+    List<Path> quarantined() throws IOException {
+        return DurableFiles.list(dir).stream()
+                .filter(entry -> entry.toString().endsWith(CORRUPT))
+                .toList();
     }
 
     private void removeTemporary() throws IOException {

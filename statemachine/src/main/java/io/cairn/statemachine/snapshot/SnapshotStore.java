@@ -201,6 +201,11 @@ public final class SnapshotStore {
         }
     }
 
+    /** The directories of the quarantined snapshots that are still kept. */
+    public List<Path> quarantined() throws IOException {
+        return directory.quarantined();
+    }
+
     /**
      * Reads a part of a file for another peer, whose requests are untrusted. Hold a pin meanwhile.
      *

@@ -26,7 +26,8 @@ import org.rocksdb.WriteBatch;
  *
  * <pre>
  * format       varint: the cluster version, which decides all formats in this store
- * applied      fixed64 each: term, index, revision, compacted revision, time unless 0. Written with every entry
+ * applied      fixed64 each: term, index, revision, compacted revision, time (since cluster version 2), checksum
+ *              (since 4). Written with every entry
  * machine      sharedKeys:byte version:varint name?      since cluster version 2; see {@link Versions}
  * membership   see {@link MembershipCodec}
  * origin + id  fixed64 each: incarnation, nonce, sequence
@@ -77,7 +78,8 @@ final class MetaRows {
     private static StoreMetadata readApplied(ByteReader in) {
         Position position = readPosition(in);
         StoreMetadata read = StoreMetadata.EMPTY.withRevisions(in.readFixed64(), in.readFixed64());
-        return read.at(position, in.remaining() > 0 ? in.readFixed64() : 0);
+        return read.at(position, in.remaining() > 0 ? in.readFixed64() : 0)
+                .withChecksum(in.remaining() > 0 ? (int) in.readFixed64() : 0);
     }
 
     private static Versions readVersions(Rows rows) {
@@ -185,6 +187,11 @@ final class MetaRows {
                 .writeFixed64(metadata.position().index())
                 .writeFixed64(metadata.revision())
                 .writeFixed64(metadata.compactedRevision());
+        if (metadata.hasChecksum()) {
+            return out.writeFixed64(metadata.timeMillis())
+                    .writeFixed64(metadata.checksum())
+                    .toArray();
+        }
         return (metadata.timeMillis() == 0 ? out : out.writeFixed64(metadata.timeMillis())).toArray();
     }
 

@@ -101,6 +101,7 @@ public final class Seed {
         long revision = cluster.restore().firstRevision();
         return before.at(new Position(FIRST_TERM, Math.max(1, before.position().index())))
                 .withRevisions(revision, cluster.compact() ? revision : before.compactedRevision())
-                .with(membership, DedupTable.NONE.with(membership));
+                .with(membership, DedupTable.NONE.with(membership))
+                .withChecksum(0);
     }
 }

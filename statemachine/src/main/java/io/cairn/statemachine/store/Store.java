@@ -19,6 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +55,10 @@ public final class Store implements ReplicatedState, AutoCloseable {
     private final long entryBytesMax;
     private final Generations generations;
     private final Writer writer = new Writer();
+    private final RecentChecksums checksums = new RecentChecksums();
     private final ReadOptions lookups = new ReadOptions();
     private Database database;
+    private CompletableFuture<Void> retiredClosed = CompletableFuture.completedFuture(null);
     /** The metadata in the database; differs from the published metadata only in its position. */
     private StoreMetadata metadata;
 
@@ -223,10 +226,10 @@ public final class Store implements ReplicatedState, AutoCloseable {
 
     @SuppressWarnings("ReferenceEquality") // An unchanged membership is the same object.
     private void write(@Nullable Overlay state, StoreMetadata after) {
-        writer.write(database, state, metadata, after);
+        StoreMetadata written = writer.write(database, state, metadata, after);
         CrashPoint.ENTRY_WRITTEN.reached();
         boolean membershipChanged = after.membership() != metadata.membership();
-        metadata = after;
+        metadata = written;
         if (membershipChanged || (state != null && EntryLimit.isChangedBy(state.meta()))) {
             entryLimit = readEntryLimit();
         }
@@ -247,6 +250,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
     }
 
     private void publish(Published next) {
+        checksums.add(metadata);
         Published last = published;
         published = next;
         if (last != null) {
@@ -344,6 +348,10 @@ public final class Store implements ReplicatedState, AutoCloseable {
         }
     }
 
+    public RecentChecksums checksums() {
+        return checksums;
+    }
+
     /** Revision of the newest published state. */
     public long revision() {
         return current().metadata().revision();
@@ -429,7 +437,8 @@ public final class Store implements ReplicatedState, AutoCloseable {
         publish(new Published(new SharedSnapshot(replacement), read.at(position), access));
         appendListener.appended(null);
         try {
-            old.retire(() -> delete(retired));
+            retiredClosed = CompletableFuture.allOf(retiredClosed, old.closed().thenRun(() -> delete(retired)));
+            old.retire();
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
         }
@@ -559,6 +568,11 @@ public final class Store implements ReplicatedState, AutoCloseable {
         database.release();
         writer.close();
         lookups.close();
+    }
+
+    /** Call after {@link #close}. Completes when the last view is closed too, and nothing touches the directory any more. */
+    public CompletableFuture<Void> released() {
+        return CompletableFuture.allOf(retiredClosed, database.closed());
     }
 
     /** Notified when a published state changes the revision, the compacted revision, or users and roles. */

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -22,22 +21,18 @@ final class Writer implements AutoCloseable {
     private static final long KEPT_BATCH_BYTES_MAX = 4 << 20;
 
     private final WriteOptions options = new WriteOptions().setDisableWAL(true);
+    private final RunningChecksum checksum = new RunningChecksum();
     private WriteBatch batch = new WriteBatch();
 
-    /** @param state null if only the metadata changed */
-    void write(Database database, @Nullable Overlay state, StoreMetadata before, StoreMetadata after) {
+    /**
+     * @param state null if only the metadata changed
+     * @return {@code after}, with the checksum that covers the entry
+     */
+    StoreMetadata write(Database database, @Nullable Overlay state, StoreMetadata before, StoreMetadata after) {
         try {
             batch.clear();
-            MetaRows.write(batch, database.handle(Family.META), before, after);
-            if (state != null) {
-                addHistory(database.handle(Family.HISTORY), state);
-                addIndex(database.handle(Family.INDEX), state);
-                addLatest(
-                        database.handle(Family.LATEST), state, after.versions().cluster());
-                add(database.handle(Family.META), state.meta());
-                add(database.handle(Family.APPLICATION), state.application());
-                add(database.handle(Family.LEASE), state.leases());
-            }
+            StoreMetadata written = state == null ? after : addRows(database, state, after);
+            MetaRows.write(batch, database.handle(Family.META), before, written);
             database.rocks().write(options, batch);
             if (state != null) {
                 database.ranges().apply(state.newest(), state.revision());
@@ -46,56 +41,78 @@ final class Writer implements AutoCloseable {
                 batch.close();
                 batch = new WriteBatch();
             }
+            return written;
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
         }
     }
 
-    private void addHistory(ColumnFamilyHandle history, Overlay state) throws RocksDBException {
+    private StoreMetadata addRows(Database database, Overlay state, StoreMetadata after) throws RocksDBException {
+        checksum.begin(after);
+        addHistory(database, state);
+        addIndex(database, state);
+        addLatest(database, state, after.versions().cluster());
+        add(database, Family.META, state.meta());
+        add(database, Family.APPLICATION, state.application());
+        add(database, state.leases());
+        return after.hasChecksum() ? after.withChecksum(checksum.value()) : after;
+    }
+
+    private void addHistory(Database database, Overlay state) throws RocksDBException {
         for (Change change : state.changes()) {
-            batch.put(history, RowKeys.history(change.main(), change.sub(), change.isDelete()), change.row());
+            set(
+                    database,
+                    Family.HISTORY,
+                    RowKeys.history(change.main(), change.sub(), change.isDelete()),
+                    change.row());
         }
     }
 
-    private void addIndex(ColumnFamilyHandle index, Overlay state) throws RocksDBException {
+    private void addIndex(Database database, Overlay state) throws RocksDBException {
         for (Change newest : state.newest()) {
             for (Change change = newest; change != null; change = change.older()) {
                 byte[] row = RowKeys.index(change.key(), change.main(), change.sub());
-                batch.put(index, row, IndexValue.of(change.isDelete()));
+                set(database, Family.INDEX, row, IndexValue.of(change.isDelete()));
             }
         }
     }
 
-    private void addLatest(ColumnFamilyHandle latest, Overlay state, int clusterVersion) throws RocksDBException {
+    private void addLatest(Database database, Overlay state, int clusterVersion) throws RocksDBException {
         for (Change change : state.newest()) {
-            set(latest, change.key(), change.isDelete() ? null : LatestRow.encode(change, clusterVersion));
+            byte[] row = change.isDelete() ? null : LatestRow.encode(change, clusterVersion);
+            set(database, Family.LATEST, change.key().unsafeArray(), row);
         }
     }
 
-    private void add(ColumnFamilyHandle family, TableOverlay rows) throws RocksDBException {
+    private void add(Database database, Family family, TableOverlay rows) throws RocksDBException {
         for (Map.Entry<Bytes, Optional<byte[]>> row : rows.changes().entrySet()) {
-            set(family, row.getKey(), row.getValue().orElse(null));
+            set(database, family, row.getKey().unsafeArray(), row.getValue().orElse(null));
         }
         for (KeyRange range : rows.discarded()) {
-            batch.deleteRange(
-                    family,
-                    range.start().unsafeArray(),
-                    Objects.requireNonNull(range.end()).unsafeArray());
+            byte[] start = range.start().unsafeArray();
+            byte[] end = Objects.requireNonNull(range.end()).unsafeArray();
+            checksum.add(family, start, end);
+            batch.deleteRange(database.handle(family), start, end);
         }
     }
 
-    private void add(ColumnFamilyHandle family, LeaseOverlay leases) throws RocksDBException {
+    private void add(Database database, LeaseOverlay leases) throws RocksDBException {
         for (Map.Entry<Bytes, LeaseOverlay.Edit> row : leases.newest().entrySet()) {
-            set(family, row.getKey(), row.getValue().value());
+            set(
+                    database,
+                    Family.LEASE,
+                    row.getKey().unsafeArray(),
+                    row.getValue().value());
         }
     }
 
     /** @param value null deletes the row */
-    private void set(ColumnFamilyHandle family, Bytes key, byte @Nullable [] value) throws RocksDBException {
+    private void set(Database database, Family family, byte[] key, byte @Nullable [] value) throws RocksDBException {
+        checksum.add(family, key, value);
         if (value == null) {
-            batch.delete(family, key.unsafeArray());
+            batch.delete(database.handle(family), key);
         } else {
-            batch.put(family, key.unsafeArray(), value);
+            batch.put(database.handle(family), key, value);
         }
     }
 

@@ -42,7 +42,12 @@ public final class Application implements AutoCloseable {
     /** Longer than the calls and the proposal of an activation take to fail by themselves. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
-    private record Parts(Activation activation, Submissions submissions, Queries queries, Scheduler scheduler) {}
+    private record Parts(
+            Activation activation,
+            Submissions submissions,
+            Queries queries,
+            DeterminismCheck determinism,
+            Scheduler scheduler) {}
 
     private final String peer;
     private final @Nullable StateMachine machine;
@@ -93,7 +98,8 @@ public final class Application implements AutoCloseable {
         Submissions submissions = resources.push(new Submissions(activation::obstacle, messageBytesMax, Clock.SYSTEM));
         Queries queries = resources.push(
                 new Queries(local.code(), log::local, messageBytesMax, Clock.SYSTEM, SharedScheduler.newScheduler()));
-        Parts opened = new Parts(activation, submissions, queries, resources.push(SharedScheduler.newScheduler()));
+        Parts opened = new Parts(
+                activation, submissions, queries, determinism, resources.push(SharedScheduler.newScheduler()));
         opened.scheduler().every(POLL_INTERVAL, () -> poll(opened));
         opened.scheduler().every(Supervisor.CHECK_INTERVAL, supervisor::check);
         return opened;
@@ -119,6 +125,11 @@ public final class Application implements AutoCloseable {
             }
             parts.submissions().release();
         }
+    }
+
+    /** Whether the state machine had another result here than on a voter, and no majority has confirmed this one. */
+    public boolean isDisputed() {
+        return parts != null && parts.determinism().isDisputed();
     }
 
     private void requireMatch() throws StartRefusedException {

@@ -60,6 +60,10 @@ final class DeterminismCheck implements AutoCloseable {
         }
     }
 
+    boolean isDisputed() {
+        return digests.isDisputed();
+    }
+
     void start() {
         network.service().serve(CallCase.DIGESTS, request -> respond(request.getDigests()));
         scheduler.every(COMPARE_INTERVAL, this::round);

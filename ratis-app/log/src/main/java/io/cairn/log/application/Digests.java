@@ -42,6 +42,10 @@ final class Digests {
         }
     }
 
+    synchronized boolean isDisputed() {
+        return !disputed.isEmpty();
+    }
+
     /** Returns 0 if there are no entries. */
     synchronized long lastIndex() {
         return entries.isEmpty() ? 0 : entries.lastKey();

@@ -4,26 +4,26 @@ import io.cairn.log.StartRefusedException;
 import io.cairn.log.ratis.storage.LogContents;
 import io.cairn.log.ratis.storage.LogContents.LogDamage;
 import io.cairn.log.ratis.storage.LogFiles;
+import io.cairn.statemachine.Position;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Validates the log before Ratis reads it. Ratis would reject an entry torn by a power loss without suggesting a fix,
+ * A log that was validated before Ratis reads it. Ratis would reject an entry torn by a power loss without suggesting a fix,
  * and would silently drop some acknowledged entries.
+ *
+ * @param end index of the last entry, or the index preceding an empty log; 0 if there is no log
  */
-final class CheckedLog {
+record CheckedLog(LogContents contents, long end) {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedLog.class);
-
-    private CheckedLog() {}
 
     /**
      * Truncates an unacknowledged torn tail, completes an interrupted purge, and rejects any other corruption.
      *
      * @param committed an index known to be committed; damage up to it cannot be a torn write
-     * @return index of the last entry, or the index preceding an empty log; 0 if there is no log
      */
-    static long check(DataDirectory directory, LogFiles files, long committed)
+    static CheckedLog check(DataDirectory directory, LogFiles files, long committed)
             throws IOException, StartRefusedException {
         if (files.exists()) {
             files.endPurge(committed);
@@ -33,7 +33,7 @@ final class CheckedLog {
         long start = files.exists() ? files.firstIndex() : 0;
         long end = Math.max(contents.last().index(), start - 1);
         if (damage == null) {
-            return end;
+            return new CheckedLog(contents, end);
         }
         if (!damage.torn() || damage.index() <= committed) {
             throw new StartRefusedException("the log is damaged where it may have been acknowledged: " + damage
@@ -41,6 +41,15 @@ final class CheckedLog {
         }
         LOG.warn("truncating a torn, unacknowledged write left by a power loss or a kill: {}", damage);
         files.cut(damage);
-        return end;
+        return new CheckedLog(contents, end);
+    }
+
+    /**
+     * False if it ends before the snapshot, or has another entry in the place of the snapshot's last: its entries were then never
+     * committed, and this peer must not pass them on when it leads (Raft, figure 13).
+     */
+    boolean leadsTo(Position snapshot) {
+        long term = contents.term(snapshot.index());
+        return end >= snapshot.index() && (term == 0 || term == snapshot.term());
     }
 }

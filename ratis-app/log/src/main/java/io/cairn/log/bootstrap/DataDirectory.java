@@ -36,6 +36,9 @@ public final class DataDirectory implements AutoCloseable {
     /** Marker file: the store may be corrupt. */
     private static final String SUSPECT = "store-suspect";
 
+    /** See {@link Outvote}. */
+    private static final String OUTVOTED = "outvoted";
+
     /** Marker file: this peer applied an entry differently from the others. Names the entry. */
     private static final String DIVERGED = "diverged";
 
@@ -56,6 +59,8 @@ public final class DataDirectory implements AutoCloseable {
             FOUNDING,
             RestoredStore.DIRECTORY,
             SUSPECT,
+            OUTVOTED,
+            Evidence.NAME,
             DIVERGED);
 
     private final Path path;
@@ -273,9 +278,25 @@ public final class DataDirectory implements AutoCloseable {
         return Files.exists(path.resolve(SUSPECT));
     }
 
-    /** Clears the suspect marker after the store was verified or rebuilt. */
+    /** Makes the next start replace the store and the snapshots with those of the majority. */
+    void markOutvoted(Outvote outvote) throws IOException {
+        outvote.write(path.resolve(OUTVOTED));
+    }
+
+    @Nullable
+    Outvote outvote() throws IOException {
+        return Outvote.read(path.resolve(OUTVOTED));
+    }
+
+    Evidence evidence() {
+        return Evidence.in(path);
+    }
+
+    /** Clears both markers, after the store was verified or rebuilt. */
     void clearSuspect() throws IOException {
         Files.deleteIfExists(path.resolve(SUSPECT));
+        Files.deleteIfExists(path.resolve(OUTVOTED));
+        DurableFiles.sync(path);
     }
 
     /** Where a damaged store is kept until there is a good one. */

@@ -68,14 +68,14 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
         Snapshot newest = snapshots.newest();
         requireLogIntact(directory, store, files, newest);
         long snapshotIndex = newest == null ? 0 : newest.lastIncluded().index();
-        long logEnd =
+        CheckedLog log =
                 CheckedLog.check(directory, files, Math.max(store.position().index(), snapshotIndex));
         if (Files.exists(directory.damagedStore()) || store.position().index() < snapshotIndex) {
             repair.catchUp(store, files);
             newest = snapshots.newest();
         }
         Position from = newest == null ? Position.START : newest.lastIncluded();
-        if (logEnd < from.index() && files.exists()) {
+        if (!log.leadsTo(from) && files.exists()) {
             files.discard(from.index());
         }
         long logStart = files.exists() ? files.firstIndex() : 0;
@@ -83,7 +83,7 @@ public record OpenedState(Store store, SnapshotStore snapshots, Position from) {
         boolean gap = logStart > from.index() + 1
                 || (logStart == 0 && store.position().index() > from.index());
         Position start = gap ? bridge(directory, store, snapshots, logStart) : from;
-        if (logEnd < start.index() && files.exists()) {
+        if (!log.leadsTo(start) && files.exists()) {
             // The store can be far ahead of a log whose peer died in an install.
             files.discard(start.index());
         }

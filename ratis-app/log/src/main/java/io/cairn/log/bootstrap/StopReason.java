@@ -2,7 +2,9 @@ package io.cairn.log.bootstrap;
 
 import io.cairn.log.FailStop;
 import io.cairn.log.FailStop.DivergedException;
+import io.cairn.log.FailStop.OutvotedException;
 import io.cairn.log.FailStop.RemovedException;
+import io.cairn.log.FailStop.RepairableException;
 import io.cairn.statemachine.FaultException;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -14,21 +16,33 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
 
     @Override
     public void stop(String what, Throwable cause) {
-        String message = what;
         try {
-            if (cause instanceof RemovedException) {
-                directory.removed();
-            } else if (cause instanceof DivergedException) {
-                directory.diverged(what);
-            } else if (isDamage(cause)) {
-                message = "the store is damaged; the next start repairs it from local files or from another peer: "
-                        + what;
-                directory.markSuspect(message);
-            }
+            record(what, cause);
         } catch (IOException e) {
             LOG.warn("cannot record why this peer stops", e);
         }
-        failStop.stop(message, cause);
+        if (!(cause instanceof OutvotedException) && !isDamage(cause)) {
+            failStop.stop(what, cause);
+            return;
+        }
+        String obstacle = directory.evidence().obstacle();
+        if (obstacle == null) {
+            failStop.stop("the store is damaged; the next start repairs it: " + what, new RepairableException(cause));
+        } else {
+            failStop.stop("the store is damaged: " + what + ". " + obstacle, cause);
+        }
+    }
+
+    private void record(String what, Throwable cause) throws IOException {
+        if (cause instanceof RemovedException) {
+            directory.removed();
+        } else if (cause instanceof DivergedException) {
+            directory.diverged(what);
+        } else if (cause instanceof OutvotedException outvoted) {
+            directory.markOutvoted(new Outvote(outvoted.index(), outvoted.majority()));
+        } else if (isDamage(cause)) {
+            directory.markSuspect(what);
+        }
     }
 
     private static boolean isDamage(Throwable cause) {

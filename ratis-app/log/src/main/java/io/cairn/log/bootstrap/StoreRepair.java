@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds a corrupt store before the log starts: from a local snapshot, by replaying the log, or from another peer.
- * Leaves the log unchanged, and with it the peer's votes and acknowledged entries.
+ * Rebuilds a corrupt store before the log starts: from a local snapshot, by replaying the log, or from another peer. One
+ * that was outvoted is only rebuilt from the majority. Keeps the peer's votes and acknowledged entries, and the bad files as
+ * {@link Evidence}. A start after a crash continues the repair.
  */
 record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnapshots others, StoreOptions options) {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRepair.class);
@@ -31,39 +33,63 @@ record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnaps
     /** Matches snapshot names, including those set aside as corrupt. */
     private static final Pattern SNAPSHOT_NAME = Pattern.compile("\\d+_(\\d+)(\\.corrupt)?");
 
-    /** The live store, or an empty one if that is damaged. */
-    Store open() throws IOException {
-        boolean damaged = directory.isSuspect() && !isIntact();
-        if (!damaged) {
+    /**
+     * The live store, or an empty one if that is damaged.
+     *
+     * @throws StartRefusedException if it is damaged, and the last repair is too recent
+     */
+    Store open() throws IOException, StartRefusedException {
+        String damage = knownDamage();
+        if (damage == null) {
             try {
                 return Store.open(directory.store(), options);
             } catch (FaultException fault) {
                 if (!fault.isDamage()) {
                     throw fault;
                 }
-                LOG.error("the live store is damaged: {}", fault.getMessage());
+                damage = String.valueOf(fault.getMessage());
             }
         }
-        DurableFiles.delete(directory.damagedStore());
-        DurableFiles.rename(directory.store(), directory.damagedStore());
+        setAside(damage);
         return Store.open(directory.store(), options);
     }
 
-    private boolean isIntact() throws IOException {
-        if (!Files.exists(directory.store())) {
-            directory.clearSuspect();
-            return true;
+    private @Nullable String knownDamage() throws IOException {
+        Outvote outvote = directory.outvote();
+        if (outvote != null) {
+            return "after entry " + outvote.index() + ", a majority had other data";
         }
-        LOG.warn("the store may be damaged: verifying all of it");
-        try {
-            Inspection.verify(Inspection.live(directory.store()));
-            directory.clearSuspect();
+        return directory.isSuspect() ? verify() : null;
+    }
+
+    /** Returns the damage; null if there is none. */
+    private @Nullable String verify() throws IOException {
+        if (Files.exists(directory.store())) {
+            LOG.warn("the store may be damaged: verifying all of it");
+            try {
+                Inspection.verify(Inspection.live(directory.store()));
+            } catch (FaultException fault) {
+                return String.valueOf(fault.getMessage());
+            }
             LOG.warn("the store is intact");
-            return true;
-        } catch (FaultException fault) {
-            LOG.error("the live store is damaged: {}", fault.getMessage());
-            return false;
         }
+        directory.clearSuspect();
+        return null;
+    }
+
+    private void setAside(String damage) throws IOException, StartRefusedException {
+        if (Files.exists(directory.damagedStore())) {
+            // This store is only what an interrupted repair has left.
+            DurableFiles.delete(directory.store());
+            return;
+        }
+        String obstacle = directory.evidence().obstacle();
+        if (obstacle != null) {
+            throw new StartRefusedException("the store is damaged: " + damage + ". " + obstacle);
+        }
+        LOG.error("the live store is damaged: {}", damage);
+        directory.evidence().begin(Files.createDirectories(directory.store()), damage);
+        DurableFiles.rename(directory.store(), directory.damagedStore());
     }
 
     /**
@@ -72,23 +98,41 @@ record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnaps
      * @throws StartRefusedException if no source has the required data
      */
     void catchUp(Store store, LogFiles log) throws IOException, StartRefusedException {
-        List<Snapshot> bad = new ArrayList<>();
         long needed = needed(log);
-        Snapshot good = local(bad, needed);
+        Outvote outvote = directory.outvote();
+        Snapshot good = outvote == null
+                ? fromAnywhere(store, needed)
+                : fetch(Math.max(needed, outvote.index()), outvote.majority()::contains, snapshots.list());
         if (good != null) {
-            quarantine(bad);
-            LOG.warn("the live store is at {}: restoring the snapshot {}", store.position(), good.lastIncluded());
+            // The store must never be of a later term than the log.
+            log.raiseTerm(Inspection.of(good.files()).state().position().term());
             store.install(good.files());
-        } else if (needed > store.position().index()) {
-            fetch(store, needed, bad);
-        } else {
-            quarantine(bad);
+        }
+        directory.clearSuspect();
+        if (Files.exists(directory.damagedStore())) {
+            directory.evidence().keep(directory.damagedStore(), snapshots.quarantined());
+            LOG.warn(
+                    "the store was repaired; the damaged files are in {}",
+                    directory.evidence().directory());
+        }
+    }
+
+    /** Returns null if the log suffices. */
+    private @Nullable Snapshot fromAnywhere(Store store, long needed) throws IOException, StartRefusedException {
+        List<Snapshot> bad = new ArrayList<>();
+        Snapshot good = local(bad, needed);
+        if (good == null && needed > store.position().index()) {
+            return fetch(needed, anyone -> true, bad);
+        }
+        quarantine(bad);
+        if (good == null) {
             LOG.warn(
                     "no snapshot can be used: replaying the log from entry {}",
                     store.position().index() + 1);
+        } else {
+            LOG.warn("the live store is at {}: restoring the snapshot {}", store.position(), good.lastIncluded());
         }
-        DurableFiles.delete(directory.damagedStore());
-        directory.clearSuspect();
+        return good;
     }
 
     /**
@@ -128,10 +172,11 @@ record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnaps
         return null;
     }
 
-    private void fetch(Store store, long needed, List<Snapshot> bad) throws IOException, StartRefusedException {
+    private Snapshot fetch(long needed, LongPredicate sources, List<Snapshot> bad)
+            throws IOException, StartRefusedException {
         LOG.warn("no local file restores the store to entry {}: fetching what is missing from another peer", needed);
         try {
-            others.fetch(needed, snapshots, directory.incoming());
+            others.fetch(needed, sources, snapshots, directory.incoming());
         } catch (IOException e) {
             throw new StartRefusedException(
                     "the store is damaged, no local snapshot can replace it, and " + e.getMessage()
@@ -145,8 +190,8 @@ record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnaps
         if (fetched == null) {
             throw new IOException("the fetched snapshot is older than the local one");
         }
-        store.install(fetched.files());
-        LOG.warn("the store was repaired with the snapshot {} of another peer", fetched.lastIncluded());
+        LOG.warn("restoring the snapshot {} of another peer", fetched.lastIncluded());
+        return fetched;
     }
 
     private void quarantine(List<Snapshot> bad) throws IOException {
@@ -162,10 +207,11 @@ record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnaps
          * Fetches and verifies a snapshot. Blocks.
          *
          * @param minIndex the minimum index that the local log can continue from
+         * @param sources accepts the ids of the peers that may send it
          * @param reusable local snapshots whose intact files need not be fetched
          * @param directory destination of the finished snapshot
          * @throws IOException if no peer has one or none responds
          */
-        void fetch(long minIndex, SnapshotStore reusable, Path directory) throws IOException;
+        void fetch(long minIndex, LongPredicate sources, SnapshotStore reusable, Path directory) throws IOException;
     }
 }

@@ -9,6 +9,7 @@ import io.cairn.log.bootstrap.InvitationLookup;
 import io.cairn.log.bootstrap.OpenedState;
 import io.cairn.log.disk.TransferSpace;
 import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.ratis.RatisLog;
 import io.cairn.log.snapshot.SnapshotDownload;
 import io.cairn.log.transport.PeerTransport;
 import io.cairn.statemachine.Configuration.Participant;
@@ -33,7 +34,7 @@ final class StateLoader {
             PeerCalls own = new PeerCalls(transport::call, identity.id(), identity::clusterId, other -> null);
             SnapshotDownload others = new SnapshotDownload(
                     identity.helloClient(own, options.address().advertised()),
-                    others(options, identity),
+                    others(options, directory),
                     TransferSpace.of(options.disk(), options.dataDir())::bytes,
                     Clock.SYSTEM);
             return OpenedState.open(
@@ -41,12 +42,15 @@ final class StateLoader {
         }
     }
 
-    /** Addresses of all other peers named in the flags or the identity file. */
-    private static List<String> others(LogOptions options, Identity identity) {
+    /** Addresses of all other peers named in the log, the flags or the identity file. */
+    private static List<String> others(LogOptions options, DataDirectory directory) {
         String me = options.address().advertised().hostPort();
-        return Stream.concat(
+        Identity identity = directory.identity();
+        return Stream.of(
+                        RatisLog.files(directory.raft(), identity.clusterId()).addresses().stream(),
                         options.cluster().members().values().stream().map(e -> e.hostPort()),
                         identity.founders().stream().map(Participant::address))
+                .flatMap(addresses -> addresses)
                 .filter(address -> !address.equals(me))
                 .distinct()
                 .toList();

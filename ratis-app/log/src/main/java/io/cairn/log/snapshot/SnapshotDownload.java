@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,16 +45,17 @@ public final class SnapshotDownload {
 
     /**
      * @param minIndex the minimum snapshot index
+     * @param sources accepts the ids of the peers that may send it
      * @param directory destination of the verified snapshot
      * @throws IOException if no peer supplied one in time, or disk space is insufficient
      */
-    public void fetch(long minIndex, SnapshotStore local, Path directory) throws IOException {
+    public void fetch(long minIndex, LongPredicate sources, SnapshotStore local, Path directory) throws IOException {
         SnapshotReceiver receiver = new SnapshotReceiver(directory, hello.self().getName(), local, () -> 0, clock);
         long start = clock.nanoTime();
         long nextLog = start;
         while (clock.nanoTime() - start < SEARCH_TIMEOUT.toNanos()) {
             for (String address : addresses) {
-                if (fetchFrom(address, receiver, minIndex)) {
+                if (fetchFrom(address, sources, receiver, minIndex)) {
                     return;
                 }
             }
@@ -67,9 +69,12 @@ public final class SnapshotDownload {
                 + SEARCH_TIMEOUT.toSeconds() + " s");
     }
 
-    private boolean fetchFrom(String address, SnapshotReceiver receiver, long minIndex) throws IOException {
+    private boolean fetchFrom(String address, LongPredicate sources, SnapshotReceiver receiver, long minIndex)
+            throws IOException {
         HelloResponse peer = hello.tryCall(address);
-        if (peer == null || peer.getClusterId() != hello.calls().clusterId()) {
+        if (peer == null
+                || peer.getClusterId() != hello.calls().clusterId()
+                || !sources.test(peer.getMe().getId())) {
             return false;
         }
         long id = peer.getMe().getId();

@@ -47,7 +47,7 @@ class CheckedLogTest {
 
     @Test
     void shouldEndThePurgeWhenItsStateReachesOverTheGap() throws Exception {
-        assertEquals(END, CheckedLog.check(directory, files, GOES_ON_AT - 1));
+        assertEquals(END, CheckedLog.check(directory, files, GOES_ON_AT - 1).end());
         assertEquals(GOES_ON_AT, files.firstIndex());
         assertNull(files.read(0, null).damage());
     }

@@ -3,26 +3,34 @@ package io.cairn.log.bootstrap;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.apply.AppliedEntries;
 import io.cairn.log.bootstrap.StoreRepair.RemoteSnapshots;
 import io.cairn.log.ratis.storage.WrittenLog;
+import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.store.Inspection;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +49,7 @@ class OpenedStateTest {
     Path folder;
 
     private DataDirectory directory;
-    private RemoteSnapshots others = (index, lenders, into) -> {
+    private RemoteSnapshots others = (index, sources, lenders, into) -> {
         throw new IOException("nobody answers");
     };
 
@@ -280,9 +288,10 @@ class OpenedStateTest {
         }
     }
 
-    private void assertMended() {
+    private void assertMended() throws IOException {
         assertTrue(Files.notExists(directory.damagedStore()), "the damaged store is gone");
         assertFalse(directory.isSuspect());
+        assertNull(directory.outvote());
     }
 
     @Test
@@ -316,7 +325,7 @@ class OpenedStateTest {
     }
 
     private long setAside() throws IOException {
-        try (Stream<Path> all = Files.list(directory.snapshots())) {
+        try (Stream<Path> all = Files.walk(folder)) {
             return all.filter(f -> f.toString().endsWith(".corrupt")).count();
         }
     }
@@ -332,7 +341,7 @@ class OpenedStateTest {
         damage(".sst");
         directory.markSuspect("a block was damaged");
         List<Long> wanted = new ArrayList<>();
-        others = (index, lenders, into) -> {
+        others = (index, sources, lenders, into) -> {
             wanted.add(index);
             assertEquals(1, lenders.list().size(), "what is good in the damaged one need not be fetched");
             copy(spare, into);
@@ -341,6 +350,80 @@ class OpenedStateTest {
         assertEquals(List.of(7L), wanted, "what the log, which begins at 8, goes on from");
         assertMended();
         assertEquals(1, setAside());
+    }
+
+    /** Lets the others send a snapshot whose last entry is this one. Returns the indices that they were asked for. */
+    private List<Long> othersHave(Position last, Path theirs) throws IOException {
+        Path files;
+        try (Store store = Store.open(theirs.resolve("store"), StoreOptions.DEFAULTS)) {
+            store.applyConfiguration(last, new Configuration(TWO, List.of()));
+            files = SnapshotStore.open(theirs.resolve("snapshots"), 1)
+                    .create(new SnapshotInfo(last, 1, 1, CLUSTER), store::writeCheckpoint, () -> false)
+                    .directory();
+        }
+        List<Long> wanted = new ArrayList<>();
+        others = (index, sources, lenders, into) -> {
+            assertTrue(sources.test(2) && !sources.test(3), "only the majority may send it");
+            wanted.add(index);
+            copy(files, into);
+        };
+        return wanted;
+    }
+
+    @Test
+    void shouldReplaceAnOutvotedStoreOnlyWithASnapshotOfTheMajority(@TempDir Path theirs) throws Exception {
+        storeAt(12, 12);
+        logFrom(1, 1);
+        directory.markOutvoted(new Outvote(10, Set.of(2L)));
+        refuses("nobody answers. Start the other peers");
+        List<Long> wanted = othersHave(new Position(1, 11), theirs);
+
+        opensAt(11, 11);
+
+        assertEquals(List.of(10L), wanted);
+        assertMended();
+        Path evidence = directory.evidence().directory();
+        assertEquals(
+                12, Inspection.of(Inspection.live(evidence)).state().position().index());
+        assertEquals("after entry 10, a majority had other data\n", Files.readString(evidence.resolve("reason")));
+        assertEquals(1, DurableFiles.names(directory.snapshots()).size(), "its own snapshot is evidence too");
+        assertEquals(1, setAside());
+        assertTrue(Files.exists(raft().resolve("log_inprogress_0")), "it keeps what it has acknowledged");
+    }
+
+    /** It led, and the next leader has replaced its last entries. */
+    @Test
+    void shouldDiscardALogThatConflictsWithTheFetchedSnapshotAndStartAgainAfterACrash(@TempDir Path theirs)
+            throws Exception {
+        storeAt(9, 5);
+        logFrom(1, 1);
+        directory.markOutvoted(new Outvote(9, Set.of(2L)));
+        othersHave(new Position(2, 15), theirs);
+
+        opensAt(15, 15);
+
+        assertFalse(Files.exists(raft().resolve("log_inprogress_0")));
+        opensAt(15, 15);
+    }
+
+    @Test
+    void shouldRepairOnlyOnceADayUnlessTheEvidenceIsRemoved() throws Exception {
+        storeAt(9, 9);
+        logFrom(8, 1);
+        Path evidence = directory.evidence().directory();
+        damage("MANIFEST");
+        opensAt(9, 9);
+
+        damage("MANIFEST");
+        String refusal = assertThrows(StartRefusedException.class, this::open).getMessage();
+        assertTrue(refusal.contains("only once a day") && refusal.contains("delete " + evidence), refusal);
+        DurableFiles.delete(evidence);
+        opensAt(9, 9);
+
+        damage("MANIFEST");
+        Files.setLastModifiedTime(
+                evidence.resolve("reason"), FileTime.from(Instant.now().minus(Duration.ofDays(1))));
+        opensAt(9, 9);
     }
 
     private static void copy(Path from, Path to) throws IOException {

@@ -30,8 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Flips a byte in one table of the live store and of each snapshot; usually these are the same file. */
 class DamagedStoreIT {
-    private static final int FAULT = 3;
-
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
@@ -39,7 +37,7 @@ class DamagedStoreIT {
     Path directory;
 
     @Test
-    void shouldStopAtADamagedBlockAndFetchASnapshotAtTheNextStart() throws IOException {
+    void shouldRepairItselfWhenItReadsADamagedBlock() throws IOException {
         Cluster cluster = clusters.of(3, directory, "--snapshot-log-bytes=1MiB").start();
         PeerProcess damaged = cluster.others(cluster.awaitLeader()).get(0);
         List<PeerProcess> others = cluster.others(damaged);
@@ -53,36 +51,31 @@ class DamagedStoreIT {
         others.forEach(p -> p.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
         damage(damaged.data());
 
-        damaged.start();
-        Await.until(
-                () -> "it reads the damaged block and exits\n" + damaged.tail(),
-                Await.LONG,
-                () -> readsUntilExit(damaged));
-        assertEquals(FAULT, damaged.exitCode(Await.LONG));
-        assertTrue(damaged.errors().contains("the store is damaged; the next start repairs it"), damaged::errors);
-
         // Its new snapshot is ahead of what the leader has sent it, and writes keep the leader sending heartbeats.
         try (Writers more = Writers.start(2, others)) {
             more.awaitMore(20);
-            others.forEach(p -> p.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
             damaged.start();
+            Await.until(
+                    () -> "it reads the damaged block and is repaired\n" + damaged.tail(),
+                    Await.LONG,
+                    () -> readsUntilRepaired(damaged));
             damaged.awaitReady();
         }
-        assertTrue(damaged.logged().contains("the store was repaired with the snapshot"), damaged::tail);
+
+        assertTrue(damaged.logged().contains("of another peer"), damaged::tail);
         assertEquals(id, damaged.status().getId(), "it keeps its member id");
         writers.assertKept(damaged.client());
         cluster.assertSameState();
     }
 
-    /** Reads everything through the peer; returns true once it has exited. */
-    private static boolean readsUntilExit(PeerProcess peer) {
+    private static boolean readsUntilRepaired(PeerProcess peer) {
         try {
             peer.client().kv().range(everything());
             peer.client().hash(0);
-        } catch (StatusRuntimeException notYetOrNoLonger) {
-            return !peer.alive();
+            return peer.logged().contains("the store was repaired");
+        } catch (StatusRuntimeException notServing) {
+            return false;
         }
-        return !peer.alive();
     }
 
     /** A local read without values, which would be many megabytes; the disk reads are the same. */

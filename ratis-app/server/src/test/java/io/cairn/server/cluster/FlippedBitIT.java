@@ -9,6 +9,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
+import io.cairn.testkit.Directories;
 import io.cairn.testkit.PeerProcess;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -103,6 +104,8 @@ class FlippedBitIT {
         allWriters.add(writers);
         try (writers) {
             victim.kill();
+            // Otherwise it would refuse a second repair on this day.
+            Directories.delete(victim.data().resolve("evidence"));
             List<Path> files = kind.flip(victim.data(), random);
             System.out.println(kind + ": " + files);
             restart(files);

@@ -3,13 +3,17 @@ package io.cairn.log.ratis.storage;
 import io.cairn.common.DurableFiles;
 import io.cairn.log.SnapshotControl.LogExtent;
 import io.cairn.log.raft.EntryConsumer;
+import io.cairn.log.ratis.convert.RaftIds;
+import io.cairn.log.ratis.storage.HardStateFile.HardState;
 import io.cairn.log.ratis.storage.LogContents.LogDamage;
 import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -144,17 +148,19 @@ public record LogFiles(Path directory) {
     }
 
     /**
-     * Deletes a log that ends before a snapshot, e.g. after a crash right after an install. Ratis would see a gap and
+     * Deletes a log that does not lead to a snapshot, e.g. after a crash right after an install. Ratis would see a gap and
      * permanently reject further entries. Durable on return. Ratis must not be running.
      *
-     * @param lastIncluded index of the snapshot, which covers the whole log
+     * @param lastIncluded index of the snapshot, which covers all committed entries of the log
      */
     public void discard(long lastIncluded) throws IOException {
         List<Segment> segments = segments(0);
         if (segments.isEmpty()) {
             return;
         }
-        LOG.warn("deleting the log in {}: it ends before the snapshot at index {}", directory, lastIncluded);
+        LOG.warn("deleting the log in {}: it does not lead to the snapshot at index {}", directory, lastIncluded);
+        // Newest first, so that a crash leaves no log that begins after the snapshot.
+        Collections.reverse(segments);
         for (Segment segment : segments) {
             Files.delete(file(segment));
         }
@@ -180,6 +186,28 @@ public record LogFiles(Path directory) {
     public void repairHardState(long term) throws IOException {
         if (exists()) {
             new HardStateRepair(new HardStateFile(directory), this).repair(term);
+        }
+    }
+
+    /** Moves a peer that has taken part in an election to this term, without a vote, unless it is there. Ratis must not be running. */
+    public void raiseTerm(long term) throws IOException {
+        if (exists() && term() > 0 && term() < term) {
+            HardStateFile file = new HardStateFile(directory);
+            file.copy(new HardState(term, ""));
+            file.write(new HardState(term, ""));
+        }
+    }
+
+    /** The addresses in the last configuration that was written; none if it cannot be read. They are not verified. */
+    public List<String> addresses() {
+        try {
+            return RaftIds.configuration(new ConfigurationFile(directory).read().getConfigurationEntry())
+                    .current()
+                    .stream()
+                    .map(Participant::address)
+                    .toList();
+        } catch (IOException | RuntimeException unreadable) {
+            return List.of();
         }
     }
 

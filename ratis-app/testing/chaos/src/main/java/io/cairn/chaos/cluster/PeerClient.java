@@ -96,7 +96,7 @@ public final class PeerClient implements AutoCloseable {
         return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    AuthGrpc.AuthBlockingStub auth(Duration timeout) {
+    public AuthGrpc.AuthBlockingStub auth(Duration timeout) {
         return AuthGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ public final class PeerUnderTest implements AutoCloseable {
     private final ServerAddress address;
     private final @Nullable ClusterTls tls;
     private final Path home;
-    private final String jvmFlags;
+    private final Set<String> jvmFlags = new CopyOnWriteArraySet<>();
     private final ChildProcess process;
     private final PeerClient client;
     private final Map<String, String> environment = new ConcurrentHashMap<>();
@@ -86,7 +87,7 @@ public final class PeerUnderTest implements AutoCloseable {
         this.address = tls == null ? address : address.secured();
         this.tls = tls;
         this.home = home;
-        this.jvmFlags = String.join(" ", jvmFlags);
+        this.jvmFlags.addAll(jvmFlags);
         this.process = new ChildProcess(name);
         this.client = connect();
     }
@@ -139,6 +140,15 @@ public final class PeerUnderTest implements AutoCloseable {
         environment.put(variable, value);
     }
 
+    /** Adds a JVM flag unless the peer has it, effective from the next start. */
+    public void jvmFlag(String flag) {
+        jvmFlags.add(flag);
+    }
+
+    public boolean hasJvmFlag(String flag) {
+        return jvmFlags.contains(flag);
+    }
+
     /** Gives the peer a dedicated disk, unless it has one. Call before the first start. */
     public void giveDisk() {
         if (disk == null) {
@@ -168,7 +178,7 @@ public final class PeerUnderTest implements AutoCloseable {
         command.addAll(flags);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().removeIf(variable -> variable.startsWith("CAIRN_"));
-        builder.environment().put(JVM_VARIABLE, (jvmFlags + " " + more).strip());
+        builder.environment().put(JVM_VARIABLE, (String.join(" ", jvmFlags) + " " + more).strip());
         builder.environment().put("CAIRN_LOG_FILE", log().toString());
         builder.environment().putAll(environment);
         starts++;

@@ -9,6 +9,7 @@ public sealed interface Fault
         permits CrashPoints,
                 Disaster,
                 DiskFault,
+                DropWrite,
                 FileFault,
                 HostileClient,
                 MemberFault,

@@ -73,6 +73,7 @@ public final class Faults {
         KINDS.put("flip-table", r -> new BitFlip(BitFlip.Where.TABLE));
         KINDS.put("flip-any", r -> new BitFlip(r.nextBoolean() ? BitFlip.Where.SNAPSHOT : BitFlip.Where.ANY));
         KINDS.put("lost-file", r -> new LostFile(r.nextBoolean() ? Duration.ZERO : millis(r, 500, 3_000)));
+        KINDS.put("drop-write", r -> new DropWrite(leaderOrAny(r)));
         KINDS.put("torn-tail", r -> new TornEntry(1 + r.nextInt(200)));
         KINDS.put("disk-full", r -> new DiskFull(leaderOrAny(r), millis(r, 1_000, 4_000)));
         KINDS.put("replace", r -> new Replace(r.nextBoolean()));

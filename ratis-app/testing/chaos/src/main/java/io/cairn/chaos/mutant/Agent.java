@@ -2,6 +2,8 @@ package io.cairn.chaos.mutant;
 
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.security.ProtectionDomain;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -39,5 +41,19 @@ public final class Agent {
             }
         });
         mutants.forEach(mutant -> System.err.println("cairn: running with a deliberate bug: " + mutant.description()));
+    }
+
+    /** The JVM flag that loads this code's own jar as the agent, with these comma-separated mutants. */
+    public static String flag(String names) {
+        try {
+            Path jar = Path.of(Agent.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+            return "-javaagent:" + jar + "=" + names;
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }

@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
 
 /** Every mutant there is. */
 public final class Mutants {
+    /** A system property: the end of the key of the row that the mutant "dropped-write" leaves out. */
+    public static final String DROPPED_KEY = "cairn.mutant.droppedKey";
+
     private static final List<Mutant> ALL = List.of(
             ReadWithoutBarrier.MUTANT,
             ReadWithoutQuorum.MUTANT,
@@ -30,6 +33,7 @@ public final class Mutants {
             LogMutants.LeadersOwnClock.MUTANT,
             LogMutants.TimerNotRemoved.MUTANT,
             WriteMutants.BatchReversed.MUTANT,
+            WriteMutants.DroppedWrite.MUTANT,
             ImpatientProposers.MUTANT);
 
     private Mutants() {}

@@ -1,6 +1,7 @@
 package io.cairn.chaos.mutant;
 
 import io.cairn.chaos.mutant.Mutant.MethodChange;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -54,6 +55,25 @@ final class WriteMutants {
                             .getOnly())
                     .withArgument(0)
                     .with(0L, 0L, 0L);
+        }
+    }
+
+    /** Harmless, because the peer is outvoted and repaired. Acts once, and only where {@link Mutants#DROPPED_KEY} is set. */
+    static final class DroppedWrite {
+        static final Mutant MUTANT = new Mutant(
+                "dropped-write",
+                "a peer leaves out one row of an entry",
+                false,
+                List.of(MethodChange.around("io.cairn.statemachine.store.Writer", "set", DroppedWrite.class)));
+
+        private DroppedWrite() {}
+
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean enter(@Advice.Argument(2) byte[] key) {
+            String dropped = System.getProperty(Mutants.DROPPED_KEY);
+            return dropped != null
+                    && new String(key, StandardCharsets.ISO_8859_1).endsWith(dropped)
+                    && System.clearProperty(Mutants.DROPPED_KEY) != null;
         }
     }
 

@@ -1,9 +1,8 @@
 package io.cairn.chaos.run;
 
-import io.cairn.chaos.mutant.Mutants;
+import io.cairn.chaos.mutant.Agent;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +45,7 @@ final class MutantCampaign {
         Tally tally = new Tally(scenario);
         for (int i = 0; i < options.runs(); i++) {
             Plan plan = environment.plan(options.seed() + i, faults(scenario));
-            try (Testbed testbed = environment.createTestbed(plan, List.of(agent(scenario)), directory)) {
+            try (Testbed testbed = environment.createTestbed(plan, List.of(Agent.flag(scenario.names())), directory)) {
                 Verdict verdict = testbed.run(plan);
                 tally.count(verdict);
                 report(verdict);
@@ -57,20 +56,6 @@ final class MutantCampaign {
 
     private List<String> faults(MutantScenario scenario) {
         return options.allFaults() ? scenario.faults() : options.faults();
-    }
-
-    /** The JVM flag that loads this code's own jar as the agent. */
-    private static String agent(MutantScenario scenario) {
-        try {
-            Path jar = Path.of(Mutants.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-            return "-javaagent:" + jar + "=" + scenario.names();
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private void report(Verdict verdict) {

@@ -33,6 +33,7 @@ record MutantScenario(Mutant mutant, List<Mutant> stressors, List<String> faults
             scenario("leaders-own-clock", "clock"),
             scenario("timer-not-removed", "transfer"),
             scenario("batch-reversed", "far-kill-leader", "kill-leader"),
+            scenario("dropped-write", "drop-write"),
             scenario("impatient-proposers", "purge-install", "kill-leader", "kill-all"));
 
     private static MutantScenario scenario(String mutant, String... faults) {

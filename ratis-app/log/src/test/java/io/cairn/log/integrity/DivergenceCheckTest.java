@@ -1,0 +1,273 @@
+package io.cairn.log.integrity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.log.FailStop;
+import io.cairn.log.peer.PeerCalls;
+import io.cairn.log.peer.PeerNetwork;
+import io.cairn.log.peer.PeerService;
+import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.ClusterVersion;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Position;
+import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.ClusterCommand;
+import io.cairn.statemachine.command.Command;
+import io.cairn.statemachine.command.Operation;
+import io.cairn.statemachine.command.Outcome;
+import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.StoreOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real stores and calls between them, in simulated time. A peer diverges by applying another value. */
+class DivergenceCheckTest {
+    private static final Duration PROMISED = Duration.ofSeconds(2);
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    @TempDir
+    Path directory;
+
+    private final SimulatedTime time = new SimulatedTime();
+    private final Scheduler network = time.newScheduler();
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<Participant> members = new ArrayList<>();
+
+    /** The commands of each entry from index 2. */
+    private final List<Function<Node, Command>> log = new ArrayList<>();
+
+    private int calls;
+    private boolean machineIsDisputed;
+
+    private final class Node {
+        final long id;
+        final Store store;
+        final PeerService service;
+        final CompletableFuture<Throwable> stopped = new CompletableFuture<>();
+        boolean silent;
+        int lag;
+
+        Node(long id) throws IOException {
+            this.id = id;
+            store = Store.open(directory.resolve("n" + id), new StoreOptions(1 << 20, 1 << 20));
+            store.applyConfiguration(new Position(1, 1), new Configuration(members, List.of()));
+            service = new PeerService(id, () -> 1);
+            PeerCalls peers = new PeerCalls(DivergenceCheckTest.this::send, id, () -> 1, String::valueOf);
+            new DivergenceCheck(
+                            store,
+                            new PeerNetwork(id, () -> new Configuration(members, List.of()), peers, service),
+                            (command, requester) -> propose(node -> command),
+                            () -> machineIsDisputed,
+                            (what, cause) -> stopped.complete(cause),
+                            time.newScheduler())
+                    .start();
+        }
+
+        void catchUp() {
+            for (long index = store.position().index() + 1; index <= log.size() + 1 - lag; index++) {
+                Command command = log.get((int) index - 2).apply(this);
+                store.apply(new Position(1, index), new Batch(1, 1, 1, index - 1, List.of(command)));
+            }
+        }
+
+        Set<Long> outvotedBy() {
+            return ((FailStop.OutvotedException)
+                            stopped.orTimeout(30, TimeUnit.SECONDS).join())
+                    .majority();
+        }
+    }
+
+    private CompletableFuture<byte[]> send(String address, byte[] request, Duration timeout, boolean quick) {
+        calls++;
+        Node target = node(Integer.parseInt(address));
+        if (!target.silent) {
+            return target.service.handle(request);
+        }
+        CompletableFuture<byte[]> never = new CompletableFuture<>();
+        network.schedule(timeout, () -> never.completeExceptionally(new TimeoutException()));
+        return never;
+    }
+
+    private CompletableFuture<Outcome> propose(Function<Node, Command> entry) {
+        log.add(entry);
+        nodes.forEach(Node::catchUp);
+        return new CompletableFuture<>();
+    }
+
+    private void cluster(int voters, int learners) throws IOException {
+        for (int id = 1; id <= voters + learners; id++) {
+            members.add(new Participant(id, String.valueOf(id), id <= voters));
+        }
+        for (Participant member : members) {
+            nodes.add(new Node(member.id()));
+        }
+        propose(node -> new Command.Upgrade(ClusterVersion.LATEST, null));
+        write(PROMISED);
+    }
+
+    private Node node(int id) {
+        return nodes.get(id - 1);
+    }
+
+    /** Each of these peers puts a value of its own. */
+    private void diverge(Long... ids) {
+        propose(node -> put(List.of(ids).contains(node.id) ? "wrong " + node.id : "right"));
+    }
+
+    private static Command put(String value) {
+        return Operation.Put.of(Bytes.utf8("key"), Bytes.utf8(value));
+    }
+
+    /** Ten entries a second. */
+    private void write(Duration length) {
+        for (long left = length.toMillis(); left > 0; left -= 100) {
+            propose(node -> put("same"));
+            time.advance(Duration.ofMillis(100));
+        }
+    }
+
+    private List<Long> alarms() {
+        return node(1).store.alarms().stream().map(Alarm::member).sorted().toList();
+    }
+
+    private void assertRunning(int... ids) {
+        IntStream.of(ids).forEach(id -> assertFalse(node(id).stopped.isDone(), "peer " + id + " has stopped"));
+    }
+
+    @AfterEach
+    void close() {
+        nodes.forEach(node -> node.store.close());
+    }
+
+    @Test
+    void shouldStopOnlyTheOutvotedPeerWithinTwoSecondsOfAnIdleCluster() throws IOException {
+        cluster(3, 0);
+        diverge(2L);
+        time.advance(PROMISED);
+
+        assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
+        time.advance(LONG);
+        assertRunning(1, 3);
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void shouldNotWaitForAVoterThatIsSilent() throws IOException {
+        cluster(5, 0);
+        node(5).silent = true;
+        diverge(1L);
+        write(DivergenceCheck.INTERVAL.multipliedBy(DivergenceCheck.DELAY_ROUNDS + 1));
+
+        assertEquals(Set.of(2L, 3L, 4L), node(1).outvotedBy());
+    }
+
+    @Test
+    void shouldStopTwoOfFive() throws IOException {
+        cluster(5, 0);
+        diverge(1L, 2L);
+        write(PROMISED);
+
+        assertEquals(Set.of(3L, 4L, 5L), node(1).outvotedBy());
+        assertEquals(Set.of(3L, 4L, 5L), node(2).outvotedBy());
+        assertRunning(3, 4, 5);
+    }
+
+    @Test
+    void shouldCompareAnOlderEntryWhileTheOthersLag() throws IOException {
+        cluster(3, 0);
+        node(2).lag = 30;
+        node(3).lag = 40;
+        write(Duration.ofSeconds(5));
+        diverge(1L);
+        write(Duration.ofSeconds(4).plus(PROMISED));
+
+        assertEquals(Set.of(2L, 3L), node(1).outvotedBy());
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void shouldStopALearnerButNotCountIt() throws IOException {
+        cluster(1, 2);
+        propose(node -> put(node.id == 1 ? "right" : "equally wrong"));
+        write(PROMISED);
+
+        assertEquals(Set.of(1L), node(2).outvotedBy());
+        assertRunning(1);
+    }
+
+    @Test
+    void shouldRaiseTheAlarmAndStopNobodyWithoutAMajority() throws IOException {
+        cluster(3, 0);
+        diverge(1L, 2L);
+        time.advance(LONG);
+
+        assertEquals(List.of(1L, 2L, 3L), alarms());
+        assertRunning(1, 2, 3);
+    }
+
+    @Test
+    void shouldClearTheAlarmOnceTheThirdVoterBreaksTheTie() throws IOException {
+        cluster(3, 0);
+        node(3).silent = true;
+        node(3).lag = Integer.MAX_VALUE;
+        diverge(2L);
+        time.advance(LONG);
+        assertEquals(List.of(1L, 2L), alarms());
+        assertRunning(1, 2);
+
+        node(3).silent = false;
+        node(3).lag = 0;
+        node(3).catchUp();
+        time.advance(PROMISED);
+
+        assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void shouldLeaveOtherAlarmsAlone() throws IOException {
+        cluster(3, 0);
+        propose(node -> new ClusterCommand.SetAlarm(new Alarm(2, Alarm.Type.CORRUPT, false), true));
+        propose(node -> new ClusterCommand.SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, true), true));
+        time.advance(LONG);
+
+        assertEquals(List.of(0L, 2L), alarms());
+    }
+
+    @Test
+    void shouldLeaveANonDeterministicStateMachineToItsOwnCheck() throws IOException {
+        cluster(3, 0);
+        machineIsDisputed = true;
+        diverge(1L, 2L);
+        time.advance(LONG);
+
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void shouldSendNothingWhileTheClusterIsIdle() throws IOException {
+        cluster(3, 0);
+        time.advance(PROMISED);
+        calls = 0;
+        time.advance(LONG);
+
+        assertEquals(0, calls);
+    }
+}
