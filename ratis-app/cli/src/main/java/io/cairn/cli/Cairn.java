@@ -1,5 +1,7 @@
 package io.cairn.cli;
 
+import java.time.Clock;
+import io.cairn.cli.text.Moment;
 import io.cairn.cli.backup.BackupCommand;
 import io.cairn.cli.backup.ImportCommand;
 import io.cairn.cli.backup.RecoverCommand;
@@ -153,6 +155,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         ErrorHandler errors = new ErrorHandler(console);
         CommandLine command = new CommandLine(new Cairn(console))
                 .registerConverter(Duration.class, Cairn::duration)
+                .registerConverter(Moment.class, Cairn::moment)
                 .setOut(new PrintWriter(console.out(), false, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(console.err(), false, StandardCharsets.UTF_8))
                 .setAbbreviatedOptionsAllowed(false)
@@ -206,6 +209,14 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         try {
             return GoDuration.parse(text);
         } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
+    }
+
+    private static Moment moment(String text) {
+        try {
+            return Moment.parse(text, Clock.systemDefaultZone());
+        } catch (IllegalArgumentException e) {
             throw new TypeConversionException(e.getMessage());
         }
     }
