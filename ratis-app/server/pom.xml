@@ -108,6 +108,18 @@
       <artifactId>cairn-chaos</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-cli</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <!-- Only s3:// needs it, and every peer of a test would have it on its class path. -->
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

@@ -33,6 +33,8 @@ bootstrap:
   method: ""
   # CLAIM/PATH, or to restore also s3://BUCKET/PREFIX, which is read with backup.secret. To recover, several, separated by spaces.
   from: ""
+  # To restore: a revision, or a time such as 2026-12-24T14:05:00Z. Empty for the latest state.
+  at: ""
 
 # A peer sizes its heap, buffers and caches by the memory limit, 256Mi at least, and may use all of it: request as much.
 resources:

@@ -54,6 +54,13 @@ for template in peers bootstrap; do
   done
 done
 
+step "a restore gets it too, and the moment"
+restore=(helm template shop "$CHART" --show-only=templates/bootstrap.yaml '--set=bootstrap.method=restore,bootstrap.from=s3://backups/shop')
+expect "the state machine" '[-]-state-machine=/machine/machine.jar' "${restore[@]}" --set=stateMachine.configMap=jobs-1
+expect "a time" '"--at=2026-12-24T14:05:00Z"' "${restore[@]}" --set=bootstrap.at=2026-12-24T14:05:00Z
+expect "a revision" '"--at=3110400000123"' "${restore[@]}" --set-json=bootstrap.at=3110400000123
+[[ $("${restore[@]}" --set=bootstrap.at=4711 --set=bootstrap.at=) != *--at=* ]] || die "an empty bootstrap.at is passed on"
+
 step "an invalid restore is rejected, and does not become an empty cluster"
 expect_failure "a misspelled value" 'boostrap' notes boostrap.method=restore
 expect_failure "a misspelled method" 'bootstrap/method' notes bootstrap.method=backup bootstrap.from=s3://backups/shop

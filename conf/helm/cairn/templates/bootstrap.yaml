@@ -70,8 +70,11 @@ spec:
             - --data-dir=/var/lib/cairn/{{ $name }}-0
             - --initial-cluster={{ $name }}-0={{ include "cairn.scheme" . }}://{{ $name }}-0.{{ $domain }}:2380
             - --initial-cluster-token={{ $domain }}
-            {{- if and (.Values.stateMachine).configMap (eq .Values.bootstrap.method "recover") }}
+            {{- if and (.Values.stateMachine).configMap (ne .Values.bootstrap.method "import") }}
             - --state-machine=/machine/machine.jar
+            {{- end }}
+            {{- with and (eq .Values.bootstrap.method "restore") .Values.bootstrap.at }}
+            - {{ kindIs "string" . | ternary . (int64 .) | printf "--at=%v" | quote }}
             {{- end }}
             {{- if not $sourceClaims }}
             - --staging=/staging

@@ -1,7 +1,5 @@
 package io.cairn.cli;
 
-import java.time.Clock;
-import io.cairn.cli.text.Moment;
 import io.cairn.cli.backup.BackupCommand;
 import io.cairn.cli.backup.ImportCommand;
 import io.cairn.cli.backup.RecoverCommand;
@@ -39,6 +37,7 @@ import io.cairn.cli.status.StatusCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.cli.text.Moment;
 import io.cairn.cli.traffic.HistoryCommand;
 import io.cairn.cli.traffic.RequestsCommand;
 import io.cairn.cli.traffic.TopCommand;
@@ -49,6 +48,7 @@ import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.security.Security;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -124,34 +124,43 @@ final class Execution {
         return access;
     }
 
-    List<Outcome> execute(Batch batch) {
+    /** @param lastRevision no command begins once the state has it */
+    List<Outcome> execute(Batch batch, long lastRevision) {
         List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
         for (Command command : batch.commands()) {
+            if (state.revision() >= lastRevision) {
+                break;
+            }
             outcomes.add(execute(command));
         }
         return outcomes;
     }
 
-    /** Runs what is due at the entry's time. Call before its batches. */
-    void fireTimers() {
+    /**
+     * Runs what is due at the entry's time. Call before its batches.
+     *
+     * @param lastRevision no timer fires once the state has it
+     */
+    void fireTimers(long lastRevision) {
         if (versions.cluster() < ClusterVersion.LOGS) {
             return;
         }
         if (AlarmRules.allowsExpiry(membership)) {
-            fire(logs.expiries(), logs::expire);
+            fire(logs.expiries(), logs::expire, lastRevision);
         }
         if (AlarmRules.allowsTimers(membership)) {
-            fire(timers, id -> machine.fire(versions, id));
+            fire(timers, id -> machine.fire(versions, id), lastRevision);
         }
     }
 
-    private void fire(Timers queue, Consumer<Bytes> action) {
+    private void fire(Timers queue, Consumer<Bytes> action, long lastRevision) {
         if (!queue.mayBeDue(nowMillis)) {
             return;
         }
         for (Timers.Timer timer : queue.due(nowMillis, TIMERS_PER_ENTRY_MAX)) {
             // Half of the budget is left to the clients.
-            if (budget.used() > budget.limit().bytes() / 2 || !fire(queue, timer, action)) {
+            boolean full = budget.used() > budget.limit().bytes() / 2;
+            if (full || state.revision() >= lastRevision || !fire(queue, timer, action)) {
                 break;
             }
         }

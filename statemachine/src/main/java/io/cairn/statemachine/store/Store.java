@@ -173,6 +173,18 @@ public final class Store implements ReplicatedState, AutoCloseable {
      */
     @Override
     public List<BatchResult> apply(Position position, long timeMillis, List<Batch> batches) {
+        return apply(position, timeMillis, batches, Long.MAX_VALUE);
+    }
+
+    /**
+     * Applies an entry only until a timer or command has made the given revision. The rest of the entry is lost, so
+     * the store can then seed a new cluster, but not follow this log any further. Apply thread.
+     */
+    public void applyUpTo(long revision, Position position, long timeMillis, List<Batch> batches) {
+        apply(position, timeMillis, batches, revision);
+    }
+
+    private List<BatchResult> apply(Position position, long timeMillis, List<Batch> batches, long lastRevision) {
         if (covers(position)) {
             return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }
@@ -181,7 +193,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
         StoreMetadata entry = metadata.at(position, timeMillis);
         Execution execution = new Execution(overlay, entry, access, entryLimit, application, machineCalls);
         if (nextDueMillis <= entry.timeMillis()) {
-            execution.fireTimers();
+            execution.fireTimers(lastRevision);
         }
         DedupTable origins = metadata.origins();
         List<BatchResult> applied = new ArrayList<>(batches.size());
@@ -190,7 +202,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
             if (rejected != null) {
                 applied.add(new BatchResult.Skipped(rejected));
             } else {
-                applied.add(new BatchResult.Executed(execution.execute(batch)));
+                applied.add(new BatchResult.Executed(execution.execute(batch, lastRevision)));
                 origins = origins.with(
                         new DedupEntry(batch.origin(), batch.incarnation(), batch.nonce(), batch.sequence()));
             }

@@ -208,7 +208,8 @@ class StateMachineTest {
             assertSame(
                     damage,
                     assertThrows(
-                            FaultException.class, () -> execution.execute(fixture.batch(new ApplicationCommand(A)))));
+                            FaultException.class,
+                            () -> execution.execute(fixture.batch(new ApplicationCommand(A)), Long.MAX_VALUE)));
         }
     }
 

@@ -27,6 +27,11 @@ final class BackupChoice {
      * @throws IOException if there is none, it is damaged, or another cluster's may be meant
      */
     StoredBackup newest() throws IOException {
+        return newest(Map.of());
+    }
+
+    /** @param logEnds by cluster id; they show how long a cluster ran after its last backup */
+    StoredBackup newest(Map<Long, RestorableRange.Point> logEnds) throws IOException {
         if (backups.isEmpty()) {
             throw new IOException("there is no backup in " + location);
         }
@@ -36,7 +41,9 @@ final class BackupChoice {
                     + newest.problem().get() + ")"
                     + alternatives(". Specify another backup; the newest that are not known to be corrupt:"));
         }
-        if (!backups.stream().filter(other -> other.problem().isEmpty()).allMatch(other -> supersedes(newest, other))) {
+        if (!backups.stream()
+                .filter(other -> other.problem().isEmpty())
+                .allMatch(other -> supersedes(newest, other, logEnds))) {
             throw new IOException(location + " has backups of clusters that are unrelated or ran at the same time"
                     + alternatives(". Specify a backup; the newest of each cluster:"));
         }
@@ -56,12 +63,18 @@ final class BackupChoice {
         return backup.manifest().map(BackupManifest::index).orElse(0L);
     }
 
-    private static boolean supersedes(StoredBackup newest, StoredBackup other) {
+    private static boolean supersedes(
+            StoredBackup newest, StoredBackup other, Map<Long, RestorableRange.Point> logEnds) {
         Lineage lineage = Lineage.of(newest);
+        Instant shipped = other.clusterId()
+                .map(logEnds::get)
+                .map(RestorableRange.Point::time)
+                .orElse(Instant.EPOCH);
         return newest.clusterId().equals(other.clusterId())
                 || lineage.isRelatedTo(Lineage.of(other))
                         && lineage.last()
-                                .filter(restore -> restore.time().isAfter(time(other)))
+                                .filter(restore -> restore.time().isAfter(time(other))
+                                        && restore.time().isAfter(shipped))
                                 .isPresent();
     }
 

@@ -30,14 +30,14 @@ import picocli.CommandLine.Parameters;
             BackupCommand.Save.class,
             BackupListCommand.class,
             BackupCommand.Verify.class,
-            BackupCommand.Restore.class,
+            RestoreCommand.class,
             BackupDeleteCommand.class,
             BackupScheduleCommand.class,
             BackupCommand.Unschedule.class
         })
 public final class BackupCommand extends CommandGroup {
     static final String TARGET = "directory of backups, or s3://BUCKET/PREFIX";
-    private static final String SOURCE = "s3://BUCKET/PREFIX or a directory of backups (selects the newest), a single"
+    static final String SOURCE = "s3://BUCKET/PREFIX or a directory of backups (selects the newest), a single"
             + " backup, or a file from etcdctl snapshot save";
 
     @Command(
@@ -148,42 +148,6 @@ public final class BackupCommand extends CommandGroup {
                 throw new IOException(problems.get(0)
                         + "; the backup itself is intact. `cairn backup list` shows what can" + " still be restored");
             }
-        }
-    }
-
-    @Command(
-            name = "restore",
-            description = {
-                "Creates the data directories of a new cluster from a backup",
-                "For one member, use --name and --data-dir; for all members, --all."
-            })
-    static final class Restore extends CliCommand {
-        @Parameters(paramLabel = "BACKUP", description = SOURCE)
-        private String source = "";
-
-        @Mixin
-        private final BackupStaging staging = new BackupStaging();
-
-        @Mixin
-        private final NewClusterOptions cluster = new NewClusterOptions();
-
-        @Option(
-                names = "--skip-hash-check",
-                description = "accept a file without a trailing SHA-256, such as member/snap/db of a stopped etcd")
-        private boolean skipHashCheck;
-
-        @Override
-        protected int run() throws IOException {
-            List<String> newCluster = new ArrayList<>(cluster.args());
-            List<StoreReport> members = staging.local(source, found -> {
-                newCluster.add("--highest=" + found.highestRevision());
-                if (!wantsJson()) {
-                    console().line("restoring " + found.path().getFileName());
-                }
-                return StoreProcess.restore(console(), found.path(), !skipHashCheck, newCluster);
-            });
-            output(NewClusterOptions.json(members), NewClusterOptions.table(members));
-            return ExitCode.OK;
         }
     }
 }

@@ -172,14 +172,8 @@ public final class RecoverCommand extends CommandGroup {
         @Option(names = "--plan", description = "dry run: print what would be done and what would be lost")
         private boolean plan;
 
-        @Option(
-                names = "--state-machine",
-                paramLabel = "FILE",
-                description = "the cluster's state machine, which runs the commands in the log")
-        private @Nullable Path stateMachine;
-
-        @Option(names = "--skip-command", paramLabel = "INDEX.N", split = ",", description = "as the peers' setting")
-        private List<String> skipped = new ArrayList<>();
+        @Mixin
+        private final MachineOptions machine = new MachineOptions();
 
         @Override
         protected int run() {
@@ -192,10 +186,7 @@ public final class RecoverCommand extends CommandGroup {
                 args.add("--from=" + from);
                 args.add("--lose-entries=" + loseEntries);
             }
-            if (stateMachine != null) {
-                args.add("--state-machine=" + stateMachine);
-            }
-            skipped.forEach(id -> args.add("--skip-command=" + id));
+            args.addAll(machine.args());
             args.addAll(cluster.args());
             List<StoreReport> done = StoreProcess.run(console(), args);
             StoreReport chosen = done.get(0);

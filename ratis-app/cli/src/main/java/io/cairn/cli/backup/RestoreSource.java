@@ -3,7 +3,6 @@ package io.cairn.cli.backup;
 import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,10 +16,11 @@ import java.util.stream.Stream;
 record RestoreSource(Path path, long highestRevision) {
     /** @param path may also be a directory of backups */
     static RestoreSource local(Path path) throws IOException {
-        if (!Files.isDirectory(path) || Files.isDirectory(path.resolve("member"))) {
+        Optional<BackupAddress> address = BackupAddress.parse(path.toString());
+        if (address.isEmpty()) {
             return new RestoreSource(path, 0);
         }
-        if (Files.exists(path.resolve(BackupText.MANIFEST)) || Files.isDirectory(path.resolve("files"))) {
+        if (address.get().backup().isPresent()) {
             return new RestoreSource(path, highestBeside(path));
         }
         StoredBackup newest = new BackupChoice(path.toString(), new DirectoryBackups(path).list()).newest();

@@ -4,8 +4,10 @@ import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ProgressLine;
+import io.cairn.common.concurrent.DaemonThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +15,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs commands that need the store's code, in a JVM of their own: the command line itself starts faster without
@@ -33,6 +37,17 @@ public final class StoreProcess {
     private static final int PERCENT = 100;
 
     private StoreProcess() {}
+
+    /** The standard input of a command. Runs on a thread of its own. */
+    public interface Input {
+        /**
+         * Writes and flushes all of it, and leaves the stream open.
+         *
+         * @throws IOException only if the stream fails
+         * @throws CliException if the source fails; the command fails with it
+         */
+        void writeTo(OutputStream out) throws IOException, InterruptedException;
+    }
 
     /** Opens a scratch copy of a backup and checks its hash. */
     public static StoreReport verify(Console console, Path backup) {
@@ -55,6 +70,11 @@ public final class StoreProcess {
 
     /** Returns the objects in the output. If the process fails, its standard error becomes the error message. */
     public static List<StoreReport> run(Console console, List<String> args) {
+        return run(console, args, out -> {});
+    }
+
+    /** Like {@link #run(Console, List)}, for a command that reads its standard input. */
+    public static List<StoreReport> run(Console console, List<String> args, Input input) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto"));
@@ -69,14 +89,16 @@ public final class StoreProcess {
         command.addAll(args);
         console.flush();
         try {
-            return parse(output(console, new ProcessBuilder(command).start()));
+            return parse(output(console, new ProcessBuilder(command).start(), input));
         } catch (IOException e) {
             throw new CliException("cannot start " + command.get(0) + ": " + e.getMessage());
         }
     }
 
-    /** Needs no deadline: the process works on local files only and ends with this one. */
-    private static List<String> output(Console console, Process process) throws IOException {
+    /** Needs no deadline: the process works on local files and its input only, and ends with this one. */
+    private static List<String> output(Console console, Process process, Input input) throws IOException {
+        AtomicReference<Throwable> inputFailure = new AtomicReference<>();
+        DaemonThreads.start("offline-input", () -> feed(process, input, inputFailure));
         Thread stopper = new Thread(process::destroy);
         Runtime.getRuntime().addShutdownHook(stopper);
         StringBuilder stderr = new StringBuilder();
@@ -99,7 +121,7 @@ public final class StoreProcess {
             int exit = process.waitFor();
             errors.join();
             if (exit != 0) {
-                throw new CliException(stderr.toString().strip());
+                throw failure(inputFailure.get(), stderr.toString().strip());
             }
             return lines;
         } catch (InterruptedException e) {
@@ -107,6 +129,27 @@ public final class StoreProcess {
             Thread.currentThread().interrupt();
             throw new CliException("interrupted");
         }
+    }
+
+    /** Closes the standard input only after a failure: the process then undoes its work and exits. */
+    private static void feed(Process process, Input input, AtomicReference<Throwable> failure) {
+        try {
+            try {
+                input.writeTo(process.getOutputStream());
+            } catch (InterruptedException | RuntimeException | Error e) {
+                failure.set(e);
+                process.getOutputStream().close();
+            }
+        } catch (IOException brokenPipe) {
+            // The process has exited, and says why.
+        }
+    }
+
+    private static CliException failure(@Nullable Throwable ofInput, String stderr) {
+        if (ofInput instanceof CliException explained) {
+            return explained;
+        }
+        return new CliException(ofInput == null ? stderr : ofInput.toString());
     }
 
     /** @param fields a marker, the current task, the amount done and the total, both in bytes or parts */

@@ -1,5 +1,6 @@
 package io.cairn.server.offline;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.etcd.snapshotfile.SnapshotReader.Options;
 import io.cairn.log.StartRefusedException;
@@ -26,10 +27,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * verify  --path=BACKUP
  * restore --path=BACKUP --check-hash=true|false CLUSTER
+ * replay  --path=BACKUP --files=N [--until-revision=N | --until-millis=N] MACHINE CLUSTER, with the files as input
  * inspect --dir=DIR …
- * commit  --dir=DIR … [--from=DIR] [--lose-entries=N] --plan=true|false CLUSTER
+ * commit  --dir=DIR … [--from=DIR] [--lose-entries=N] --plan=true|false MACHINE CLUSTER
  * reset   --dir=DIR --cluster=ID
  *
+ * MACHINE = [--state-machine=FILE] [--skip-command=ID …]
  * CLUSTER = --member=NAME=DATA-DIR … --peer=NAME=HOST:PORT … --token=… [--bump=N] [--highest=N] --compact=true|false
  * </pre>
  */
@@ -37,12 +40,14 @@ public final class OfflineMain {
     private OfflineMain() {}
 
     public static void main(String[] args) {
-        DaemonThreads.start("parent", OfflineMain::exitWithParent);
+        if (!List.of(args).contains("replay")) {
+            DaemonThreads.start("parent", OfflineMain::exitWithParent);
+        }
         try {
             run(args, new Report(System.out));
         } catch (OfflineException | IOException | FaultException | IllegalArgumentException | ArithmeticException e) {
             System.out.flush();
-            boolean corruptBackup = e instanceof CorruptSnapshotException && args[0].matches("verify|restore");
+            boolean corruptBackup = e instanceof CorruptSnapshotException && args[0].matches("verify|restore|replay");
             System.err.println((corruptBackup ? "the backup is corrupt: " : "")
                     + Objects.requireNonNullElse(e.getMessage(), e.toString()));
             System.exit(1);
@@ -68,6 +73,7 @@ public final class OfflineMain {
         switch (args.length == 0 ? "" : args[0]) {
             case "verify" -> verify(Path.of(flags.one("path")), report);
             case "restore" -> restore(Path.of(flags.one("path")), flags, report);
+            case "replay" -> replay(Path.of(flags.one("path")), flags, report);
             case "inspect" -> RecoveryInspection.run(directories(flags), report);
             case "commit" -> ForceNewCluster.run(recovery(flags), report);
             case "reset" -> reset(flags, report);
@@ -90,6 +96,24 @@ public final class OfflineMain {
                 RestoreInput source =
                         RestoreInput.open(path, members.workspace(), new Options(checkHash, migration), report)) {
             members.fill(source);
+        }
+    }
+
+    /** Like a restore, with the shipped log applied. While it reads that, it notices itself if the parent ends. */
+    private static void replay(Path path, OfflineArguments flags, Report report) throws IOException, OfflineException {
+        Supervisor machine = machine(flags);
+        ShippedLog log = new ShippedLog(
+                System.in,
+                Long.parseLong(flags.one("files")),
+                flags.number("until-revision").orElse(ShippedLog.NO_LIMIT),
+                flags.number("until-millis").orElse(ShippedLog.NO_LIMIT));
+        try (NewDataDirectories members = NewDataDirectories.open(flags.spec(), report);
+                SavedBackup backup = SavedBackup.of(path)) {
+            Path scratch = members.workspace().resolveSibling("replay");
+            ReplayedState replayed = ReplayedState.of(backup, log, machine, scratch, report);
+            DaemonThreads.start("parent", OfflineMain::exitWithParent);
+            members.fill(replayed);
+            DurableFiles.delete(scratch);
         }
     }
 

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A directory's state with its whole log applied. Built from copies, leaving the old cluster's files untouched. */
+/** A state with a log applied to it. Built from copies, leaving the old cluster's files untouched. */
 record ReplayedState(Snapshot snapshot) implements NewDataDirectories.Source {
 
     /**
@@ -39,16 +39,34 @@ record ReplayedState(Snapshot snapshot) implements NewDataDirectories.Source {
             Seed.copy(base.files(), directory);
         }
         report.progress("applying the log of " + from.name(), 0, 1);
-        try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
-            if (machine != null) {
-                store.use(machine, machine::begins);
-            }
+        try (Store store = open(directory, machine)) {
             if (from.isContiguous()) {
                 from.readLog(new Replay(store, from.end()));
             }
             report.progress("saving the state", 0, 1);
             return write(store, scratch, from.directory().identity().clusterId());
         }
+    }
+
+    /** @param scratch does not exist yet; the caller deletes it */
+    static ReplayedState of(SavedBackup from, ShippedLog log, @Nullable Supervisor machine, Path scratch, Report report)
+            throws IOException, OfflineException {
+        Path directory = OwnerOnly.create(scratch).resolve("store");
+        report.progress("copying the backup", 0, 1);
+        from.verifyCopy(Seed.copy(from.files(), directory), directory);
+        try (Store store = open(directory, machine)) {
+            log.replay(store, machine, report);
+            report.progress("saving the state", 0, 1);
+            return write(store, scratch, from.clusterId());
+        }
+    }
+
+    private static Store open(Path directory, @Nullable Supervisor machine) throws IOException {
+        Store store = Store.open(directory, StoreOptions.DEFAULTS);
+        if (machine != null) {
+            store.use(machine, machine::begins);
+        }
+        return store;
     }
 
     /** Snapshots the open store: a failed flush is reported here, but not when RocksDB flushes on close. */
