@@ -1,5 +1,9 @@
 package io.cairn.client;
 
+import io.cairn.api.admin.RevisionAtRequest;
+import io.cairn.api.admin.RevisionAtResponse;
+import io.cairn.api.admin.TimesOfRequest;
+import io.cairn.api.admin.TrafficGrpc;
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.DeleteRangeResponse;
 import io.cairn.api.etcd.KVGrpc;
@@ -11,10 +15,14 @@ import io.cairn.api.session.SessionGrpc;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -196,6 +204,23 @@ public final class Kv {
         return Pages.of(this, range, pageSize);
     }
 
+    /**
+     * The revision to read for the state at a time: the newest one that was made before that time's second began, by the
+     * cluster's clock. For a time in the future, that is the current one. Fails with FAILED_PRECONDITION if the revision
+     * is compacted or not known, as before cluster version 4, and with UNIMPLEMENTED against etcd.
+     */
+    public long revisionAt(Instant time) {
+        return Calls.await(async.revisionAt(time));
+    }
+
+    /**
+     * The start of the second in which each of up to 1000 revisions was made. Omits those whose time is not known, which
+     * may include compacted ones. Fails with UNIMPLEMENTED against etcd.
+     */
+    public Map<Long, Instant> timesOf(Set<Long> revisions) {
+        return Calls.await(async.timesOf(revisions));
+    }
+
     /** Returns a typed view of the same keys that converts values with {@code codec}. */
     public <V> TypedKv<V> typed(Codec<V> codec) {
         return new TypedKv<>(this, Objects.requireNonNull(codec, "codec"));
@@ -289,6 +314,26 @@ public final class Kv {
         /** See {@link Kv#range(KeyRange, GetOptions)}. */
         public CompletableFuture<GetResult> range(KeyRange range, GetOptions options) {
             return Calls.mapped(keys.read(range, options), GetResult::of);
+        }
+
+        /** See {@link Kv#revisionAt(Instant)}. */
+        public CompletableFuture<Long> revisionAt(Instant time) {
+            return calls.read(
+                    TrafficGrpc.getRevisionAtMethod(),
+                    RevisionAtRequest.newBuilder()
+                            .setTimeMs(time.toEpochMilli())
+                            .build(),
+                    RevisionAtResponse::getRevision);
+        }
+
+        /** See {@link Kv#timesOf(Set)}. */
+        public CompletableFuture<Map<Long, Instant>> timesOf(Set<Long> revisions) {
+            return calls.read(
+                    TrafficGrpc.getTimesOfMethod(),
+                    TimesOfRequest.newBuilder().addAllRevisions(revisions).build(),
+                    wire -> wire.getTimesMsMap().entrySet().stream()
+                            .collect(Collectors.toMap(
+                                    Map.Entry::getKey, time -> Instant.ofEpochMilli(time.getValue()))));
         }
 
         /** See {@link Kv#put(String, String)}. */

@@ -36,6 +36,7 @@ import org.rocksdb.WriteBatch;
  * entry.limits see {@link EntryLimit}
  * auth.…       users and roles: see {@link AuthTable}
  * session.…    see {@link Sessions}
+ * time.…       see {@link RevisionTimes}
  * </pre>
  */
 final class MetaRows {

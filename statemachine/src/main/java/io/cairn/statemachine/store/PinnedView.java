@@ -142,6 +142,11 @@ final class PinnedView implements View {
     }
 
     @Override
+    public RevisionTimes times() {
+        return new RevisionTimes(rows());
+    }
+
+    @Override
     public Keys machineKeys() {
         return versions().machineKeysAreShared() ? new SharedKeyReader(rows()) : new OwnKeyReader(rows().application());
     }

@@ -210,11 +210,11 @@ public final class Store implements ReplicatedState, AutoCloseable {
         boolean accessChanged = access != execution.access();
         access = execution.access();
         ApplicationUsage.update(overlay.application(), stored.application());
-        write(
-                overlay,
-                entry.withRevisions(overlay.revision(), overlay.compactedRevision())
-                        .with(execution.membership(), origins)
-                        .with(execution.versions()));
+        StoreMetadata after = entry.withRevisions(overlay.revision(), overlay.compactedRevision())
+                .with(execution.membership(), origins)
+                .with(execution.versions());
+        RevisionTimes.record(overlay.meta(), metadata, after);
+        write(overlay, after);
         if (accessChanged || !execution.appended().isEmpty()) {
             appendListener.appended(accessChanged ? null : execution.appended());
         }

@@ -115,6 +115,9 @@ public interface View extends AutoCloseable {
     /** Usable until the view is closed. */
     LogView logs();
 
+    /** Usable until the view is closed. */
+    RevisionTimes times();
+
     /** The keys of the state machine, for a query. They must not be used once the view is closed. */
     Keys machineKeys();
 

@@ -6,6 +6,10 @@ import io.cairn.api.admin.HistoryRequest;
 import io.cairn.api.admin.HistoryResponse;
 import io.cairn.api.admin.RequestLogRequest;
 import io.cairn.api.admin.RequestLogResponse;
+import io.cairn.api.admin.RevisionAtRequest;
+import io.cairn.api.admin.RevisionAtResponse;
+import io.cairn.api.admin.TimesOfRequest;
+import io.cairn.api.admin.TimesOfResponse;
 import io.cairn.api.admin.TopRequest;
 import io.cairn.api.admin.TopResponse;
 import io.cairn.api.admin.TrafficGrpc;
@@ -14,12 +18,15 @@ import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.traffic.TrafficLimits;
 import io.cairn.etcd.traffic.TrafficMonitor;
+import io.cairn.statemachine.ClusterVersion;
+import io.cairn.statemachine.store.RevisionTimes.Lookup;
 import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.KeyChange;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.time.Instant;
 
-/** Shows administrators what the clients of this peer do. Handlers run on event loops and never block. */
+/** Shows what the clients of this peer do, and when keys changed. Handlers run on event loops and never block. */
 public final class TrafficService extends TrafficGrpc.TrafficImplBase {
     private static final Status OUT_OF_BOUNDS =
             Status.INVALID_ARGUMENT.withDescription("cairn: request 1 to " + TrafficLimits.HISTORY_MAX + " changes");
@@ -78,6 +85,41 @@ public final class TrafficService extends TrafficGrpc.TrafficImplBase {
             AuthorsResponse.Builder known = AuthorsResponse.newBuilder();
             for (long revision : request.getRevisionsList()) {
                 traffic.authors().of(revision).ifPresent(known::addAuthors);
+            }
+            return known.build();
+        });
+    }
+
+    @Override
+    public void revisionAt(RevisionAtRequest request, StreamObserver<RevisionAtResponse> call) {
+        context.linearizable(call, view -> revisionAt(Instant.ofEpochMilli(request.getTimeMs()), view));
+    }
+
+    private static RevisionAtResponse revisionAt(Instant time, View view) {
+        if (view.versions().cluster() < ClusterVersion.CHECKSUMS) {
+            throw EtcdError.NOT_FINALIZED.exception();
+        }
+        Lookup lookup = view.times().revisionAt(time);
+        if (lookup instanceof Lookup.Unknown unknown) {
+            throw Status.OUT_OF_RANGE
+                    .withDescription("cairn: " + unknown.reason())
+                    .asRuntimeException();
+        }
+        return RevisionAtResponse.newBuilder()
+                .setRevision(((Lookup.Found) lookup).revision())
+                .build();
+    }
+
+    @Override
+    public void timesOf(TimesOfRequest request, StreamObserver<TimesOfResponse> call) {
+        if (request.getRevisionsCount() > TrafficLimits.HISTORY_MAX) {
+            call.onError(OUT_OF_BOUNDS.asRuntimeException());
+            return;
+        }
+        context.linearizable(call, view -> {
+            TimesOfResponse.Builder known = TimesOfResponse.newBuilder();
+            for (long revision : request.getRevisionsList()) {
+                view.times().timeOf(revision).ifPresent(time -> known.putTimesMs(revision, time.toEpochMilli()));
             }
             return known.build();
         });

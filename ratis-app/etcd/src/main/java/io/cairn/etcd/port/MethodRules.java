@@ -160,13 +160,15 @@ final class MethodRules {
                 entry(AuthGrpc.getRoleRevokePermissionMethod(), ADMIN));
     }
 
-    /** These reveal the keys, names and addresses of all users. */
+    /** Most reveal the keys, names and addresses of all users. Any user can see how fast revisions rise anyway. */
     private static Map<MethodDescriptor<?, ?>, Rule> traffic() {
         return Map.ofEntries(
                 entry(TrafficGrpc.getTopMethod(), ADMIN),
                 entry(TrafficGrpc.getRequestLogMethod(), ADMIN),
                 entry(TrafficGrpc.getHistoryMethod(), ADMIN),
-                entry(TrafficGrpc.getAuthorsMethod(), ADMIN));
+                entry(TrafficGrpc.getAuthorsMethod(), ADMIN),
+                entry(TrafficGrpc.getRevisionAtMethod(), USER),
+                entry(TrafficGrpc.getTimesOfMethod(), USER));
     }
 
     /** A backup contains all keys and the password hashes, and so does the log. */

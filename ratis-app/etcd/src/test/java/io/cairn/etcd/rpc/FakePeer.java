@@ -48,6 +48,7 @@ import io.cairn.statemachine.store.ApplicationUsage;
 import io.cairn.statemachine.store.AuthView;
 import io.cairn.statemachine.store.HistoryCursor;
 import io.cairn.statemachine.store.LogView;
+import io.cairn.statemachine.store.RevisionTimes;
 import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.Events;
 import io.cairn.statemachine.store.View.KeyChange;
@@ -338,6 +339,11 @@ public final class FakePeer
 
         @Override
         public ApplicationExport exportApplication() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public RevisionTimes times() {
             throw new UnsupportedOperationException();
         }
 

@@ -28,6 +28,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -177,6 +179,21 @@ class TrafficIT {
                 log.poll(first, true).join().requests().stream()
                         .map(one -> one.method() + " " + one.receivedBytes())
                         .toList());
+    }
+
+    @Test
+    void shouldTellAnyUserTheTimesOfRevisionsThatAnotherPeerTook() {
+        Instant before = Instant.now();
+        long put = root.kv().put("e/timed", "1").header().revision();
+
+        Map<Long, Instant> times = eve.kv().timesOf(Set.of(put, put + 1000));
+
+        assertEquals(Set.of(put), times.keySet());
+        assertTrue(Duration.between(before, times.get(put)).abs().compareTo(Await.LONG) < 0, times::toString);
+        assertEquals(put, eve.kv().revisionAt(times.get(put).plusSeconds(1)));
+        CairnException early = assertThrows(CairnException.class, () -> eve.kv().revisionAt(Instant.EPOCH));
+        assertEquals(CairnException.Kind.FAILED_PRECONDITION, early.kind());
+        assertTrue(early.getMessage().contains("1970-01-01T00:00:00Z"), early.getMessage());
     }
 
     @Test
