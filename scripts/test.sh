@@ -79,7 +79,7 @@ case $tier in
     rm -f "$CAIRN_HOME/target/jacoco.exec"
     chaos=(--minutes "${CHAOS_MINUTES:-45}")
     scripts_beside=(readme logs state-machines secure disk host-names etcd-snapshot from-etcd image)
-    scripts_after=(debian page outage backup continuous-backup memory)
+    scripts_after=(debian page outage backup continuous-backup undo memory)
     ;;
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
   *) die "unknown argument $tier; $USAGE" 2 ;;

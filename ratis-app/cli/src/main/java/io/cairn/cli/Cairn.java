@@ -41,6 +41,9 @@ import io.cairn.cli.text.Moment;
 import io.cairn.cli.traffic.HistoryCommand;
 import io.cairn.cli.traffic.RequestsCommand;
 import io.cairn.cli.traffic.TopCommand;
+import io.cairn.cli.undo.DiffCommand;
+import io.cairn.cli.undo.RevertCommand;
+import io.cairn.cli.undo.UndoCommand;
 import io.cairn.common.GoDuration;
 import io.cairn.common.Version;
 import io.netty.util.internal.logging.InternalLoggerFactory;
@@ -50,6 +53,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -107,6 +111,9 @@ import picocli.CommandLine.TypeConversionException;
             TopCommand.class,
             RequestsCommand.class,
             HistoryCommand.class,
+            DiffCommand.class,
+            UndoCommand.class,
+            RevertCommand.class,
             LeaderCommand.class,
             UpgradeCommand.class,
             SnapshotCommand.class,
@@ -215,7 +222,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
 
     private static Moment moment(String text) {
         try {
-            return Moment.parse(text, Clock.systemDefaultZone());
+            return Moment.parse(text, Clock.system(ZoneId.systemDefault()));
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException(e.getMessage());
         }

@@ -1,5 +1,6 @@
 package io.cairn.cli.backup;
 
+import io.cairn.cli.text.Moment;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -44,10 +45,39 @@ final class BackupChoice {
         if (!backups.stream()
                 .filter(other -> other.problem().isEmpty())
                 .allMatch(other -> supersedes(newest, other, logEnds))) {
-            throw new IOException(location + " has backups of clusters that are unrelated or ran at the same time"
-                    + alternatives(". Specify a backup; the newest of each cluster:"));
+            throw unrelated();
         }
         return newest;
+    }
+
+    /**
+     * The oldest intact one whose history may reach back to the moment.
+     *
+     * @throws IOException if there is none, or if another cluster's may be meant
+     */
+    StoredBackup firstAfter(Moment moment) throws IOException {
+        List<StoredBackup> later = backups.stream()
+                .filter(backup -> backup.problem().isEmpty() && isAtOrAfter(backup, moment))
+                .toList();
+        if (later.isEmpty()) {
+            throw new IOException("there is no intact backup in " + location + " from " + moment + " or later");
+        }
+        StoredBackup first = later.get(0);
+        if (!later.stream().allMatch(other -> supersedes(other, first, Map.of()))) {
+            throw unrelated();
+        }
+        return first;
+    }
+
+    private static boolean isAtOrAfter(StoredBackup backup, Moment moment) {
+        return moment instanceof Moment.Time time
+                ? !time(backup).isBefore(time.instant())
+                : revision(backup) >= ((Moment.Revision) moment).revision();
+    }
+
+    private IOException unrelated() {
+        return new IOException(location + " has backups of clusters that are unrelated or ran at the same time"
+                + alternatives(". Specify a backup; the newest of each cluster:"));
     }
 
     /** Logs and the state machine change without a new revision. Times depend on a clock, so the log's index decides. */

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Opens a user-supplied backup location: a local path or {@code s3://bucket/prefix}. */
-final class BackupStaging {
+public final class BackupStaging {
+    /** For the help of an option. */
+    public static final String DEFAULT_DIRECTORY = "$XDG_CACHE_HOME/cairn or ~/.cache/cairn";
+
     private static final String CACHE_VARIABLE = "XDG_CACHE_HOME";
 
     /** How the store's process reports damage. */
@@ -22,10 +25,18 @@ final class BackupStaging {
             paramLabel = "DIR",
             description =
                     "for s3://: local directory for verifying uploads and for downloads. Keeps the last backup and"
-                            + " needs space for two; default: $XDG_CACHE_HOME/cairn or ~/.cache/cairn")
+                            + " needs space for two; default: " + DEFAULT_DIRECTORY)
     private @Nullable Path staging;
 
-    private Path directory() {
+    BackupStaging() {}
+
+    /** For a command with an option of its own; null for the default. */
+    public BackupStaging(@Nullable Path staging) {
+        this.staging = staging;
+    }
+
+    /** May not exist yet. */
+    public Path directory() {
         String cache = System.getenv(CACHE_VARIABLE);
         return staging != null
                 ? staging

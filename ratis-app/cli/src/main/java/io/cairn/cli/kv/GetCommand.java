@@ -7,6 +7,7 @@ import io.cairn.cli.command.GlobalOptions.Format;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
+import io.cairn.cli.text.Moment;
 import io.cairn.client.CairnClient;
 import io.cairn.client.GetOptions;
 import io.cairn.client.GetOptions.SortBy;
@@ -14,6 +15,7 @@ import io.cairn.client.KeyRange;
 import io.cairn.client.Kv.GetResult;
 import io.cairn.client.Op;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,6 +43,9 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
     @Option(names = "--rev", paramLabel = "REVISION", description = "read at this revision; 0 for the current one")
     private long revision;
 
+    @Option(names = "--at", paramLabel = "MOMENT", description = "read the state at " + Moment.FORMS)
+    private @Nullable Moment at;
+
     @Option(names = "--keys-only", description = "get only the keys")
     private boolean keysOnly;
 
@@ -55,6 +60,9 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
         if (consistency.maxStaleness().isPresent()) {
             throw new CliException(ExitCode.INVALID_INPUT, "--max-staleness is not supported in transactions");
         }
+        if (at != null) {
+            throw new CliException(ExitCode.INVALID_INPUT, "--at is not supported in transactions; use --rev");
+        }
         return Op.get(range(), options());
     }
 
@@ -63,6 +71,9 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
         rejectTableFormat();
         range();
         options();
+        if (at != null && revision != 0) {
+            throw badArguments("`--at` and `--rev` cannot be set at the same time, choose one");
+        }
         if (printValueOnly && globals().format() != Format.SIMPLE) {
             throw badArguments("print-value-only is only for `--write-out=simple`");
         }
@@ -70,7 +81,8 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
 
     @Override
     protected int run(CairnClient client) {
-        GetResult result = client.kv().range(range(), options());
+        GetOptions options = at == null ? options() : options().revision(revisionAt(client, at));
+        GetResult result = client.kv().range(range(), options);
         if (wantsJson()) {
             print(KvJson.get(result));
         } else if (countOnly) {

@@ -1,6 +1,7 @@
 package io.cairn.cli.migrate;
 
 import io.cairn.cli.command.Peers;
+import io.cairn.cli.command.Retry;
 import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;

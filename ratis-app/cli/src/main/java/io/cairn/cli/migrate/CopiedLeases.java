@@ -1,5 +1,6 @@
 package io.cairn.cli.migrate;
 
+import io.cairn.cli.command.Retry;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Leases.Lease;

@@ -4,6 +4,7 @@ import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.ClusterAccess;
+import io.cairn.cli.command.Retry;
 import io.cairn.cli.migrate.Migration.Outcome;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;

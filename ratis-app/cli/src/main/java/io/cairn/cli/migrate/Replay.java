@@ -1,9 +1,9 @@
 package io.cairn.cli.migrate;
 
+import io.cairn.cli.command.Retry;
 import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
-import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Compare;
 import io.cairn.client.Compare.Relation;
 import io.cairn.client.DeleteOptions;
@@ -115,7 +115,9 @@ final class Replay {
         try {
             return sent.response().get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof CairnException failure && !failure.isTransient() && !exceedsLimit(failure)) {
+            if (e.getCause() instanceof CairnException failure
+                    && !failure.isTransient()
+                    && !Retry.exceedsLimit(failure)) {
                 throw failure;
             }
             return null;
@@ -138,7 +140,7 @@ final class Replay {
         try {
             result = clusters.retry().untilResponse(() -> target.kv().commit(txn));
         } catch (CairnException failure) {
-            if (!exceedsLimit(failure)) {
+            if (!Retry.exceedsLimit(failure)) {
                 throw failure;
             }
             writeWithoutConditions(change);
@@ -150,11 +152,6 @@ final class Replay {
         } else {
             revision = change.revision();
         }
-    }
-
-    private static boolean exceedsLimit(CairnException failure) {
-        return failure.kind() == Kind.TOO_LARGE
-                || String.valueOf(failure.getMessage()).contains("too many operations");
     }
 
     /**
@@ -172,7 +169,7 @@ final class Replay {
                 return BothClusters.revisionNow(target);
             }));
         } catch (CairnException failure) {
-            throw exceedsLimit(failure) ? beyondLimits(change, failure) : failure;
+            throw Retry.exceedsLimit(failure) ? beyondLimits(change, failure) : failure;
         }
     }
 

@@ -11,6 +11,7 @@ public final class ExitCode {
     public static final int WRONG_POSITION = 10;
     public static final int TRIMMED = 11;
     public static final int REJECTED = 12;
+    public static final int KEYS_KEPT = 13;
     public static final int BAD_ARGS = 128;
 
     private ExitCode() {}

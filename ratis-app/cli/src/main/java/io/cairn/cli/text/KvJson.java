@@ -88,7 +88,7 @@ public final class KvJson {
         return kvs.stream().map(KvJson::keyValue).toList();
     }
 
-    private static Json keyValue(KeyValue kv) {
+    public static Json keyValue(KeyValue kv) {
         return new Json()
                 .putBytes("key", kv.key().toByteArray())
                 .putUnlessEmpty("create_revision", kv.createRevision())

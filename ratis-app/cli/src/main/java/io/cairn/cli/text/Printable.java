@@ -20,6 +20,11 @@ public final class Printable {
         return text.toString();
     }
 
+    /** Like {@link #of(byte[])}, but keeps spaces. */
+    public static String withSpaces(byte[] text) {
+        return of(text).replace("\\x20", " ");
+    }
+
     public static String of(String name) {
         return of(name.getBytes(StandardCharsets.UTF_8));
     }

@@ -31,9 +31,10 @@ public final class ProgressLine {
         console.err().flush();
     }
 
-    /** Clears the line on a terminal. */
+    /** Clears the line on a terminal, until the next update. */
     public void end() {
         if (terminal && shown) {
+            shown = false;
             console.err().print("\r\u001b[K");
             console.err().flush();
         }

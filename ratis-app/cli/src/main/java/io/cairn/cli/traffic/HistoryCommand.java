@@ -9,12 +9,15 @@ import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Printable;
 import io.cairn.cli.text.Table;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.admin.Traffic.Author;
 import io.cairn.client.admin.Traffic.Change;
 import io.cairn.common.Bytes;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "history",
         description = {
             "Lists the uncompacted changes of a key, newest first",
-            "Time, user and client are known only to the peer that received the write, until it restarts."
+            "User and client are known only to the peer that received the write, until it restarts."
         })
 public final class HistoryCommand extends ClientCommand {
     @Parameters(paramLabel = "KEY", description = "the key; it may be deleted")
@@ -41,14 +44,16 @@ public final class HistoryCommand extends ClientCommand {
     @Override
     protected int run(CairnClient client) {
         List<Change> changes = changes(client);
-        Map<Long, Author> authors = authors(client, changes);
+        Set<Long> revisions = changes.stream().map(Change::revision).collect(Collectors.toSet());
+        Map<Long, Author> authors = authors(client, revisions);
+        Map<Long, Instant> times = times(client, revisions, authors);
         if (wantsJson()) {
             print(changes.stream()
-                    .map(change -> json(change, authors.get(change.revision())))
+                    .map(change -> json(change, times.get(change.revision()), authors.get(change.revision())))
                     .toList());
         } else {
             Table table = new Table("revision", "change", "size", "lease", "time", "user", "client");
-            changes.forEach(change -> add(table, change, authors.get(change.revision())));
+            changes.forEach(change -> add(table, change, times.get(change.revision()), authors.get(change.revision())));
             printColumns(table);
         }
         return ExitCode.OK;
@@ -62,8 +67,7 @@ public final class HistoryCommand extends ClientCommand {
         throw new CliException(response.error());
     }
 
-    private Map<Long, Author> authors(CairnClient client, List<Change> changes) {
-        Set<Long> revisions = changes.stream().map(Change::revision).collect(Collectors.toSet());
+    private Map<Long, Author> authors(CairnClient client, Set<Long> revisions) {
         Map<Long, Author> authors = new HashMap<>();
         new PeerPoll(client, console())
                 .query(endpoint -> client.traffic().authors(endpoint, revisions))
@@ -72,28 +76,39 @@ public final class HistoryCommand extends ClientCommand {
         return authors;
     }
 
-    private static void add(Table table, Change change, @Nullable Author author) {
+    /** The store's times come first, since {@code --at} goes by them. Where it has none, a peer may remember one. */
+    private static Map<Long, Instant> times(CairnClient client, Set<Long> revisions, Map<Long, Author> authors) {
+        Map<Long, Instant> times = new HashMap<>();
+        authors.forEach((revision, author) -> times.put(revision, author.time()));
+        try {
+            times.putAll(client.kv().timesOf(revisions));
+        } catch (CairnException e) {
+            if (e.kind() != CairnException.Kind.UNIMPLEMENTED) {
+                throw e;
+            }
+        }
+        return times;
+    }
+
+    private static void add(Table table, Change change, @Nullable Instant time, @Nullable Author author) {
         table.row(
                 change.revision(),
                 kind(change),
                 change.deleted() ? "" : ByteSize.format(change.valueBytes()),
                 change.lease() == 0 ? "" : Long.toHexString(change.lease()),
-                author == null ? "" : author.time().toString(),
+                Objects.toString(time, ""),
                 author == null ? "" : Printable.of(author.user()),
                 author == null ? "" : author.client());
     }
 
-    private static Json json(Change change, @Nullable Author author) {
+    private static Json json(Change change, @Nullable Instant time, @Nullable Author author) {
         Json json = new Json()
                 .put("revision", change.revision())
                 .put("change", kind(change))
                 .put("value_bytes", change.valueBytes())
-                .put("lease", Long.toHexString(change.lease()));
-        return author == null
-                ? json
-                : json.put("time", author.time().toString())
-                        .put("user", author.user())
-                        .put("client", author.client());
+                .put("lease", Long.toHexString(change.lease()))
+                .putUnlessEmpty("time", Objects.toString(time, ""));
+        return author == null ? json : json.put("user", author.user()).put("client", author.client());
     }
 
     private static String kind(Change change) {

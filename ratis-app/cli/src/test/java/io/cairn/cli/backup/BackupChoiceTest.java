@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.cli.text.Moment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -94,6 +97,30 @@ class BackupChoiceTest {
         Files.delete(backup(1, 25, 2).resolve("files/a.sst"));
 
         assertEquals(List.of(older), refusal("is corrupt (a.sst: is missing)"));
+    }
+
+    private Path firstAfter(String moment) throws IOException {
+        BackupChoice choice = new BackupChoice(directory.toString(), new DirectoryBackups(directory).list());
+        return directory.resolve(choice.firstAfter(Moment.parse(moment, Clock.fixed(Instant.MAX, ZoneOffset.UTC)))
+                .name());
+    }
+
+    @Test
+    void shouldLookForAMomentInTheFirstBackupAfterIt() throws IOException {
+        backup(1, 5, 1);
+        Path second = backup(1, 25, 2);
+        backup(1, 45, 3);
+
+        assertEquals(second, firstAfter("6"));
+        assertEquals(second, firstAfter("25"));
+        assertEquals(second, firstAfter("2026-03-01T13:00Z"));
+        assertTrue(assertThrows(IOException.class, () -> firstAfter("46"))
+                .getMessage()
+                .contains("from 46 or later"));
+        backup(2, 1029, 4);
+        assertTrue(assertThrows(IOException.class, () -> firstAfter("6"))
+                .getMessage()
+                .contains("unrelated"));
     }
 
     @Test

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * verify  --path=BACKUP
  * restore --path=BACKUP --check-hash=true|false CLUSTER
  * replay  --path=BACKUP --files=N [--until-revision=N | --until-millis=N] MACHINE CLUSTER, with the files as input
+ * keys    --path=BACKUP --prefix=HEX [--revision=N | --time=INSTANT] --out=FILE
  * inspect --dir=DIR …
  * commit  --dir=DIR … [--from=DIR] [--lose-entries=N] --plan=true|false MACHINE CLUSTER
  * reset   --dir=DIR --cluster=ID
@@ -47,7 +48,8 @@ public final class OfflineMain {
             run(args, new Report(System.out));
         } catch (OfflineException | IOException | FaultException | IllegalArgumentException | ArithmeticException e) {
             System.out.flush();
-            boolean corruptBackup = e instanceof CorruptSnapshotException && args[0].matches("verify|restore|replay");
+            boolean corruptBackup =
+                    e instanceof CorruptSnapshotException && args[0].matches("verify|restore|replay|keys");
             System.err.println((corruptBackup ? "the backup is corrupt: " : "")
                     + Objects.requireNonNullElse(e.getMessage(), e.toString()));
             System.exit(1);
@@ -74,6 +76,7 @@ public final class OfflineMain {
             case "verify" -> verify(Path.of(flags.one("path")), report);
             case "restore" -> restore(Path.of(flags.one("path")), flags, report);
             case "replay" -> replay(Path.of(flags.one("path")), flags, report);
+            case "keys" -> KeyExport.run(flags, report);
             case "inspect" -> RecoveryInspection.run(directories(flags), report);
             case "commit" -> ForceNewCluster.run(recovery(flags), report);
             case "reset" -> reset(flags, report);

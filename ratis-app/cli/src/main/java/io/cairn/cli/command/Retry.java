@@ -1,4 +1,4 @@
-package io.cairn.cli.migrate;
+package io.cairn.cli.command;
 
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Retries calls on transient failures and reports why. Not thread-safe. */
-final class Retry {
-    /** Long enough to start the peers of the new cluster by hand, or to replace a machine. */
+public final class Retry {
+    /** Long enough to start the peers of a cluster by hand, or to replace a machine. */
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -18,7 +18,7 @@ final class Retry {
     private String lastReason = "";
 
     /** @param waiting receives the reason for a retry whenever it changes */
-    Retry(Consumer<String> waiting) {
+    public Retry(Consumer<String> waiting) {
         this.waiting = waiting;
     }
 
@@ -28,7 +28,7 @@ final class Retry {
      * @param call may be repeated, even if it succeeded and only the response was lost
      * @throws CairnException if the failure is permanent
      */
-    <T> T untilResponse(Supplier<T> call) throws InterruptedException {
+    public <T> T untilResponse(Supplier<T> call) throws InterruptedException {
         long start = System.nanoTime();
         while (true) {
             try {
@@ -48,7 +48,7 @@ final class Retry {
      *
      * @param done the error kind that means an earlier attempt already succeeded
      */
-    void untilDone(Kind done, Runnable call) throws InterruptedException {
+    public void untilDone(Kind done, Runnable call) throws InterruptedException {
         untilResponse(() -> {
             try {
                 call.run();
@@ -59,6 +59,12 @@ final class Retry {
             }
             return done;
         });
+    }
+
+    /** Whether a server refused a request for its size or its number of operations, so that a smaller one may succeed. */
+    public static boolean exceedsLimit(CairnException failure) {
+        return failure.kind() == Kind.TOO_LARGE
+                || String.valueOf(failure.getMessage()).contains("too many operations");
     }
 
     /** A member that is behind does not know the newest revisions yet. */

@@ -1,0 +1,5 @@
+/** Commands that compare two states of the keys, and take changes back with ordinary transactions. */
+@NullMarked
+package io.cairn.cli.undo;
+
+import org.jspecify.annotations.NullMarked;
