@@ -5,6 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +16,14 @@ final class RecentCursor implements State.Cursor {
     /** With more changes than this, a {@link PastCursor} is faster for a page of 500 keys. */
     static final int CHANGES_MAX = 2048;
 
-    /** The same for large values. */
+    /** The same for large values. Also bounds the changed keys on the heap. */
     static final int CHANGES_BYTES_MAX = 4 << 20;
 
-    /** A {@link PastCursor} spends about as much on one key as reading this many changes costs. */
-    private static final int CHANGES_PER_KEY = 4;
+    /** Reading this many bytes costs as much as one more change. */
+    private static final int BYTES_PER_CHANGE = CHANGES_BYTES_MAX / CHANGES_MAX;
+
+    /** The heap for an element of a set, without the key's bytes. */
+    private static final int KEY_OVERHEAD = 80;
 
     private final Rows rows;
     private final long revision;
@@ -41,39 +45,29 @@ final class RecentCursor implements State.Cursor {
         this.latest = rows.latest(range);
     }
 
-    /** Whether the revision is recent enough, and the range large enough, to be worth reading all changes since. */
-    static boolean suits(Rows rows, KeyRange range, long revision) {
-        long behind = rows.revision() - revision;
-        if (behind > CHANGES_MAX) {
-            return false;
+    /**
+     * Returns null if too much has changed since the revision.
+     *
+     * @param affordable whether reading this many changes is worth it
+     */
+    static @Nullable RecentCursor open(Rows rows, KeyRange range, long revision, LongPredicate affordable) {
+        // Each revision has at least one change.
+        if (!affordable.test(rows.revision() - revision)) {
+            return null;
         }
-        // A PastCursor also visits the keys that were deleted since the last compaction, so they count here.
-        Bytes end = range.end();
-        try (Scan index = rows.scan(Family.INDEX, end == null ? null : RowKeys.indexStart(end))) {
-            byte[] following = RowKeys.indexStart(range.start());
-            long missing = behind / CHANGES_PER_KEY;
-            for (; missing > 0 && !range.isEmpty() && index.advance(following); missing--) {
-                following = RowKeys.indexAfter(RowKeys.indexKey(index.key()));
-            }
-            return missing == 0;
-        }
-    }
-
-    /** Returns null if too much has changed since the revision. */
-    static @Nullable RecentCursor open(Rows rows, KeyRange range, long revision) {
         NavigableSet<Bytes> changed = new TreeSet<>();
-        int changes = 0;
-        long bytes = 0;
+        long cost = 0;
+        long heapBytes = 0;
         try (Scan history = rows.scan(Family.HISTORY, null)) {
             for (boolean more = history.seek(RowKeys.history(revision + 1, 0, false)); more; more = history.next()) {
                 byte[] row = history.value();
-                bytes += row.length;
-                if (++changes > CHANGES_MAX || bytes > CHANGES_BYTES_MAX) {
+                cost += 1 + row.length / BYTES_PER_CHANGE;
+                if (heapBytes > CHANGES_BYTES_MAX || !affordable.test(cost)) {
                     return null;
                 }
                 Bytes key = KeyValueRow.decode(row).key();
-                if (range.contains(key)) {
-                    changed.add(key);
+                if (range.contains(key) && changed.add(key)) {
+                    heapBytes += KEY_OVERHEAD + key.length();
                 }
             }
         }

@@ -76,8 +76,10 @@ final class Rows implements State {
         if (at >= revision) {
             return latest(range);
         }
-        Cursor recent = RecentCursor.suits(this, range, at) ? RecentCursor.open(this, range, at) : null;
-        return recent == null ? new PastCursor(this, range, at) : recent;
+        try (PastCost past = new PastCost(this, range, at)) {
+            Cursor recent = RecentCursor.open(this, range, at, past::reaches);
+            return recent == null ? new PastCursor(this, range, at) : recent;
+        }
     }
 
     /** The keys of a range as they are in this state. */

@@ -132,6 +132,31 @@ class AgedStoreTest {
     }
 
     @Test
+    void shouldReadAnOldRevisionAtTheCostOfTheChangesSinceIfMoreKeysWereDeletedBefore() {
+        int deleted = 10 * ROWS;
+        putJobs(deleted + 1);
+        fixture.apply(new DeleteRange(new KeyRange(JOBS.start(), Bytes.utf8(job(deleted))), false));
+        long revision = fixture.store.revision();
+        each(RecentCursor.CHANGES_MAX + 1, i -> Fixture.put("other", ""));
+
+        long steps = steps(() -> assertFirst(deleted, 1, revision));
+
+        assertTrue(steps < deleted / 4, steps + " steps");
+    }
+
+    @Test
+    void shouldReadASmallRangeWithoutTheChangesOfOneLargeRevision() {
+        putJobs(1);
+        long revision = fixture.store.revision();
+        each(ROWS, i -> Fixture.put("other" + i, ""));
+        long before = fixture.store.revision();
+        fixture.apply(new DeleteRange(KeyRange.prefix(Bytes.utf8("other")), false));
+
+        assertCheap(() -> assertFirst(0, 1, revision));
+        assertCheap(() -> assertFirst(0, 1, before));
+    }
+
+    @Test
     void shouldStepOverCollectedIndexRowsOnlyOnce() {
         putJobs(ROWS + 1);
         each(ROWS, i -> Fixture.delete(job(i)));

@@ -114,7 +114,7 @@ class ModelTest {
     private static void compareCursors(Rows rows, Range range, String where) {
         long at = range.revision();
         if (at > 0 && at >= rows.compactedRevision() && at <= rows.revision()) {
-            State.Cursor recent = RecentCursor.open(rows, range.range(), at);
+            State.Cursor recent = RecentCursor.open(rows, range.range(), at, changes -> true);
             if (recent != null) {
                 assertEquals(read(recent), read(new PastCursor(rows, range.range(), at)), where);
             }
