@@ -91,6 +91,22 @@ groups:
           summary: "{{ $labels.instance }} has repaired damaged data; check its disk and memory."
           runbook: docs/operations.md#cairnpeerrepaired
 
+      - alert: CairnCheckOverdue
+        expr: min by (namespace, job) (cairn_check_age_seconds) > 2 * max by (namespace, job) (cairn_check_interval_seconds > 0)
+        for: 3h
+        labels: {severity: warning}
+        annotations:
+          summary: "The data of {{ $labels.job }} has not been checked completely for two intervals."
+          runbook: docs/operations.md#cairncheckoverdue
+
+      - alert: CairnDataDisputed
+        expr: max by (namespace, job) (cairn_corrupt_alarm) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Peers of {{ $labels.job }} have different data, so writes are refused."
+          runbook: docs/operations.md#cairndatadisputed
+
       - alert: CairnCertificateExpiring
         expr: cairn_certificate_days_left < 14
         for: 10m

@@ -102,7 +102,8 @@ cluster_runs=yes
 pids=$(cat "$CAIRN_DATA"/n?.pid)
 "$SCRIPTS/start-cluster.sh" >/dev/null
 [[ $(cat "$CAIRN_DATA"/n?.pid) == "$pids" ]] || die "a second start-cluster.sh must not restart anything"
-expect "doctor" '^no problems found: 3 members, leader n[123], 1 may fail; equal data on n1, n2, n3$' cairn doctor
+expect "a full check" '^n3 +confirmed ' cairn check
+expect "doctor" '^no problems found: 3 members, leader n[123], 1 may fail; the last complete check of all data was .* ago$' cairn doctor
 expect_failure "a fourth peer" 'member add n4 --peer-urls=http://127.0.0.1:12380 && scripts/start-cluster.sh n4$' "$SCRIPTS/start-cluster.sh" n4
 expect_failure "busy port" 'port 2379, which n1 needs, is taken by pid [0-9]+' env CAIRN_DATA="$CAIRN_DATA/other" "$SCRIPTS/start-cluster.sh" n1
 

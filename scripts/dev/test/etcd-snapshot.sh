@@ -143,7 +143,7 @@ check_token
 unset ETCD_AUTH_TOKEN
 expect "what was written to etcd" '^yes$' as_root get after-etcd --print-value-only
 expect "the log, which etcd has kept" 'second' "$SCRIPTS/cairn" --user=root:secret --command-timeout=30s --dial-timeout=30s log read orders
-expect "its hash" 'LOGS AND MACHINE' "$SCRIPTS/cairn" --user=root:secret --command-timeout=30s --dial-timeout=30s hash -w table
+expect "its check" 'confirmed' "$SCRIPTS/cairn" --user=root:secret --command-timeout=30s --dial-timeout=30s check
 expect_failure "a second cluster in the same place" 'there is a cluster' "$SCRIPTS/start-cluster.sh" --from-etcd "$CAIRN_DATA/etcd.db"
 
 step "the same with TLS, from the data directory"

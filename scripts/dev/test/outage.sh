@@ -96,7 +96,7 @@ diagnoses() {
   grep -qE -- "$1" doctor.out
 }
 
-is_healthy() { diagnoses '^no problems found: 3 members, .*equal data on n1, n2, n3$'; }
+is_healthy() { diagnoses '^no problems found: 3 members, ' && cairn check >check.out 2>&1; }
 
 step "three peers with users; the data directory of n3 is a mount point"
 on_network 1
@@ -178,6 +178,89 @@ if ! follow doctor.out 'member update'; then
   eventually follow doctor.out 'member update'
 fi
 eventually is_healthy
+stop n1 n2 n3
+
+# new_cluster NAME: three peers without users, with one key in their tables.
+new_cluster() {
+  root=$work/$1
+  export CAIRN_USER=''
+  on_network 1
+  start_all
+  eventually cairn put kept yes >/dev/null 2>&1
+  eventually is_healthy
+  cairn snapshot create --cluster >/dev/null
+}
+
+# forge NAME FAMILY ROW XOR: restarts the peer with a changed row.
+forge() {
+  signal=TERM stop "$1"
+  "$java" -cp "$CAIRN_HOME/ratis-app/target/cairn/lib/*" "$SCRIPTS/dev/test/Forge.java" "$root/$1"/store/live-* "${@:2}" 2>forge.log
+  start "$1"
+  serving "$1"
+}
+
+# check_ends CODE PATTERN: runs a full check, and leaves its output in check.out.
+check_ends() {
+  local code=0
+  cairn check >check.out 2>&1 || code=$?
+  if ((code != $1)) || ! grep -qE -- "$2" check.out; then die "the check ended with $code: $(<check.out)"; fi
+}
+
+is_repaired() { is_healthy && [[ $(cairn get kept --consistency=s --endpoints="$network.${1#n}:2379" --print-value-only) == yes ]]; }
+
+step "two peers have a bad block at once, and both repair themselves"
+find_java java
+new_cluster blocks
+for name in n2 n3; do
+  tables=("$root/$name"/store/live-*/*.sst)
+  for table in "${tables[@]}"; do printf 'rot' | dd of="$table" bs=1 seek=8 conv=notrunc status=none; done
+done
+check_ends 20 '^n[23] +damaged'
+for name in n2 n3; do
+  eventually is_repaired $name
+  grep -q 'repairing this peer' $name.log || die "$name has not repaired itself"
+done
+expect "doctor" 'the last complete check of all data was [0-9ms]+ ago$' cairn doctor
+stop n3
+check_ends 21 '^n3 +absent'
+stop n1 n2
+
+for forged in 'latest kept' 'meta applied'; do
+  step "a peer differs in $forged while another is down; the alarm's advice repairs it"
+  new_cluster "${forged#* }"
+  stop n2
+  # shellcheck disable=SC2086 # two words
+  forge n3 $forged 1
+  eventually cairn put more data >/dev/null 2>&1
+  [[ $forged == 'meta applied' ]] || check_ends 20 '^n3 +disputed'
+  eventually diagnoses '^the alarm CORRUPT is raised'
+  expect_failure "a write" 'corrupt cluster' cairn put refused yes
+  [[ $(cairn alarm list 2>&1) == *'cairn doctor'* ]] || die "the list of alarms gives no advice"
+  start n2
+  serving n2
+  if [[ $forged == 'latest kept' ]]; then
+    check_ends 20 '^n3 +outvoted .* not repaired while'
+    follow doctor.out 'alarm disarm' >/dev/null
+    check_ends 20 '^n3 +outvoted'
+  fi
+  eventually is_repaired n3
+  cairn put accepted yes >/dev/null
+  stop n1 n2 n3
+done
+
+step "all three differ; nothing is deleted, and the alarm's advice restores the right data"
+new_cluster disputed
+forge n2 latest kept 1
+forge n3 latest kept 2
+check_ends 20 '^n1 +disputed'
+eventually diagnoses '^the alarm CORRUPT is raised'
+! grep -q 'repairing this peer' n?.log || die "a peer was repaired without a majority"
+CAIRN_ENDPOINTS='' follow doctor.out 'backup save' "s#MEMBER#$network.1:2379#; s#DIR#right#" >/dev/null
+stop n1 n2 n3
+root=$work/restored
+cairn backup restore right --all "$root" --initial-cluster="$members" >/dev/null
+start_all
+eventually is_repaired n2
 stop n1 n2 n3
 
 if [[ -x ${CAIRN_ETCD_BIN:-}/etcd ]]; then

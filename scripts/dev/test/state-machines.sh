@@ -110,7 +110,7 @@ timers() {
   start jobs
   # "finished" would come first, had its timer not been cancelled.
   eventually is_next late
-  expect "the comparison" . cairn hash
+  expect "the comparison" . cairn check
 
   step "and it fires again after a restore"
   expect "restore" 'timers that fired later fire again' cairn backup restore "$work/backups" --all "$work/new" --initial-cluster="$ONLY_N1"
@@ -171,7 +171,7 @@ endless() {
   crash
   start jobs
   expect "a command" '^one$' cairn submit take
-  expect "the comparison" . cairn hash
+  expect "the comparison" . cairn check
 }
 
 # refused_after_snapshot PATTERN [FLAG]: n3 starts empty.
@@ -208,7 +208,7 @@ upgrade() {
   rm "$CAIRN_DATA/state-machine"
   refused_after_snapshot 'runs the state machine Jobs, and this peer was started without one'
   start jobs-2 n3
-  expect "the comparison" . cairn hash
+  expect "the comparison" . cairn check
 }
 
 (($# > 0)) || set -- bank timers overflow endless upgrade

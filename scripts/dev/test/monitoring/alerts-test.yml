@@ -162,6 +162,36 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'cairn_check_age_seconds{job="bad",instance="a"}', values: 172801+0x200}
+      - {series: 'cairn_check_interval_seconds{job="bad",instance="a"}', values: 86400+0x200}
+      - {series: 'cairn_check_age_seconds{job="good",instance="a"}', values: 172801+0x200}
+      - {series: 'cairn_check_interval_seconds{job="good",instance="a"}', values: 0+0x200}
+    alert_rule_test:
+      - {alertname: CairnCheckOverdue, eval_time: 179m, exp_alerts: []}
+      - alertname: CairnCheckOverdue
+        eval_time: 182m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: The data of bad has not been checked completely for two intervals.
+              runbook: docs/operations.md#cairncheckoverdue
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_corrupt_alarm{job="bad",instance="a"}', values: 1+0x10}
+      - {series: 'cairn_corrupt_alarm{job="good",instance="a"}', values: 0+0x10}
+    alert_rule_test:
+      - {alertname: CairnDataDisputed, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnDataDisputed
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: critical}
+            exp_annotations:
+              summary: Peers of bad have different data, so writes are refused.
+              runbook: docs/operations.md#cairndatadisputed
+
+  - interval: 1m
+    input_series:
       - {series: 'cairn_certificate_days_left{job="bad",instance="a"}', values: 13+0x60}
       - {series: 'cairn_certificate_days_left{job="good",instance="a"}', values: 14+0x60}
     alert_rule_test:

@@ -101,6 +101,7 @@ async function findsAKeyWithTheKeyboard(page) {
 async function readsTheEndOfALog(chrome) {
   const page = await open(chrome, address("n2"));
   await says(page, "#logs-figure", "114 records");
+  await says(page, "#check-figure", "one every");
   await page.locator("nav a[href='#logs']").click();
   await says(page, "#logs-found", "The first 100 logs");
   assert.equal((await call("log/list", { limit: 3 })).logs.length, 3);

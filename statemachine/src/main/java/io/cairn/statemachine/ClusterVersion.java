@@ -1,6 +1,8 @@
 package io.cairn.statemachine;
 
+import io.cairn.statemachine.command.ClusterCommand.BeginCheck;
 import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
+import io.cairn.statemachine.command.ClusterCommand.ReportCheck;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.SessionWrite;
 import io.cairn.statemachine.command.Command.Tick;
@@ -41,6 +43,9 @@ public final class ClusterVersion {
             return requiredBy(session.write());
         }
         if (command instanceof RecordBackup backup && backup.status().continuous()) {
+            return CHECKSUMS;
+        }
+        if (command instanceof BeginCheck || command instanceof ReportCheck) {
             return CHECKSUMS;
         }
         boolean newer = command instanceof Tick

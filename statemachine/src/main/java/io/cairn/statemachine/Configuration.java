@@ -26,6 +26,11 @@ public record Configuration(List<Participant> current, List<Participant> previou
         return previous.isEmpty();
     }
 
+    /** The ids of the current voters and listeners. */
+    public List<Long> memberIds() {
+        return current.stream().map(Participant::id).toList();
+    }
+
     /** Whether the peer is in the current or the previous configuration. */
     public boolean includes(long id) {
         return current.stream().anyMatch(p -> p.id() == id) || previous.stream().anyMatch(p -> p.id() == id);

@@ -20,6 +20,7 @@ import io.cairn.cli.logs.LogCommand;
 import io.cairn.cli.machine.QueryCommand;
 import io.cairn.cli.machine.SubmitCommand;
 import io.cairn.cli.maintenance.AlarmCommand;
+import io.cairn.cli.maintenance.CheckCommand;
 import io.cairn.cli.maintenance.DefragCommand;
 import io.cairn.cli.maintenance.HashCommand;
 import io.cairn.cli.maintenance.SnapshotCommand;
@@ -121,6 +122,7 @@ import picocli.CommandLine.TypeConversionException;
             ImportCommand.class,
             MigrateCommand.class,
             RecoverCommand.class,
+            CheckCommand.class,
             HashCommand.class,
             BenchCommand.class,
             Cairn.VersionCommand.class,

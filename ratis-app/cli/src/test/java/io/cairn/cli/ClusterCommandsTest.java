@@ -243,21 +243,6 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void shouldCompareLogsAndTheStateMachineToo() {
-        cluster.applicationHashes = List.of(5, 5, 5);
-        CommandLineRun run = at(0, "hash", "-w", "json");
-        assertEquals(0, run.exitCode(), run.err());
-        assertTrue(run.out().contains("\"application_hash\":5"), run.out());
-
-        cluster.applicationHashes = List.of(5, 6, 5);
-        assertEquals("Error: the hashes differ\n", at(0, "hash").err());
-        assertTrue(at(0, "doctor").out().contains("has different data from n1, n3"));
-
-        cluster.applicationHashes = List.of(5, 5);
-        assertEquals("Error: not every member returned a hash\n", at(0, "hash").err());
-    }
-
-    @Test
     void shouldFailToHashWhenAMemberIsDown() {
         cluster.stop(0);
         CommandLineRun run = at(1, "hash");

@@ -1,14 +1,17 @@
 package io.cairn.cli;
 
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.BeginCheckRequest;
+import io.cairn.api.admin.BeginCheckResponse;
+import io.cairn.api.admin.Checks;
 import io.cairn.api.admin.CreateSnapshotRequest;
 import io.cairn.api.admin.CreateSnapshotResponse;
+import io.cairn.api.admin.DescribeCheckRequest;
+import io.cairn.api.admin.DescribeCheckResponse;
 import io.cairn.api.admin.Disk;
 import io.cairn.api.admin.ExplainLogRequest;
 import io.cairn.api.admin.ExplainLogResponse;
 import io.cairn.api.admin.GapCount;
-import io.cairn.api.admin.HashApplicationRequest;
-import io.cairn.api.admin.HashApplicationResponse;
 import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsRequest;
@@ -55,6 +58,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Real gRPC servers on loopback that answer as the peers n1, n2, … of a cluster whose leader is n2. */
 final class FakeCairn implements AutoCloseable {
@@ -69,14 +74,15 @@ final class FakeCairn implements AutoCloseable {
     private final long[] revisions;
     private final int[] hashes;
 
-    /** By peer; empty for a build that does not know the call. */
-    volatile List<Integer> applicationHashes = List.of();
+    /** What the peers describe, in turn; the last one stays. */
+    final Queue<DescribeCheckResponse> check = new ConcurrentLinkedQueue<>();
+
+    volatile Checks checks = Checks.getDefaultInstance();
 
     private volatile boolean withUnstarted;
     private volatile boolean led = true;
     private volatile boolean moved;
     private volatile boolean listsMembers = true;
-    private volatile boolean atOneEntry;
     private volatile long clusterId;
     private volatile int upgraded;
     private volatile long skewMillis;
@@ -156,11 +162,6 @@ final class FakeCairn implements AutoCloseable {
         listsMembers = false;
     }
 
-    /** All peers report the same applied index, whatever their revisions. */
-    void restAtOneEntry() {
-        atOneEntry = true;
-    }
-
     void clusterId(long id) {
         clusterId = id;
     }
@@ -222,7 +223,7 @@ final class FakeCairn implements AutoCloseable {
                             .setLeaderId(led ? LEADER : 0)
                             .setTerm(3)
                             .setIndex(50)
-                            .setApplied(atOneEntry ? 49 : 18 + revisions[peer])
+                            .setApplied(18 + revisions[peer])
                             .setLag(1)
                             .setRevision(revisions[peer])
                             .setSnapshotIndex(40)
@@ -237,6 +238,7 @@ final class FakeCairn implements AutoCloseable {
                                     .setTotalBytes(4_000_000_000L)
                                     .setReserveBytes(32_000_000)
                                     .setLevel(leader ? "refusing" : "ok"))
+                            .setChecks(checks)
                             .setBackupAgeMs(System.currentTimeMillis() - backups.getGoodMs())
                             .setBackupContinuous(backups.getContinuous())
                             .setBackupLogAgeMs(peer == 0 ? shippedLogAge.toMillis() : -1)
@@ -259,17 +261,13 @@ final class FakeCairn implements AutoCloseable {
         }
 
         @Override
-        public void hashApplication(HashApplicationRequest request, StreamObserver<HashApplicationResponse> reply) {
-            if (applicationHashes.isEmpty()) {
-                super.hashApplication(request, reply);
-                return;
-            }
-            HashApplicationResponse.Builder found =
-                    HashApplicationResponse.newBuilder().setIndex(40);
-            for (int i = 0; i < applicationHashes.size(); i++) {
-                found.putHashes(FIRST_ID + i, applicationHashes.get(i));
-            }
-            response(reply, found.build());
+        public void beginCheck(BeginCheckRequest request, StreamObserver<BeginCheckResponse> reply) {
+            response(reply, BeginCheckResponse.newBuilder().setIndex(40).build());
+        }
+
+        @Override
+        public void describeCheck(DescribeCheckRequest request, StreamObserver<DescribeCheckResponse> reply) {
+            response(reply, check.size() > 1 ? check.remove() : check.element());
         }
 
         @Override

@@ -77,41 +77,6 @@ class OutageCommandsTest {
     }
 
     @Test
-    void shouldNameTheMemberWithDifferentData() throws IOException {
-        assertFalse(run(withHashes(7, 7, 7).endpoints(), "doctor").out().contains(" data"));
-        assertPrints(
-                "n3 has different data from n1, n2, which agree\n    stop it, run `cairn member reset",
-                run(withHashes(7, 7, 8).endpoints(), "doctor").out());
-    }
-
-    @Test
-    void shouldBlameNoMemberWithoutAnAgreeingMajority() throws IOException {
-        FakeCairn cluster = withHashes(7, 8, 7);
-        cluster.stop(2);
-        assertPrints(
-                "no majority agrees: [[n1], [n2]]\n    reset none of them",
-                run(cluster.endpoints(), "doctor").out());
-    }
-
-    /** As after restores from different backups, which leave no revision that all members can hash. */
-    @Test
-    void shouldNoticeDifferentRevisionsAtTheSameEntry() throws IOException {
-        FakeCairn cluster = cluster(new long[] {31, 31, 90}, 7, 7, 7);
-        cluster.restAtOneEntry();
-        assertPrints(
-                "n3 has different data from n1, n2",
-                run(cluster.endpoints(), "doctor").out());
-    }
-
-    @Test
-    void shouldReportMembersWhoseDataWasNotCompared() throws IOException {
-        // The third peer has no hash to give.
-        assertPrints(
-                "could not compare the data of n3: ",
-                run(withHashes(7, 7).endpoints(), "doctor").err());
-    }
-
-    @Test
     void shouldNoticeEndpointsOfDifferentClusters() throws IOException {
         String ours = withHashes(7, 7, 7).endpoints().get(0);
         FakeCairn other = cluster(new long[] {5}, 8);

@@ -10,7 +10,6 @@ import io.cairn.log.FailStop;
 import io.cairn.log.LogOptions;
 import io.cairn.log.Proposals;
 import io.cairn.log.ReplicatedLog;
-import io.cairn.log.StartRefusedException;
 import io.cairn.log.application.Application;
 import io.cairn.log.transport.EventLoops;
 import io.cairn.tls.endpoint.LiveCredentials;
@@ -73,13 +72,9 @@ public final class EtcdServer implements AutoCloseable {
         backend.start();
     }
 
-    /**
-     * Opens the client port. Blocks.
-     *
-     * @throws StartRefusedException if the initial corruption check fails
-     */
-    public void serve() throws IOException, StartRefusedException {
-        backend.corruption().start();
+    /** Opens the client port, after the initial corruption check if that is enabled. Blocks. */
+    public void serve() throws IOException, InterruptedException {
+        backend.checks().checkInitially();
         ports.client().open();
         serves = true;
     }

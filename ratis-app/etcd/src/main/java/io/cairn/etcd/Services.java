@@ -110,7 +110,7 @@ final class Services {
                 members,
                 log.upgrades(),
                 reachability(host.log(), resources),
-                backend.applicationHashes()::collect);
+                backend.checks());
         registerGauges(host.metrics());
 
         Passwords passwords =
@@ -171,6 +171,8 @@ final class Services {
                 context.reads(),
                 backend.housekeeping().size(),
                 options.quotaBytes());
+        PeerGauges.registerChecks(
+                registry, context.peer(), context.reads(), backend.checks().interval());
         ProcessGauges.register(registry);
         WatchPump watches = backend.watches();
         registry.<Gauge<?>>register("etcd_debugging_mvcc_watch_stream_total", () -> (long) watches.streams());

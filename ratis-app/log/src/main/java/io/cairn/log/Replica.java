@@ -35,6 +35,9 @@ public interface Replica {
     /** On the leader: milliseconds since a member last responded; a large number if it never did. */
     long silentMillis(long member);
 
+    /** The cluster's time, in epoch milliseconds; this peer's own while that is not known. */
+    long timeMillis();
+
     PeerNetwork network();
 
     DiskHeadroom disk();

@@ -1,8 +1,10 @@
 package io.cairn.log;
 
 import io.cairn.statemachine.Position;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
 /** Snapshots of this peer and the log that they bound. Thread-safe. */
 public interface SnapshotControl {
@@ -43,6 +45,15 @@ public interface SnapshotControl {
 
     /** Like {@link #create}, but leaves the purge to the schedule, which retains entries for whoever reads the log. */
     CompletableFuture<SnapshotMetadata> createWithoutPurge();
+
+    /**
+     * Reads all snapshots. Sets those aside that are corrupt, and takes a new one. Blocks.
+     *
+     * @param pace told the size of each read; may block, or throw to give up
+     * @return a description of each one that was corrupt
+     * @throws IOException if one cannot be read or replaced
+     */
+    List<String> verify(LongConsumer pace) throws IOException;
 
     /** Finished snapshots, newest first. */
     List<SnapshotMetadata> list();

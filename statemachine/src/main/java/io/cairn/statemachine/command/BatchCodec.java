@@ -3,6 +3,7 @@ package io.cairn.statemachine.command;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.command.ClusterCommand.AddMember;
+import io.cairn.statemachine.command.ClusterCommand.ReportCheck;
 import io.cairn.statemachine.command.ClusterCommand.UpdateMember;
 import io.cairn.statemachine.command.Command.ApplicationCommand;
 import io.cairn.statemachine.command.Command.PublishMember;
@@ -106,6 +107,9 @@ public final class BatchCodec {
         }
         if (command instanceof UpdateMember update) {
             return COMMAND_OVERHEAD + sizeOf(update.peerUrls());
+        }
+        if (command instanceof ReportCheck check) {
+            return COMMAND_OVERHEAD + sizeOf(List.of(check.report().note()));
         }
         if (command instanceof ApplicationCommand own) {
             return COMMAND_OVERHEAD + own.body().length();

@@ -4,11 +4,14 @@ import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.command.BatchCodec.UnknownCommandException;
 import io.cairn.statemachine.command.ClusterCommand.AddMember;
+import io.cairn.statemachine.command.ClusterCommand.BeginCheck;
 import io.cairn.statemachine.command.ClusterCommand.ClaimMember;
 import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.ClusterCommand.RemoveMember;
+import io.cairn.statemachine.command.ClusterCommand.ReportCheck;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.ClusterCommand.UpdateMember;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * update  = 33 id:fixed64 count peerUrl*
  * alarm   = 34 member:fixed64 type:byte flags:byte                        flags: 1 active, 2 automatic
  * backup  = 35 good:varint every:varint                                   milliseconds; 36 if continuous
+ * check   = 37
+ * report  = 38 index:varint member:fixed64 damaged:byte hash:varint note
  * </pre>
  */
 final class ClusterCodec {
@@ -51,6 +56,10 @@ final class ClusterCodec {
             out.writeByte(backup.status().continuous() ? Tag.RECORD_CONTINUOUS_BACKUP : Tag.RECORD_BACKUP);
             out.writeVarint(backup.status().verifiedMillis())
                     .writeVarint(backup.status().intervalMillis());
+        } else if (command instanceof BeginCheck) {
+            out.writeByte(Tag.BEGIN_CHECK);
+        } else if (command instanceof ReportCheck check) {
+            check.report().write(out.writeByte(Tag.REPORT_CHECK).writeVarint(check.index()));
         }
     }
 
@@ -66,6 +75,8 @@ final class ClusterCodec {
             case Tag.SET_ALARM -> setAlarm(in);
             case Tag.RECORD_BACKUP, Tag.RECORD_CONTINUOUS_BACKUP ->
                 new RecordBackup(new BackupStatus(in.readVarint(), in.readVarint(), tag != Tag.RECORD_BACKUP));
+            case Tag.BEGIN_CHECK -> new BeginCheck();
+            case Tag.REPORT_CHECK -> new ReportCheck(in.readVarint(), CheckStatus.Report.read(in));
             default -> null;
         };
     }

@@ -2,9 +2,10 @@ package io.cairn.statemachine.command;
 
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.CheckStatus;
 import java.util.List;
 
-/** Changes cluster metadata: invitations, addresses, alarms, backups. Never affects keys or the revision. */
+/** Changes cluster metadata: invitations, addresses, alarms, backups, checks. Never affects keys or the revision. */
 public sealed interface ClusterCommand extends Command {
     /**
      * Invites a peer. Rejected if the id or a URL is in use, or if the learner limit is reached.
@@ -45,4 +46,14 @@ public sealed interface ClusterCommand extends Command {
 
     /** Updates the backup status; see {@link BackupStatus#after}. Idempotent. */
     record RecordBackup(BackupStatus status) implements ClusterCommand {}
+
+    /** Has every member check its data, and hash its state after this entry; see {@link CheckStatus}. */
+    record BeginCheck() implements ClusterCommand {}
+
+    /**
+     * Adds a member's report to a check. Ignored if the check is superseded or the member has reported.
+     *
+     * @param index of the entry that began the check
+     */
+    record ReportCheck(long index, CheckStatus.Report report) implements ClusterCommand {}
 }

@@ -38,6 +38,8 @@ final class Tag {
     static final int RECORD_BACKUP = 35;
     // Since cluster version 4.
     static final int RECORD_CONTINUOUS_BACKUP = 36;
+    static final int BEGIN_CHECK = 37;
+    static final int REPORT_CHECK = 38;
 
     static final int ADD_USER = 20;
     static final int DELETE_USER = 21;

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -78,10 +79,16 @@ final class Checksums {
 
     /** Reads the whole file. */
     static int crc32c(Path file) throws IOException {
+        return crc32c(file, bytes -> {});
+    }
+
+    /** @param pace told the size of each read */
+    static int crc32c(Path file, LongConsumer pace) throws IOException {
         CRC32C sum = new CRC32C();
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             while (channel.read(buffer) >= 0) {
+                pace.accept(buffer.position());
                 sum.update(buffer.flip());
                 buffer.clear();
             }

@@ -12,9 +12,14 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,6 +149,27 @@ public final class SnapshotStore {
     }
 
     /**
+     * Like {@link #verify} for all snapshots, but reads a file that they share only once. Thread-safe.
+     *
+     * @param pace told the size of each read; may block, or throw to give up
+     * @return what is wrong with each corrupt one, newest first
+     */
+    public Map<Snapshot, CorruptSnapshotException> verifyAll(LongConsumer pace) throws IOException {
+        Map<Snapshot, CorruptSnapshotException> corrupt = new LinkedHashMap<>();
+        Set<Object> verified = new HashSet<>();
+        for (Snapshot snapshot : list()) {
+            try (Pin pin = pin(snapshot)) {
+                if (pin != null) {
+                    Verification.everything(snapshot.directory(), snapshot.manifest(), verified, pace);
+                }
+            } catch (CorruptSnapshotException e) {
+                corrupt.put(snapshot, e);
+            }
+        }
+        return corrupt;
+    }
+
+    /**
      * Reads one file and compares it with the manifest, before it is sent. Hold a pin meanwhile.
      *
      * @throws IllegalArgumentException no such file in the manifest
@@ -204,6 +230,24 @@ public final class SnapshotStore {
     /** The directories of the quarantined snapshots that are still kept. */
     public List<Path> quarantined() throws IOException {
         return directory.quarantined();
+    }
+
+    /**
+     * Quarantines a corrupt snapshot, and all that have a hard link to its corrupt file. A new snapshot would take over the
+     * file's checksum from any of them.
+     */
+    public void quarantine(Snapshot snapshot, String file) throws IOException {
+        Path corrupt = snapshot.files().resolve(file);
+        for (Snapshot other : list()) {
+            Path link = other.files().resolve(file);
+            if (!other.equals(snapshot)
+                    && Files.exists(corrupt)
+                    && Files.exists(link)
+                    && Files.isSameFile(corrupt, link)) {
+                quarantine(other);
+            }
+        }
+        quarantine(snapshot);
     }
 
     /**

@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /** Verifies files on disk against a manifest. Thread-safe. */
@@ -41,11 +43,29 @@ public final class Verification {
 
     /** Reads everything: the manifest and all files. */
     static void everything(Path directory, Manifest manifest) throws IOException {
+        everything(directory, manifest, new HashSet<>(), bytes -> {});
+    }
+
+    /**
+     * @param verified identifies the files that need no reading, since snapshots share them; receives this one's
+     * @param pace told the size of each read
+     */
+    static void everything(Path directory, Manifest manifest, Set<Object> verified, LongConsumer pace)
+            throws IOException {
         if (!Manifest.read(directory.resolve(Manifest.NAME)).equals(manifest)) {
             throw new CorruptSnapshotException(Manifest.NAME, "belongs to another snapshot");
         }
         shape(directory, manifest);
-        contents(directory.resolve(Snapshot.FILES), manifest);
+        Path files = directory.resolve(Snapshot.FILES);
+        for (FileSum file : manifest.files()) {
+            Path path = files.resolve(file.name());
+            Object inode = DurableFiles.attributes(path).fileKey();
+            Object identity = List.of(inode == null ? path : inode, file);
+            if (!verified.contains(identity)) {
+                compare(file, Checksums.crc32c(path, pace));
+                verified.add(identity);
+            }
+        }
     }
 
     /**
@@ -81,7 +101,10 @@ public final class Verification {
     }
 
     static void content(Path files, FileSum file) throws IOException {
-        int crc32c = Checksums.crc32c(files.resolve(file.name()));
+        compare(file, Checksums.crc32c(files.resolve(file.name())));
+    }
+
+    private static void compare(FileSum file, int crc32c) throws CorruptSnapshotException {
         if (crc32c != file.crc32c()) {
             throw new CorruptSnapshotException(
                     file.name(), String.format("has CRC32C %08x, the manifest says %08x", crc32c, file.crc32c()));

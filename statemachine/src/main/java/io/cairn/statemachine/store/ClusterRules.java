@@ -1,14 +1,17 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Invitation;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.command.ClusterCommand;
 import io.cairn.statemachine.command.ClusterCommand.AddMember;
+import io.cairn.statemachine.command.ClusterCommand.BeginCheck;
 import io.cairn.statemachine.command.ClusterCommand.ClaimMember;
 import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.ClusterCommand.RemoveMember;
+import io.cairn.statemachine.command.ClusterCommand.ReportCheck;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.ClusterCommand.UpdateMember;
 import io.cairn.statemachine.command.Outcome;
@@ -24,7 +27,15 @@ import org.jspecify.annotations.Nullable;
  * @param membership the membership after the command; unchanged if it was rejected
  */
 record ClusterRules(Membership membership, Outcome outcome) {
-    static ClusterRules run(Membership before, ClusterCommand command, long revision) {
+    /** @param index of the command's entry, which has this time */
+    static ClusterRules run(Membership before, ClusterCommand command, long revision, long index, long timeMillis) {
+        if (command instanceof BeginCheck) {
+            return new ClusterRules(
+                    before.with(before.checks().begin(index, timeMillis)), new Outcome.Published(revision));
+        }
+        if (command instanceof ReportCheck check) {
+            return new ClusterRules(report(before, check), new Outcome.Published(revision));
+        }
         if (command instanceof SetAlarm set) {
             return set(before, set, revision);
         }
@@ -36,6 +47,22 @@ record ClusterRules(Membership membership, Outcome outcome) {
         return reason != null
                 ? new ClusterRules(before, new Outcome.Rejected(revision, reason))
                 : new ClusterRules(change(before, command), new Outcome.Published(revision));
+    }
+
+    /** A complete check settles the dispute of an earlier one. */
+    private static Membership report(Membership before, ReportCheck command) {
+        CheckStatus checks = before.checks();
+        long member = command.report().member();
+        if (command.index() != checks.index() || checks.report(member).isPresent()) {
+            return before;
+        }
+        Membership after =
+                before.with(checks.with(command.report(), before.configuration().memberIds()));
+        List<Alarm> alarms = new ArrayList<>(after.alarms());
+        if (after.checks().isComplete() && !checks.isComplete()) {
+            alarms.remove(CheckStatus.DISPUTE);
+        }
+        return after.withAlarms(alarms);
     }
 
     private static @Nullable Reason rejection(Membership before, ClusterCommand command) {

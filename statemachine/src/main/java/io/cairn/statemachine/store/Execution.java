@@ -274,7 +274,7 @@ final class Execution {
             return new Outcome.Published(state.revision());
         }
         if (command instanceof ClusterCommand cluster) {
-            ClusterRules done = ClusterRules.run(membership, cluster, state.revision());
+            ClusterRules done = ClusterRules.run(membership, cluster, state.revision(), position.index(), nowMillis);
             membership = done.membership();
             return done.outcome();
         }

@@ -64,7 +64,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
             throw RocksFailures.opening(files, e);
         }
         read(files, all, (rocks, first) -> {
-            rocks.verifyChecksum();
+            TableScrub.run(rocks, bytes -> {});
             return files;
         });
     }

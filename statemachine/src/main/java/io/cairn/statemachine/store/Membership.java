@@ -2,6 +2,7 @@ package io.cairn.statemachine.store;
 
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Invitation;
@@ -16,7 +17,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cluster metadata: members, invitations, active alarms and backup status. Immutable.
+ * Cluster metadata: members, invitations, active alarms, and the status of backups and checks. Immutable.
  *
  * @param members one row per participant, possibly more during a configuration change; sorted by unsigned id
  * @param invitations of members that were announced before they joined, in the order of announcement
@@ -27,9 +28,10 @@ record Membership(
         List<Member> members,
         List<Invitation> invitations,
         List<Alarm> alarms,
-        BackupStatus backups) {
+        BackupStatus backups,
+        CheckStatus checks) {
     static final Membership NONE =
-            new Membership(Configuration.EMPTY, List.of(), List.of(), List.of(), BackupStatus.NONE);
+            new Membership(Configuration.EMPTY, List.of(), List.of(), List.of(), BackupStatus.NONE, CheckStatus.NONE);
 
     private static final Comparator<Member> BY_ID = (a, b) -> Long.compareUnsigned(a.id(), b.id());
 
@@ -60,7 +62,8 @@ record Membership(
                 rows,
                 invitations.stream().filter(i -> !left.test(i.id())).toList(),
                 alarms.stream().filter(a -> !left.test(a.member())).toList(),
-                backups);
+                backups,
+                checks);
     }
 
     private Member row(Participant participant) {
@@ -88,19 +91,23 @@ record Membership(
     }
 
     Membership withMembers(List<Member> rows) {
-        return new Membership(configuration, rows, invitations, alarms, backups);
+        return new Membership(configuration, rows, invitations, alarms, backups, checks);
     }
 
     Membership withInvitations(List<Invitation> rows) {
-        return new Membership(configuration, members, rows, alarms, backups);
+        return new Membership(configuration, members, rows, alarms, backups, checks);
     }
 
     Membership withAlarms(List<Alarm> rows) {
-        return new Membership(configuration, members, invitations, rows, backups);
+        return new Membership(configuration, members, invitations, rows, backups, checks);
     }
 
     Membership with(BackupStatus status) {
-        return new Membership(configuration, members, invitations, alarms, status);
+        return new Membership(configuration, members, invitations, alarms, status, checks);
+    }
+
+    Membership with(CheckStatus status) {
+        return new Membership(configuration, members, invitations, alarms, backups, status);
     }
 
     /** Current and invited members, sorted by unsigned id. */

@@ -4,13 +4,17 @@ import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Invitation;
 import io.cairn.statemachine.Member;
 import java.util.List;
 
-/** Encodes the membership row. Rows from earlier builds end before the invitations or before the backups. */
+/**
+ * Encodes the membership row. Rows from earlier builds end before the invitations or before the backups. Until the first
+ * check, which needs cluster version 4, the row ends before the checks.
+ */
 final class MembershipCodec {
     private static final Alarm.Type[] ALARMS = Alarm.Type.values();
 
@@ -40,11 +44,22 @@ final class MembershipCodec {
         }
         out.writeVarint(membership.backups().verifiedMillis());
         out.writeVarint(membership.backups().intervalMillis());
-        if (membership.backups().continuous()) {
+        boolean checked = !membership.checks().equals(CheckStatus.NONE);
+        if (checked || membership.backups().continuous()) {
             // Only then, so that the row is that of earlier builds while they may be members.
-            out.writeByte(1);
+            out.writeByte(membership.backups().continuous() ? 1 : 0);
+        }
+        if (checked) {
+            write(out, membership.checks());
         }
         return out.toArray();
+    }
+
+    private static void write(ByteWriter out, CheckStatus checks) {
+        out.writeVarint(checks.index()).writeVarint(checks.begunMillis());
+        out.writeVarint(checks.reports().size());
+        checks.reports().forEach(report -> report.write(out));
+        out.writeVarint(checks.incomplete()).writeVarint(checks.completeMillis());
     }
 
     private static void write(ByteWriter out, List<Participant> participants) {
@@ -58,7 +73,7 @@ final class MembershipCodec {
         List<Member> members = in.readList(
                 () -> new Member(in.readFixed64(), in.readText(), in.readTexts(), in.readTexts(), in.readByte() == 1));
         if (in.remaining() == 0) {
-            return new Membership(configuration, members, List.of(), List.of(), BackupStatus.NONE);
+            return new Membership(configuration, members, List.of(), List.of(), BackupStatus.NONE, CheckStatus.NONE);
         }
         List<Invitation> invitations = in.readList(
                 () -> new Invitation(in.readFixed64(), in.readTexts(), in.readByte() == 1, in.readFixed64()));
@@ -67,7 +82,17 @@ final class MembershipCodec {
         BackupStatus backups = in.remaining() == 0
                 ? BackupStatus.NONE
                 : new BackupStatus(in.readVarint(), in.readVarint(), in.remaining() > 0 && in.readByte() == 1);
-        return new Membership(configuration, members, invitations, alarms, backups);
+        CheckStatus checks = in.remaining() == 0 ? CheckStatus.NONE : readChecks(in);
+        return new Membership(configuration, members, invitations, alarms, backups, checks);
+    }
+
+    private static CheckStatus readChecks(ByteReader in) {
+        return new CheckStatus(
+                in.readVarint(),
+                in.readVarint(),
+                in.readList(() -> CheckStatus.Report.read(in)),
+                (int) in.readVarint(),
+                in.readVarint());
     }
 
     private static Alarm.Type alarmType(int code) {

@@ -3,6 +3,7 @@ package io.cairn.statemachine.store;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
@@ -24,6 +25,7 @@ import io.cairn.statemachine.store.View.KeyChange;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One reader's reference to a published state. */
@@ -107,13 +109,8 @@ final class PinnedView implements View {
     }
 
     @Override
-    public int stateHash() {
-        return StateHash.of(rows());
-    }
-
-    @Override
-    public int applicationHash() {
-        return StateHash.ofApplication(rows());
+    public int stateHash(LongConsumer pace) {
+        return StateHash.of(pin, rows(), pace);
     }
 
     @Override
@@ -199,6 +196,11 @@ final class PinnedView implements View {
     @Override
     public BackupStatus backups() {
         return metadata.membership().backups();
+    }
+
+    @Override
+    public CheckStatus checks() {
+        return metadata.membership().checks();
     }
 
     @Override

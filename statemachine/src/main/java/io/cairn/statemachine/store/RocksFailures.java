@@ -45,7 +45,7 @@ final class RocksFailures {
         return damage ? FaultException.damage(message, e) : new FaultException(message, e);
     }
 
-    private static boolean isCorrupt(RocksDBException e) {
+    static boolean isCorrupt(RocksDBException e) {
         return is(e, Status.Code.Corruption);
     }
 

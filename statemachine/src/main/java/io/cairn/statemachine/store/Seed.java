@@ -1,6 +1,7 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Position;
@@ -96,8 +97,8 @@ public final class Seed {
     private static StoreMetadata after(StoreMetadata before, NewCluster cluster) {
         // Keep the backup status, so that missing backups of the new cluster get reported.
         BackupStatus backups = before.membership().backups();
-        Membership membership =
-                new Membership(cluster.configuration(), cluster.members(), List.of(), List.of(), backups);
+        Membership membership = new Membership(
+                cluster.configuration(), cluster.members(), List.of(), List.of(), backups, CheckStatus.NONE);
         long revision = cluster.restore().firstRevision();
         return before.at(new Position(FIRST_TERM, Math.max(1, before.position().index())))
                 .withRevisions(revision, cluster.compact() ? revision : before.compactedRevision())

@@ -1,52 +1,110 @@
 package io.cairn.statemachine.store;
 
+import io.cairn.common.Bytes;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
- * CRC-32C over all replicated state: live keys, history, and cluster and client metadata. Excludes what may differ
- * between consistent peers: garbage collection progress and log position.
+ * CRC-32C over the rows of all families that a client can read. Of the changes up to the compacted revision, those are the
+ * puts that were current at that revision; garbage collection deletes the others, on each peer in its own time.
+ *
+ * <p>A peer whose hash differs from the majority's discards its store, so only a new cluster version may change what is hashed.
  */
 final class StateHash {
-    private StateHash() {}
+    /** An open iterator keeps tables on the disk that compactions have replaced, so it is renewed after this many bytes. */
+    private static final long PART_BYTES = 8 << 20;
+
+    private final SharedSnapshot snapshot;
+    private final long compacted;
+    private final LongConsumer pace;
+    private final CRC32C crc = new CRC32C();
+    private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+
+    /** The last key in the scan of the index that had a change up to the compacted revision. */
+    private @Nullable Bytes compactedKey;
+
+    private StateHash(SharedSnapshot snapshot, long compacted, LongConsumer pace) {
+        this.snapshot = snapshot;
+        this.compacted = compacted;
+        this.pace = pace;
+    }
 
     /** Reads everything: seconds to minutes. */
-    static int of(Rows rows) {
-        CRC32C crc = new CRC32C();
+    static int of(SharedSnapshot snapshot, Rows rows, LongConsumer pace) {
+        StateHash hash = new StateHash(snapshot, rows.compactedRevision(), pace);
+        hash.add(rows.revision());
+        hash.add(rows.compactedRevision());
         for (Family family : Family.values()) {
-            if (family != Family.HISTORY && family != Family.INDEX) {
-                update(crc, rows, family);
+            hash.add(family.label());
+            byte[] from = {};
+            while (from != null) {
+                from = hash.addPart(family, from);
             }
         }
-        View.HashResult.Hash history = (View.HashResult.Hash) HistoryHash.of(rows, 0);
-        String facts = history.hash() + " " + rows.revision() + " " + rows.compactedRevision();
-        update(crc, facts.getBytes(StandardCharsets.US_ASCII));
-        return (int) crc.getValue();
+        return (int) hash.crc.getValue();
     }
 
-    /** See {@link View#applicationHash}. */
-    static int ofApplication(Rows rows) {
-        CRC32C crc = new CRC32C();
-        update(crc, rows, Family.APPLICATION);
-        return (int) crc.getValue();
-    }
-
-    private static void update(CRC32C crc, Rows rows, Family family) {
-        crc.update(family.label());
-        try (Scan scan = rows.scan(family, null)) {
-            for (boolean more = scan.seek(new byte[0]); more; more = scan.next()) {
-                byte[] key = scan.key();
-                if (family != Family.META || MetaRows.isReplicated(key)) {
-                    update(crc, key);
-                    update(crc, scan.value());
+    /** Returns the first row of the next part, or null at the end of the family. */
+    private byte @Nullable [] addPart(Family family, byte[] from) {
+        try (RowIterator rows = snapshot.backgroundIterator(family, null);
+                RowIterator index = snapshot.backgroundIterator(Family.INDEX, null)) {
+            long read = 0;
+            for (boolean more = rows.seek(from); more; more = rows.next()) {
+                byte[] key = rows.key();
+                if (read >= PART_BYTES) {
+                    return key;
                 }
+                byte[] value = rows.value();
+                if (counts(family, key, value, index)) {
+                    add(key);
+                    add(value);
+                }
+                read += key.length + value.length;
+                pace.accept(key.length + value.length);
             }
+            rows.throwIfFailed();
+            return null;
         }
     }
 
-    private static void update(CRC32C crc, byte[] bytes) {
-        crc.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes.length));
+    private boolean counts(Family family, byte[] key, byte[] value, RowIterator index) {
+        return switch (family) {
+            case HISTORY -> RowKeys.historyMain(key) > compacted || isKeptInHistory(key, value, index);
+            case INDEX -> RowKeys.indexMain(key) > compacted || isKeptInIndex(key, value);
+            case META -> MetaRows.isReplicated(key);
+            case APPLICATION, LATEST, LEASE -> true;
+        };
+    }
+
+    private boolean isKeptInHistory(byte[] row, byte[] value, RowIterator index) {
+        if (RowKeys.isTombstone(row)) {
+            return false;
+        }
+        Bytes key = KeyValueRow.decode(value).key();
+        if (!index.seek(RowKeys.indexAt(key, compacted))) {
+            index.throwIfFailed();
+            return false;
+        }
+        return Arrays.equals(index.key(), RowKeys.index(key, RowKeys.historyMain(row), RowKeys.historySub(row)));
+    }
+
+    /** The index has a key's newest change first. */
+    private boolean isKeptInIndex(byte[] row, byte[] value) {
+        Bytes key = RowKeys.indexKey(row);
+        boolean newest = compactedKey == null || !compactedKey.equals(key);
+        compactedKey = key;
+        return newest && value[0] == RowKeys.IndexValue.PUT;
+    }
+
+    private void add(byte[] bytes) {
+        add(bytes.length);
         crc.update(bytes);
+    }
+
+    private void add(long value) {
+        crc.update(number.clear().putLong(0, value));
     }
 }

@@ -3,6 +3,7 @@ package io.cairn.statemachine.store;
 import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.CallId;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.Position;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -71,7 +73,6 @@ public final class Store implements ReplicatedState, AutoCloseable {
     private Consumer<CallId> machineCalls = call -> {};
     private volatile @Nullable Published published;
     private volatile @Nullable PublishListener listener;
-    private volatile Runnable positionListener = () -> {};
     private volatile AppendListener appendListener = logs -> {};
 
     private Store(StoreOptions options, long entryBytesMax, Generations generations, Database database)
@@ -257,7 +258,6 @@ public final class Store implements ReplicatedState, AutoCloseable {
         Published now = published;
         if (now != null && position.index() > now.metadata().position().index()) {
             published = new Published(now.pin(), now.metadata().at(position), now.access());
-            positionListener.run();
         }
     }
 
@@ -268,7 +268,6 @@ public final class Store implements ReplicatedState, AutoCloseable {
         if (last != null) {
             last.pin().release();
             notifyListener(last, next);
-            positionListener.run();
         }
     }
 
@@ -292,14 +291,6 @@ public final class Store implements ReplicatedState, AutoCloseable {
     /** Sets the listener for new records, replacing any previous one. */
     public void listenToAppends(AppendListener listener) {
         this.appendListener = listener;
-    }
-
-    /**
-     * Sets the listener for every published position, replacing any previous one. It is called like a
-     * {@link PublishListener}, so a {@link #view} that it takes is of that position.
-     */
-    public void listenToPositions(Runnable listener) {
-        this.positionListener = listener;
     }
 
     /** The newest published state, to be closed by the caller. */
@@ -327,6 +318,11 @@ public final class Store implements ReplicatedState, AutoCloseable {
     /** The active alarms in the newest published state. Cheap. */
     public List<Alarm> alarms() {
         return current().metadata().membership().alarms();
+    }
+
+    /** The status of the full checks in the newest published state. Cheap. */
+    public CheckStatus checks() {
+        return current().metadata().membership().checks();
     }
 
     /** The token signing key in the newest published state; null if authentication is off. Cheap. */
@@ -536,10 +532,27 @@ public final class Store implements ReplicatedState, AutoCloseable {
      * @throws io.cairn.statemachine.FaultException if a block is corrupt
      */
     public void verify() {
+        verify(bytes -> {});
+    }
+
+    /**
+     * Like {@link #verify()}. Reads past the block cache and, where the file system allows it, past the page cache. Keeps
+     * neither dead rows nor dead tables on the disk.
+     *
+     * @param pace told the size of each table that was read; may block, or throw to give up
+     */
+    public void verify(LongConsumer pace) {
+        Database verified;
         try (PinnedView view = pinned()) {
-            view.database().rocks().verifyChecksum();
+            verified = view.database();
+            verified.retain();
+        }
+        try {
+            TableScrub.run(verified.rocks(), pace);
         } catch (RocksDBException e) {
             throw RocksFailures.reading(e);
+        } finally {
+            verified.release();
         }
     }
 

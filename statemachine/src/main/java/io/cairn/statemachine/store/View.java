@@ -3,6 +3,7 @@ package io.cairn.statemachine.store;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
@@ -22,6 +23,7 @@ import io.cairn.statemachine.command.RequiredPermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,11 +96,17 @@ public interface View extends AutoCloseable {
      */
     HashResult hash(long revision);
 
-    /** CRC-32C over all replicated state, equal on peers that are at the same entry. Reads everything. */
-    int stateHash();
+    /** CRC-32C over all that a client can read, equal on peers that are at the same entry. Reads everything. */
+    default int stateHash() {
+        return stateHash(bytes -> {});
+    }
 
-    /** CRC-32C over the logs, the timers and the state machine's own keys, which {@link #hash} omits. Reads them all. */
-    int applicationHash();
+    /**
+     * Like {@link #stateHash()}. Adds nothing to the block cache.
+     *
+     * @param pace told the size of each row that was read; may block, or throw to give up
+     */
+    int stateHash(LongConsumer pace);
 
     /** Costs one lookup. */
     ApplicationUsage usage();
@@ -162,6 +170,9 @@ public interface View extends AutoCloseable {
 
     /** The status of scheduled backups. */
     BackupStatus backups();
+
+    /** The status of the full checks. */
+    CheckStatus checks();
 
     /** The most recent restores that led to this cluster, newest first; empty if it began without data. */
     List<Restore> lineage();

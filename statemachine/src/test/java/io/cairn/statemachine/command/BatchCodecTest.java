@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.PasswordHash;
@@ -318,6 +319,22 @@ class BatchCodecTest {
                         new SetAlarm(new Alarm(12, Alarm.Type.NOSPACE, true), true),
                         new RecordBackup(new BackupStatus(128, 5)),
                         new RecordBackup(new BackupStatus(128, 5, true))));
+        assertEquals(batch, BatchCodec.decode(HexFormat.of().parseHex(bytes)));
+        assertEquals(bytes, HexFormat.of().formatHex(BatchCodec.encode(batch)));
+    }
+
+    @Test
+    void shouldKeepTheBytesOfChecksForever() throws Exception {
+        String bytes = "01" + "0000000000000001" + "02" + "0000000000000003" + "04" + "02" + "25" + "26" + "8001"
+                + "0000000000000009" + "01" + "ffffffff0f" + "0161";
+        Batch batch = new Batch(
+                1,
+                2,
+                3,
+                4,
+                List.of(
+                        new ClusterCommand.BeginCheck(),
+                        new ClusterCommand.ReportCheck(128, new CheckStatus.Report(9, true, -1, "a"))));
         assertEquals(batch, BatchCodec.decode(HexFormat.of().parseHex(bytes)));
         assertEquals(bytes, HexFormat.of().formatHex(BatchCodec.encode(batch)));
     }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.zip.CRC32C;
@@ -48,6 +49,22 @@ final class ChecksumsTest {
                 NAME,
                 assertThrows(CorruptSnapshotException.class, () -> snapshots.verify(second))
                         .file());
+    }
+
+    @Test
+    void shouldReadASharedFileOnceAndNotInheritTheChecksumOfACorruptOne() throws Exception {
+        Snapshot second = Samples.create(snapshots, 1, 2, this::link);
+        long[] read = {0};
+        assertEquals(Map.of(), snapshots.verifyAll(bytes -> read[0] += bytes));
+        assertEquals(Files.size(live), read[0]);
+
+        Samples.flip(live, 3);
+        Files.setLastModifiedTime(live, LONG_AGO);
+        assertEquals(
+                snapshots.list(), List.copyOf(snapshots.verifyAll(bytes -> {}).keySet()));
+        snapshots.quarantine(second, NAME);
+        assertEquals(List.of(), snapshots.list());
+        snapshots.verify(Samples.create(snapshots, 1, 3, this::link));
     }
 
     @Test

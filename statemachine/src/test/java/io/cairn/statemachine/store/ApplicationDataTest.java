@@ -1,12 +1,12 @@
 package io.cairn.statemachine.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.ClusterVersion;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.Retention;
 import io.cairn.statemachine.StateMachine;
@@ -29,10 +29,9 @@ import io.cairn.statemachine.command.Records;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,10 +96,12 @@ class ApplicationDataTest {
         return new Append("large", Records.of(List.of(incompressible())), 0);
     }
 
-    private static int hash(Fixture peer) {
-        try (View view = peer.store.view()) {
-            return view.applicationHash();
+    private static List<String> stored(Fixture peer) {
+        List<String> rows = new ArrayList<>();
+        try (PinnedView view = (PinnedView) peer.store.view()) {
+            view.rows().application().scan(KeyRange.all(), (key, row) -> rows.add(key + "=" + Arrays.toString(row)));
         }
+        return rows;
     }
 
     @Test
@@ -159,7 +160,7 @@ class ApplicationDataTest {
         Alarm corrupt = new Alarm(1, Alarm.Type.CORRUPT, false);
         fixture.apply(Fixture.append("a", 0, "1"), new Retain("a", new Retention(0, 0, 1000)), submit("x1"));
         fixture.apply(new SetAlarm(corrupt, true));
-        int before = hash(fixture);
+        List<String> before = stored(fixture);
 
         fixture.timeMillis = 9000;
         for (Command command : List.of(
@@ -170,24 +171,13 @@ class ApplicationDataTest {
                 new Txn(List.of(), List.of(submit("x")), List.of()))) {
             assertEquals(new Outcome.Rejected(1, Outcome.Reason.CORRUPT), fixture.applyOne(command));
         }
-        assertEquals(before, hash(fixture));
+        assertEquals(before, stored(fixture));
         assertEquals(Long.MAX_VALUE, fixture.store.nextDueMillis());
 
         fixture.apply(new SetAlarm(corrupt, false));
         fixture.apply(new Tick());
         assertEquals(2, fixture.log("a").first());
         assertEquals(1, fixture.read("fired", 1).size());
-    }
-
-    @Test
-    void shouldHashLogsKeysAndTimersButNotTheKeysOfClients() {
-        Set<Integer> hashes = new HashSet<>(Set.of(hash(fixture)));
-        for (Command change : List.of(Fixture.append("a", 0, "1"), submit("x1"), submit("x2"), submit("y"))) {
-            fixture.apply(change);
-            assertTrue(hashes.add(hash(fixture)), change.toString());
-        }
-        fixture.apply(Fixture.put("k", "v"));
-        assertFalse(hashes.add(hash(fixture)));
     }
 
     @Test
@@ -226,7 +216,7 @@ class ApplicationDataTest {
 
     private void assertGoesOn(Fixture copy) {
         copy.store.use(MACHINE);
-        assertEquals(hash(fixture), hash(copy));
+        assertEquals(stored(fixture), stored(copy));
         assertEquals(fixture.store.versions(), copy.store.versions());
         assertEquals(1000, copy.store.timeMillis());
         assertEquals(2000, copy.store.nextDueMillis());

@@ -9,7 +9,6 @@ import io.cairn.client.CairnException;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberList;
 import io.cairn.client.admin.Status.EtcdStatus;
-import io.cairn.client.admin.Status.MemberHashes;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -105,31 +104,6 @@ public final class Peers {
                 .filter(peer -> id != 0 && peer.id() == id && !peer.endpoint().isEmpty())
                 .findFirst()
                 .orElseThrow(() -> new CliException("no leader known at " + String.join(", ", client.endpoints())));
-    }
-
-    /** Has the peer collect the members' hashes of logs and state machine. etcd and earlier builds have neither. */
-    public static Response<MemberHashes> applicationHashes(CairnClient client, String endpoint) {
-        return query(endpoint, at -> client.status().async().hashApplication(at).exceptionallyCompose(Peers::orNone));
-    }
-
-    private static CompletableFuture<MemberHashes> orNone(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof CairnException call && call.kind() == CairnException.Kind.UNIMPLEMENTED
-                ? CompletableFuture.completedFuture(MemberHashes.NONE)
-                : CompletableFuture.failedFuture(failure);
-    }
-
-    /** One member's part of {@link #applicationHashes}; empty if there is nothing to compare. */
-    public static Optional<Response<Long>> hashOf(long member, Response<MemberHashes> collected) {
-        if (!(collected instanceof Response.Success<MemberHashes> all)) {
-            return Optional.of(new Response.Failure<>(collected.error()));
-        }
-        Long hash = all.value().hashes().get(member);
-        if (hash != null) {
-            return Optional.of(new Response.Success<>(hash));
-        }
-        String error = all.value().errors().getOrDefault(member, "the other peers do not know it as a member");
-        return all.value().equals(MemberHashes.NONE) ? Optional.empty() : Optional.of(new Response.Failure<>(error));
     }
 
     /** Calls all endpoints at once. Responses are in the order of the endpoints. */

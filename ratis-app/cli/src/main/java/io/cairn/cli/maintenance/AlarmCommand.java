@@ -15,6 +15,16 @@ import picocli.CommandLine.Command;
         description = "Alarm related commands",
         subcommands = {AlarmCommand.ListAlarms.class, AlarmCommand.Disarm.class})
 public final class AlarmCommand extends CommandGroup {
+    /** What the CORRUPT alarm means, whether the running checksum or a full check raised it. */
+    public static final String CORRUPT_PROBLEM =
+            "members had different data and no majority agreed, so writes are refused and nothing was deleted";
+
+    /** scripts/dev/test/outage.sh follows this. */
+    public static final String CORRUPT_ADVICE =
+            "start every member and run `cairn check`: if all agree, the alarm clears. If it shows a majority with the"
+                    + " right data, `cairn alarm disarm` and another `cairn check` repair the others. Otherwise run `cairn backup"
+                    + " save --endpoints=MEMBER DIR` for the member with the right data, and restore all members from that";
+
     /** Base of both subcommands, which differ only in their request. */
     abstract static class Alarms extends ClientCommand {
         abstract AlarmList request(CairnClient client);
@@ -40,7 +50,11 @@ public final class AlarmCommand extends CommandGroup {
     static final class ListAlarms extends Alarms {
         @Override
         AlarmList request(CairnClient client) {
-            return client.maintenance().alarms();
+            AlarmList active = client.maintenance().alarms();
+            if (active.alarms().stream().anyMatch(alarm -> alarm.type().equals("CORRUPT"))) {
+                console().error("CORRUPT: `cairn doctor` says what to do");
+            }
+            return active;
         }
     }
 

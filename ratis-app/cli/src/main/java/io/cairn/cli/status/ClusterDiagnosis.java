@@ -3,6 +3,7 @@ package io.cairn.cli.status;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.command.Peers.Response;
+import io.cairn.cli.maintenance.AlarmCommand;
 import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnClient;
@@ -43,8 +44,7 @@ record ClusterDiagnosis(
         Map<Peer, EtcdStatus> stores,
         List<Alarm> alarms,
         Map<Long, Set<String>> clusters,
-        Connectivity connectivity,
-        DataComparison data) {
+        Connectivity connectivity) {
     /** Warning threshold as a fraction of a limit: avoids false alarms but leaves time to react. */
     private static final double WARN_FRACTION = 0.9;
 
@@ -56,6 +56,9 @@ record ClusterDiagnosis(
 
     /** As in the alert CairnShippedLogBehind; it outlasts an election and a restart of the schedule. */
     private static final Duration SHIPPED_LOG_AGE_MAX = Duration.ofMinutes(1);
+
+    /** A member may be down for maintenance during one. */
+    private static final int MISSED_CHECKS = 2;
 
     /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
@@ -100,8 +103,7 @@ record ClusterDiagnosis(
                         Peers.query(Peers.endpoints(queried), client.status().async()::etcd)),
                 leaderKnown ? alarms(client) : List.of(),
                 clusters(endpoints, responses),
-                connectivity,
-                DataComparison.of(client, running));
+                connectivity);
     }
 
     /** Each peer that responded, once, under the name and id that it gave. */
@@ -192,8 +194,8 @@ record ClusterDiagnosis(
             }
         }
         findings.addAll(connectivity.findings(hasLeader()));
-        findings.addAll(data.findings(peers.size()));
-        alarms.forEach(alarm -> findings.add(alarm(alarm)));
+        alarms.stream().map(this::alarm).distinct().forEach(findings::add);
+        checks(findings);
         backups(findings);
         shippedLog(findings);
         versions(findings);
@@ -220,7 +222,7 @@ record ClusterDiagnosis(
     String summary() {
         String leader = leading().map(PeerStatus::name).orElse("unknown");
         return peers.size() + " members, leader " + leader + ", " + tolerated().orElse(0) + " may fail"
-                + (data.equal().isEmpty() ? "" : "; equal data on " + String.join(", ", data.equal()));
+                + checks().map(checks -> "; " + lastCheck(checks)).orElse("");
     }
 
     /** How many members may fail before writes stop, if the leader could be queried. */
@@ -364,14 +366,39 @@ record ClusterDiagnosis(
         String member = Peers.name(peers, alarm.memberId());
         return alarm.type().equals("CORRUPT")
                 ? new Finding(
-                        "",
-                        "the alarm CORRUPT is raised" + (member.isEmpty() ? "" : " for " + member),
-                        "repair each member that is reported to have different data. Once all members have equal"
-                                + " data: `cairn alarm disarm`")
+                        "", "the alarm CORRUPT is raised: " + AlarmCommand.CORRUPT_PROBLEM, AlarmCommand.CORRUPT_ADVICE)
                 : new Finding(
                         member,
                         "has raised the alarm " + alarm.type() + ": writes are rejected",
                         "delete keys and compact, raise the quota, or free disk space; the alarm then clears itself");
+    }
+
+    /** According to the member that has applied the most. */
+    private Optional<PeerStatus.Checks> checks() {
+        return reportedStatuses().stream()
+                .max(Comparator.comparingLong(PeerStatus::applied))
+                .flatMap(PeerStatus::checks);
+    }
+
+    private void checks(List<Finding> findings) {
+        checks().filter(ClusterDiagnosis::isOverdue)
+                .ifPresent(checks -> findings.add(new Finding(
+                        "",
+                        lastCheck(checks) + ", and one is scheduled every " + seconds(checks.interval()),
+                        "run `cairn check`, which says why a member does not take part")));
+    }
+
+    private static boolean isOverdue(PeerStatus.Checks checks) {
+        return !checks.interval().isZero()
+                && checks.age()
+                        .map(age -> age.compareTo(checks.interval().multipliedBy(MISSED_CHECKS)) > 0)
+                        .orElse(checks.incomplete() > MISSED_CHECKS);
+    }
+
+    private static String lastCheck(PeerStatus.Checks checks) {
+        return checks.age()
+                .map(age -> "the last complete check of all data was " + seconds(age) + " ago")
+                .orElse("there has been no complete check of all data");
     }
 
     /** Uses the lowest reported age, since lagging members may not know of the latest backup. */

@@ -15,8 +15,7 @@ import picocli.CommandLine.Parameters;
         name = "doctor",
         description = {
             "Diagnoses problems in the cluster and suggests remedies",
-            "Queries each member directly, so it works without a quorum. Exits with 1 if it finds a problem.",
-            "Also compares the members' data, which needs the root role and reads all of it within --command-timeout."
+            "Queries each member directly, so it works without a quorum. Exits with 1 if it finds a problem."
         })
 public final class DoctorCommand extends CliCommand {
     @Parameters(
@@ -33,7 +32,6 @@ public final class DoctorCommand extends CliCommand {
         }
         try (CairnClient client = globals().connect()) {
             ClusterDiagnosis diagnosis = ClusterDiagnosis.of(client);
-            diagnosis.data().notCompared().forEach(why -> console().error("could not compare the data of " + why));
             return report(diagnosis.findings(), diagnosis.summary());
         }
     }

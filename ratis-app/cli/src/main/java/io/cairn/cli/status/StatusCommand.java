@@ -158,6 +158,12 @@ public final class StatusCommand extends ClientCommand {
                 .put("disk_total_bytes", status.disk().totalBytes())
                 .put("disk_reserve_bytes", status.disk().reserveBytes())
                 .put("disk_level", status.disk().level())
+                .put(
+                        "check_age_ms",
+                        status.checks()
+                                .flatMap(PeerStatus.Checks::age)
+                                .map(Duration::toMillis)
+                                .orElse(NOT_KNOWN))
                 .put("backup_age_ms", status.backupAge().map(Duration::toMillis).orElse(NOT_KNOWN))
                 .put("backup_interval_ms", status.backupInterval().toMillis())
                 .put("backup_continuous", status.backupContinuous())

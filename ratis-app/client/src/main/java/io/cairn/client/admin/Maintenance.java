@@ -1,6 +1,9 @@
 package io.cairn.client.admin;
 
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.BeginCheckRequest;
+import io.cairn.api.admin.BeginCheckResponse;
+import io.cairn.api.admin.DescribeCheckRequest;
 import io.cairn.api.admin.FinalizeUpgradeRequest;
 import io.cairn.api.admin.FinalizeUpgradeResponse;
 import io.cairn.api.etcd.AlarmMember;
@@ -93,6 +96,19 @@ public final class Maintenance {
         return Calls.await(async.defragment(endpoint, timeout));
     }
 
+    /**
+     * Begins a {@link FullCheck}, which supersedes one that is running, and returns its index. Fails with
+     * {@code FAILED_PRECONDITION} below cluster version 4.
+     */
+    public long beginCheck() {
+        return Calls.await(async.beginCheck());
+    }
+
+    /** Returns the newest check that the peer which responds knows of. Needs no leader. */
+    public FullCheck describeCheck() {
+        return Calls.await(async.describeCheck());
+    }
+
     /** Tells what {@link #finalizeUpgrade} would do, and which members are in the way. */
     public Upgrade planUpgrade() {
         return Calls.await(async.planUpgrade());
@@ -147,6 +163,21 @@ public final class Maintenance {
                     .setAlarm(alarm.getAlarm())
                     .build();
             return calls.write(MaintenanceGrpc.getAlarmMethod(), request, AlarmList::of);
+        }
+
+        /** See {@link Maintenance#beginCheck()}. */
+        public CompletableFuture<Long> beginCheck() {
+            // Repeating it does no harm, so it is retried like a read.
+            return calls.read(
+                    AdminGrpc.getBeginCheckMethod(),
+                    BeginCheckRequest.getDefaultInstance(),
+                    BeginCheckResponse::getIndex);
+        }
+
+        /** See {@link Maintenance#describeCheck()}. */
+        public CompletableFuture<FullCheck> describeCheck() {
+            return calls.read(
+                    AdminGrpc.getDescribeCheckMethod(), DescribeCheckRequest.getDefaultInstance(), FullCheck::of);
         }
 
         /** See {@link Maintenance#planUpgrade()}. */

@@ -36,6 +36,7 @@ import java.util.OptionalInt;
  * @param activeVersions that the cluster runs at, as far as this peer has applied the log
  * @param supportedVersions the highest that it can run
  * @param clockSkew how far its clock is ahead of the cluster's time; negative if it is behind, zero if that is not known
+ * @param checks the full checks of the members' data; empty below cluster version 4
  */
 public record PeerStatus(
         String name,
@@ -69,7 +70,8 @@ public record PeerStatus(
         List<Transfer> transfers,
         VersionInfo activeVersions,
         VersionInfo supportedVersions,
-        Duration clockSkew) {
+        Duration clockSkew,
+        Optional<Checks> checks) {
     public PeerStatus {
         transfers = List.copyOf(transfers);
     }
@@ -135,6 +137,19 @@ public record PeerStatus(
         }
     }
 
+    /**
+     * What a peer knows of the {@linkplain FullCheck full checks}.
+     *
+     * @param age of the last complete one; empty if there is none
+     * @param interval between scheduled ones, by this peer's settings; zero if there are none
+     * @param incomplete how many have begun since, including one that is running
+     */
+    public record Checks(Optional<Duration> age, Duration interval, int incomplete) {
+        private static Checks of(io.cairn.api.admin.Checks wire) {
+            return new Checks(duration(wire.getAgeMs()), Duration.ofMillis(wire.getIntervalMs()), wire.getIncomplete());
+        }
+    }
+
     static PeerStatus of(PeerStatusResponse wire) {
         return new PeerStatus(
                 wire.getName(),
@@ -168,7 +183,8 @@ public record PeerStatus(
                 wire.getTransfersList().stream().map(Transfer::of).toList(),
                 VersionInfo.of(wire.getActiveVersions()),
                 VersionInfo.of(wire.getSupportedVersions()),
-                Duration.ofMillis(wire.getClockSkewMs()));
+                Duration.ofMillis(wire.getClockSkewMs()),
+                wire.hasChecks() ? Optional.of(Checks.of(wire.getChecks())) : Optional.empty());
     }
 
     private static Role role(io.cairn.api.admin.Role wire) {

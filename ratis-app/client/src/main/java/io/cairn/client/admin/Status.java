@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.ExplainLogRequest;
 import io.cairn.api.admin.ExplainLogResponse;
-import io.cairn.api.admin.HashApplicationRequest;
-import io.cairn.api.admin.HashApplicationResponse;
 import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.ProbePeersRequest;
 import io.cairn.api.admin.ProbePeersResponse;
@@ -20,9 +18,7 @@ import io.cairn.client.Header;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -116,30 +112,6 @@ public final class Status {
     }
 
     /**
-     * Each member's hash over the logs, the timers and the state machine's own keys, after the same entry. Both maps are
-     * empty if there has never been any such data.
-     *
-     * @param index of that entry
-     * @param hashes unsigned 32 bits, by member id
-     * @param errors why a member gave no hash, by member id
-     */
-    public record MemberHashes(long index, Map<Long, Long> hashes, Map<Long, String> errors) {
-        /** Of a cluster without such data. */
-        public static final MemberHashes NONE = new MemberHashes(0, Map.of(), Map.of());
-
-        public MemberHashes {
-            hashes = Map.copyOf(hashes);
-            errors = Map.copyOf(errors);
-        }
-
-        static MemberHashes of(HashApplicationResponse wire) {
-            Map<Long, Long> hashes = new HashMap<>();
-            wire.getHashesMap().forEach((member, hash) -> hashes.put(member, Integer.toUnsignedLong(hash)));
-            return new MemberHashes(wire.getIndex(), hashes, wire.getErrorsMap());
-        }
-    }
-
-    /**
      * Why a peer keeps each part of its log.
      *
      * @param parts oldest first
@@ -229,14 +201,6 @@ public final class Status {
         return Calls.await(async.hashKv(endpoint, revision, timeout));
     }
 
-    /**
-     * Has the peer collect from every member a hash of what {@link #hashKv} omits. Needs no leader, and clients may write
-     * meanwhile. Fails with UNIMPLEMENTED against etcd and builds without logs.
-     */
-    public MemberHashes hashApplication(String endpoint) {
-        return Calls.await(async.hashApplication(endpoint));
-    }
-
     /** Explains why the peer keeps each part of its log. Fails with UNIMPLEMENTED against etcd. */
     public LogExplanation explainLog(String endpoint) {
         return Calls.await(async.explainLog(endpoint));
@@ -289,15 +253,6 @@ public final class Status {
             HashKVRequest request =
                     HashKVRequest.newBuilder().setRevision(revision).build();
             return calls.at(endpoint, MaintenanceGrpc.getHashKVMethod(), request, false, timeout, KvHash::of);
-        }
-
-        /** See {@link Status#hashApplication(String)}. */
-        public CompletableFuture<MemberHashes> hashApplication(String endpoint) {
-            return calls.at(
-                    endpoint,
-                    AdminGrpc.getHashApplicationMethod(),
-                    HashApplicationRequest.getDefaultInstance(),
-                    MemberHashes::of);
         }
 
         /** See {@link Status#probePeers(String)}. */

@@ -3,14 +3,17 @@ package io.cairn.etcd.admin;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.BeginCheckRequest;
+import io.cairn.api.admin.BeginCheckResponse;
+import io.cairn.api.admin.Checks;
 import io.cairn.api.admin.CreateSnapshotRequest;
 import io.cairn.api.admin.CreateSnapshotResponse;
+import io.cairn.api.admin.DescribeCheckRequest;
+import io.cairn.api.admin.DescribeCheckResponse;
 import io.cairn.api.admin.ExplainLogRequest;
 import io.cairn.api.admin.ExplainLogResponse;
 import io.cairn.api.admin.FinalizeUpgradeRequest;
 import io.cairn.api.admin.FinalizeUpgradeResponse;
-import io.cairn.api.admin.HashApplicationRequest;
-import io.cairn.api.admin.HashApplicationResponse;
 import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsRequest;
@@ -28,6 +31,7 @@ import io.cairn.api.admin.ReplaceMemberResponse;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.common.Version;
+import io.cairn.etcd.corruption.CheckControl;
 import io.cairn.etcd.rpc.Audit;
 import io.cairn.etcd.rpc.Caller;
 import io.cairn.etcd.rpc.EtcdVersion;
@@ -43,6 +47,7 @@ import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.UpgradeControl;
 import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.RequiredPermission;
 import io.cairn.statemachine.store.View;
@@ -66,7 +71,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private final MemberControl members;
     private final UpgradeControl upgrades;
     private final Supplier<CompletableFuture<ProbePeersResponse>> probes;
-    private final Supplier<CompletableFuture<HashApplicationResponse>> hashes;
+    private final CheckControl checks;
     private final Replies replies;
     private final BackupSender backups;
     private final EntrySender entries;
@@ -80,7 +85,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             MemberControl members,
             UpgradeControl upgrades,
             Supplier<CompletableFuture<ProbePeersResponse>> probes,
-            Supplier<CompletableFuture<HashApplicationResponse>> hashes) {
+            CheckControl checks) {
         this.context = context;
         this.peer = context.peer();
         this.snapshots = snapshots;
@@ -89,7 +94,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         this.members = members;
         this.upgrades = upgrades;
         this.probes = probes;
-        this.hashes = hashes;
+        this.checks = checks;
         this.replies = context.replies();
         this.backups = new BackupSender(backups, () -> peer.status().getName(), replies);
     }
@@ -142,8 +147,17 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     }
 
     @Override
-    public void hashApplication(HashApplicationRequest request, StreamObserver<HashApplicationResponse> call) {
-        replies.later(hashes.get(), call, found -> found);
+    public void beginCheck(BeginCheckRequest request, StreamObserver<BeginCheckResponse> call) {
+        Audit audit = Audit.ofCall();
+        replies.later(checks.begin(Caller.ofCall().requester()), call, index -> {
+            audit.changed("a full check was begun");
+            return BeginCheckResponse.newBuilder().setIndex(index).build();
+        });
+    }
+
+    @Override
+    public void describeCheck(DescribeCheckRequest request, StreamObserver<DescribeCheckResponse> call) {
+        replies.later(checks.describe(), call, found -> found);
     }
 
     @Override
@@ -218,6 +232,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
                     .setBackupAgeMs(view.backups().ageMillis(System.currentTimeMillis()))
                     .setBackupContinuous(view.backups().continuous())
                     .setBackupIntervalMs(view.backups().intervalMillis());
+            if (view.versions().cluster() >= ClusterVersion.CHECKSUMS) {
+                response.setChecks(Checks.newBuilder()
+                        .setAgeMs(view.checks().ageMillis(System.currentTimeMillis()))
+                        .setIntervalMs(checks.interval().toMillis())
+                        .setIncomplete(view.checks().incomplete()));
+            }
         } catch (UnavailableException e) {
             response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);
         }

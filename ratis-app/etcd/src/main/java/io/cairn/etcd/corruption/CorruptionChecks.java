@@ -3,10 +3,10 @@ package io.cairn.etcd.corruption;
 import java.time.Duration;
 
 /**
- * When a peer compares its data with the other members. A zero interval disables that check.
+ * When a full check begins without an operator. A zero interval disables that check.
  *
- * @param initial whether it does so before it serves clients
+ * @param initial whether a peer begins one before it serves clients
  * @param interval time between the leader's checks
- * @param compactionInterval how often the leader polls for a new compaction, after which it checks
+ * @param compactionInterval least time after a check until the leader begins one because of a compaction
  */
 public record CorruptionChecks(boolean initial, Duration interval, Duration compactionInterval) {}

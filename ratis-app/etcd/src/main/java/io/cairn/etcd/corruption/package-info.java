@@ -1,4 +1,7 @@
-/** etcd's corruption checks: peers compare the hashes of their key histories. */
+/**
+ * The full check. An entry of the log begins it; every member then hashes its state after that entry, reads its tables and
+ * snapshots, and reports through the log. Each member judges only itself.
+ */
 @NullMarked
 package io.cairn.etcd.corruption;
 

@@ -11,7 +11,10 @@ import io.cairn.log.Reads;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.metrics.ComputedCounter;
 import io.cairn.log.metrics.MetricName;
+import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.store.View;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -53,6 +56,24 @@ public final class PeerGauges {
             double seconds = millis < 0 ? Double.POSITIVE_INFINITY : millis / MILLIS_PER_SECOND;
             return view.backups().continuous() ? seconds : -1;
         });
+    }
+
+    /**
+     * Adds the gauges of the full checks. As with backups, one that never happened is infinitely old.
+     *
+     * @param interval between scheduled checks; zero if there are none
+     */
+    public static void registerChecks(MetricRegistry registry, PeerInfo peer, Reads reads, Duration interval) {
+        PeerGauges gauges = new PeerGauges(registry, peer, reads);
+        gauges.view("cairn_check_age_seconds", view -> age(view.checks().ageMillis(System.currentTimeMillis())));
+        gauges.view(
+                "cairn_check_interval_seconds",
+                view -> view.versions().cluster() < ClusterVersion.CHECKSUMS
+                        ? 0
+                        : interval.toMillis() / MILLIS_PER_SECOND);
+        gauges.view(
+                "cairn_corrupt_alarm",
+                view -> view.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT) ? 1 : 0);
     }
 
     /** Adds the versions as labels, as etcd does: dashboards show which peers run what. */
@@ -119,11 +140,12 @@ public final class PeerGauges {
 
     /** A backup that was never made is infinitely old, so that one alert covers both. */
     private void addBackups() {
-        view("cairn_backup_age_seconds", view -> {
-            long millis = view.backups().ageMillis(System.currentTimeMillis());
-            return millis < 0 ? Double.POSITIVE_INFINITY : millis / MILLIS_PER_SECOND;
-        });
+        view("cairn_backup_age_seconds", view -> age(view.backups().ageMillis(System.currentTimeMillis())));
         view("cairn_backup_interval_seconds", view -> view.backups().intervalMillis() / MILLIS_PER_SECOND);
+    }
+
+    private static double age(long millis) {
+        return millis < 0 ? Double.POSITIVE_INFINITY : millis / MILLIS_PER_SECOND;
     }
 
     private void status(String name, ToLongFunction<PeerStatusResponse> value) {

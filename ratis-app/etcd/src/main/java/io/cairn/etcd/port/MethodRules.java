@@ -182,7 +182,8 @@ final class MethodRules {
                 entry(AdminGrpc.getCreateSnapshotMethod(), ADMIN),
                 entry(AdminGrpc.getReplaceMemberMethod(), ADMIN),
                 entry(AdminGrpc.getFinalizeUpgradeMethod(), ADMIN),
-                entry(AdminGrpc.getHashApplicationMethod(), ADMIN),
+                entry(AdminGrpc.getBeginCheckMethod(), ADMIN),
+                entry(AdminGrpc.getDescribeCheckMethod(), ADMIN),
                 entry(AdminGrpc.getSaveBackupMethod(), ADMIN),
                 entry(AdminGrpc.getReadEntriesMethod(), ADMIN),
                 entry(AdminGrpc.getNoteBackupMethod(), ADMIN));

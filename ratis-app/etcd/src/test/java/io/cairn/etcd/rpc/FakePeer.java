@@ -2,10 +2,12 @@ package io.cairn.etcd.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.api.admin.DescribeCheckResponse;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
 import io.cairn.common.Bytes;
 import io.cairn.etcd.admin.AdminMessages;
+import io.cairn.etcd.corruption.CheckControl;
 import io.cairn.etcd.lease.LeaseTimes;
 import io.cairn.etcd.snapshotfile.BackupSource;
 import io.cairn.etcd.space.Defragmentation;
@@ -25,6 +27,7 @@ import io.cairn.log.TransferStatus;
 import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
@@ -38,6 +41,7 @@ import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.Versions;
+import io.cairn.statemachine.command.ClusterCommand;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Operation.Txn;
@@ -66,6 +70,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +82,7 @@ public final class FakePeer
                 Reads,
                 LeaseTimes,
                 SnapshotControl,
+                CheckControl,
                 PhysicalCompaction,
                 StoreSize,
                 MemberControl,
@@ -114,6 +120,7 @@ public final class FakePeer
     public volatile CompletableFuture<PinnedFiles> retained = new CompletableFuture<>();
     public volatile List<Alarm> alarms = List.of();
     public volatile BackupStatus backups = BackupStatus.NONE;
+    public volatile CheckStatus checks = CheckStatus.NONE;
     public final Queue<MemberChange> changes = new ConcurrentLinkedQueue<>();
     public volatile @Nullable RuntimeException changeFails = null;
     public volatile List<Lease> leases = List.of();
@@ -312,6 +319,26 @@ public final class FakePeer
     }
 
     @Override
+    public List<String> verify(LongConsumer pace) {
+        return List.of();
+    }
+
+    @Override
+    public CompletableFuture<Long> begin(Requester requester) {
+        return propose(new ClusterCommand.BeginCheck(), requester).thenApply(outcome -> checks.index());
+    }
+
+    @Override
+    public CompletableFuture<DescribeCheckResponse> describe() {
+        return CompletableFuture.completedFuture(DescribeCheckResponse.getDefaultInstance());
+    }
+
+    @Override
+    public Duration interval() {
+        return Duration.ofDays(1);
+    }
+
+    @Override
     public List<SnapshotMetadata> list() {
         return List.of(new SnapshotMetadata(new Position(3, 80), 40, 512, 1_700_000_000_000L));
     }
@@ -325,11 +352,6 @@ public final class FakePeer
         @Override
         public boolean countAhead() {
             return false;
-        }
-
-        @Override
-        public int applicationHash() {
-            throw new UnsupportedOperationException();
         }
 
         @Override
@@ -456,7 +478,7 @@ public final class FakePeer
         }
 
         @Override
-        public int stateHash() {
+        public int stateHash(LongConsumer pace) {
             return STATE_HASH;
         }
 
@@ -483,6 +505,11 @@ public final class FakePeer
         @Override
         public long timeMillis() {
             return 0;
+        }
+
+        @Override
+        public CheckStatus checks() {
+            return checks;
         }
 
         @Override

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.AdminGrpc;
-import io.cairn.api.admin.HashApplicationResponse;
 import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.KVGrpc;
@@ -164,7 +163,7 @@ public final class TestServer implements AutoCloseable {
                                         List.of(), Map.of(FakePeer.MEMBER, FeaturesResponse.getDefaultInstance()))),
                                 peer),
                         () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
-                        () -> CompletableFuture.completedFuture(HashApplicationResponse.getDefaultInstance())));
+                        peer));
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try {
             http = new HttpEndpoints(

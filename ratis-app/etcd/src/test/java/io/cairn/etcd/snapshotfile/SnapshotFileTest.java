@@ -34,6 +34,7 @@ import io.cairn.statemachine.command.Operation.DeleteRange;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Records;
+import io.cairn.statemachine.store.ApplicationExport;
 import io.cairn.statemachine.store.AuthView;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
@@ -45,6 +46,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -179,7 +181,7 @@ class SnapshotFileTest {
                 View restored = read(save(), "restored")) {
             assertEquals(saved.logs().info("orders"), restored.logs().info("orders"));
             assertEquals(Bytes.utf8("v"), restored.machineKeys().get(longKey));
-            assertEquals(saved.applicationHash(), restored.applicationHash());
+            assertEquals(exported(saved), exported(restored));
         }
         try (Store restored = Store.open(directory.resolve("restored"), StoreOptions.DEFAULTS)) {
             assertEquals(5000, restored.timeMillis());
@@ -330,5 +332,15 @@ class SnapshotFileTest {
             }
         }
         return file;
+    }
+
+    private static List<Bytes> exported(View view) {
+        List<Bytes> items = new ArrayList<>();
+        try (ApplicationExport export = view.exportApplication()) {
+            for (byte[] item = export.next(); item != null; item = export.next()) {
+                items.add(Bytes.unsafeWrap(item));
+            }
+        }
+        return items;
     }
 }

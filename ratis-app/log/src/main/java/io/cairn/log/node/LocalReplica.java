@@ -133,6 +133,11 @@ record LocalReplica(
                 clockSkewMillis());
     }
 
+    @Override
+    public long timeMillis() {
+        return core.clock().currentTimeMillis() - clockSkewMillis();
+    }
+
     /** The log's time counts too, since it stands still until clocks that were set back have caught up. */
     private long clockSkewMillis() {
         OptionalLong agreed = clock.millis();

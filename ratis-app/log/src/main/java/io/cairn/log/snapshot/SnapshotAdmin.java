@@ -9,8 +9,10 @@ import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +24,9 @@ record SnapshotAdmin(
 
     /** About the time to delete a segment. */
     private static final Duration DELETION_POLL_INTERVAL = Duration.ofMillis(5);
+
+    /** Replacing a snapshot reads the whole store. */
+    private static final Duration REPLACE_TIMEOUT = Duration.ofMinutes(30);
 
     @Override
     public CompletableFuture<SnapshotResult> create() {
@@ -69,6 +74,23 @@ record SnapshotAdmin(
     private boolean hasClosedSegmentUpTo(long index) throws IOException {
         return log.files().segments(log.lastIndex()).stream()
                 .anyMatch(s -> !s.open() && s.extent().lastIndex() <= index);
+    }
+
+    @Override
+    public List<String> verify(LongConsumer pace) throws IOException {
+        List<String> replaced = new ArrayList<>();
+        for (var corrupt : state.snapshots().verifyAll(pace).entrySet()) {
+            Snapshot snapshot = corrupt.getKey();
+            String what = "snapshot " + snapshot.lastIncluded() + " ("
+                    + corrupt.getValue().getMessage() + ")";
+            String failure = "could not replace the corrupt " + what;
+            if (state.snapshots().list().contains(snapshot)
+                    && !Blocking.get(snapshotter.replace(snapshot, corrupt.getValue()), REPLACE_TIMEOUT, failure)) {
+                throw new IOException(failure);
+            }
+            replaced.add(what);
+        }
+        return replaced;
     }
 
     @Override

@@ -181,13 +181,20 @@ final class Snapshotter implements SnapshotService.Listener {
         schedule.purged(target);
     }
 
-    /** A snapshot shares tables with the live store: stops the peer if that is corrupt too, or else takes a new one. */
     @Override
     public void damaged(Snapshot snapshot, CorruptSnapshotException found) {
-        run("could not replace the corrupt snapshot", () -> {
+        replace(snapshot, found);
+    }
+
+    /**
+     * A snapshot shares tables with the live store: stops the peer if that is corrupt too, or else takes a new one. The log
+     * may stay purged meanwhile, since each snapshot has flushed the live store.
+     */
+    CompletableFuture<Boolean> replace(Snapshot snapshot, CorruptSnapshotException found) {
+        return run("could not replace the corrupt snapshot", () -> {
             LOG.error("snapshot {} is corrupt and was set aside: {}", snapshot.lastIncluded(), found.getMessage());
             try {
-                state.snapshots().quarantine(snapshot);
+                state.snapshots().quarantine(snapshot, found.file());
                 state.store().verify();
                 LOG.warn("the live store is intact; taking a new snapshot");
                 take();

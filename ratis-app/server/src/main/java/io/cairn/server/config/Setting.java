@@ -134,13 +134,13 @@ enum Setting {
     INITIAL_CORRUPT_CHECK(
             "true|false",
             "false",
-            "compare data with the other members at startup, and stop if it differs and no majority confirms it"),
+            "begin a full check at startup, and wait up to 30s for its result before serving clients"),
     CORRUPT_CHECK_TIME(
             "DURATION",
-            "0s",
-            "how often the leader compares the members' data, raising the CORRUPT alarm if it differs; 0s disables the check"),
-    COMPACT_HASH_CHECK("true|false", "false", "have the leader also compare the members' data after each compaction"),
-    COMPACT_HASH_CHECK_TIME("DURATION", "1m", "how often compact-hash-check polls for a new compaction"),
+            "24h",
+            "how often all members read all their data and compare it; 0s leaves that to `cairn check`"),
+    COMPACT_HASH_CHECK("true|false", "false", "also begin a full check after each compaction"),
+    COMPACT_HASH_CHECK_TIME("DURATION", "1m", "least time between a check and the next one of compact-hash-check"),
     ELECTION_TIMEOUT(
             "DURATION",
             "1s",

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.Log;
-import io.cairn.client.admin.Status.MemberHashes;
 import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
@@ -17,13 +16,7 @@ import io.cairn.testkit.Directories;
 import io.cairn.testkit.PeerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -124,34 +117,6 @@ class LogQuotaIT {
             } finally {
                 cluster.close();
             }
-        }
-    }
-
-    @Test
-    @Tag("slow") // On each push: HeldViewsTest, CorruptionCheckTest
-    void shouldHashEquallyWhileClientsAppend() {
-        Cluster cluster = clusters.of(3, directory, "--corrupt-check-time=50ms").start();
-        List<String> urls =
-                cluster.peers().stream().map(peer -> peer.address().clientUrl()).toList();
-        try (CairnClient client = CairnClient.builder(urls).build()) {
-            Log log = client.log("busy");
-            log.append("first");
-            AtomicBoolean writing = new AtomicBoolean(true);
-            CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
-                while (writing.get()) {
-                    log.append("more");
-                }
-            });
-            Set<Long> seen = new HashSet<>();
-            for (int i = 0; seen.size() < 30 && !writer.isDone(); i++) {
-                MemberHashes found = client.status().hashApplication(urls.get(i % urls.size()));
-                assertEquals(Map.of(), found.errors());
-                assertEquals(1, Set.copyOf(found.hashes().values()).size(), found.toString());
-                seen.addAll(found.hashes().values());
-            }
-            writing.set(false);
-            writer.join();
-            assertEquals(List.of(), cluster.peer(1).client().alarms());
         }
     }
 }

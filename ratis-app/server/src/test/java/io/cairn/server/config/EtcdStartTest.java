@@ -269,7 +269,7 @@ final class EtcdStartTest {
         assertEquals(List.of(), warnings);
 
         assertEquals(
-                new CorruptionChecks(false, Duration.ZERO, Duration.ZERO),
+                new CorruptionChecks(false, Duration.ofDays(1), Duration.ZERO),
                 read(Map.of("ETCD_FEATURE_GATES", "InitialCorruptCheck=false,LeaseCheckpoint=true"))
                         .etcd()
                         .corruptionChecks());

@@ -80,6 +80,15 @@ function showFigures(members, asked) {
     say(byId("term"), number(status.term));
     say(byId("commit"), `${number(status.commit)} log entries committed`);
     showApplication(status.application ?? {});
+    showChecks(status.checks);
+  }
+}
+
+function showChecks(checks) {
+  byId("check-figure").hidden = !checks;
+  if (checks) {
+    say(byId("check-age"), checks.age_ms < 0 ? "none yet" : `${span(checks.age_ms)} ago`);
+    say(byId("check-schedule"), checks.interval_ms > 0 ? `one every ${span(checks.interval_ms)}` : "none is scheduled");
   }
 }
 

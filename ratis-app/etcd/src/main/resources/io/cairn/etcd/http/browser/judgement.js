@@ -12,6 +12,9 @@ const LAG_MAX = 5000;
 /** From then on the log of the peer warns, too. */
 const CERTIFICATE_DAYS = 14;
 
+/** A peer may be down for maintenance during one. */
+const MISSED_CHECKS = 2;
+
 export const nameOf = (member) => member.name || BigInt(member.id).toString(16);
 
 const statusOf = (member) => member.overview?.status;
@@ -77,10 +80,15 @@ export function findings(cluster) {
   const led = leaderId(members) !== "0";
   const found = members.flatMap((member) => (member.overview ? findingsOf(member.overview, led) : [member.silence]).map((text) => `${nameOf(member)} ${text}`));
   const alarms = cluster.alarms.map((alarm) =>
-    alarm === "CORRUPT" ? "The peers do not hold the same data (alarm CORRUPT): cairn hash shows which differ" : `Writes are refused for lack of space (alarm ${alarm}): see cairn doctor`,
+    alarm === "CORRUPT" ? "Writes are refused because peers had different data and no majority agreed (alarm CORRUPT): start every peer, then see cairn doctor" : `Writes are refused for lack of space (alarm ${alarm}): see cairn doctor`,
   );
   const versions = new Set(members.map(statusOf).filter(Boolean).map((status) => status.cairn_version));
-  return [...alarms, ...found, ...(versions.size > 1 ? [`Not all peers run the same version: ${[...versions].join(", ")}`] : [])];
+  return [...alarms, ...found, ...overdueCheck(leaderOf(members)?.overview.status.checks), ...(versions.size > 1 ? [`Not all peers run the same version: ${[...versions].join(", ")}`] : [])];
+}
+
+function overdueCheck(checks) {
+  const overdue = checks?.interval_ms > 0 && (checks.age_ms < 0 ? checks.incomplete > MISSED_CHECKS : checks.age_ms > MISSED_CHECKS * checks.interval_ms);
+  return overdue ? ["The full check of the data is overdue: cairn check says why"] : [];
 }
 
 /** Without a leader nobody can be ready, and that is said already. */

@@ -278,6 +278,11 @@ public final class PeerUnderTest implements AutoCloseable {
         return all;
     }
 
+    /** Whether any of its processes has logged this text. */
+    public boolean hasLogged(String text) {
+        return logged().contains(text);
+    }
+
     /** The log file's contents, one character per byte. */
     private String logged() {
         try {

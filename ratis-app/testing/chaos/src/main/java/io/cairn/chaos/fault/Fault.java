@@ -6,7 +6,8 @@ import java.util.Set;
 
 /** A fault whose random parameters are already chosen; its string form lists them. */
 public sealed interface Fault
-        permits CrashPoints,
+        permits BitRot,
+                CrashPoints,
                 Disaster,
                 DiskFault,
                 DropWrite,

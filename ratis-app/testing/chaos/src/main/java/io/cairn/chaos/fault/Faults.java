@@ -72,6 +72,7 @@ public final class Faults {
         KINDS.put("flip-log", r -> new BitFlip(BitFlip.Where.LOG));
         KINDS.put("flip-table", r -> new BitFlip(BitFlip.Where.TABLE));
         KINDS.put("flip-any", r -> new BitFlip(r.nextBoolean() ? BitFlip.Where.SNAPSHOT : BitFlip.Where.ANY));
+        KINDS.put("bit-rot", r -> new BitRot(r.nextInt(3) == 0));
         KINDS.put("lost-file", r -> new LostFile(r.nextBoolean() ? Duration.ZERO : millis(r, 500, 3_000)));
         KINDS.put("drop-write", r -> new DropWrite(leaderOrAny(r)));
         KINDS.put("torn-tail", r -> new TornEntry(1 + r.nextInt(200)));

@@ -3,6 +3,7 @@ package io.cairn.chaos.run;
 import static java.util.Objects.requireNonNull;
 
 import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.cluster.DataChecks;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.chaos.fault.Fault;
 import io.cairn.chaos.fault.FaultContext;
@@ -13,6 +14,8 @@ import io.cairn.chaos.load.LogWorkload;
 import io.cairn.chaos.load.Recorder;
 import io.cairn.chaos.load.StoreReset;
 import io.cairn.chaos.load.Workload;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,6 +78,7 @@ final class Run {
                             : Verdict.HARNESS + "the run itself failed: " + e);
         }
         violations.addAll(new ExitCodeCheck(cluster, mayExit).violations());
+        violations.addAll(new FalseAlarmCheck(cluster, mayExit).violations());
         cluster.processes().forEach(recorder::record);
         History history = recorder.history();
         log.accept(history.entries().size() + " history entries to check");
@@ -121,18 +125,13 @@ final class Run {
                 return;
             }
             logs.ifPresent(all -> all.awaitProgress(began));
-            boolean costly = false;
-            for (Fault fault : plan.faults()) {
-                if (fault != plan.faults().get(0)) {
-                    Await.pause(Duration.ofMillis(random.nextInt(BETWEEN_FAULTS_MILLIS_MAX)));
+            DataChecks checks = new DataChecks(cluster);
+            boolean checked = checks.isSupported();
+            try (Scheduler checking = new ThreadScheduler("checks")) {
+                if (checked) {
+                    checks.repeatOn(checking);
                 }
-                costly |= fault.mayLoseData();
-                if (costly) {
-                    cluster.awaitFaultTolerant();
-                }
-                inject(fault, context);
-                if (fault.isDisaster() && !violations.isEmpty()) {
-                    // The final steps would only time out, waiting for revisions that this cluster does not have.
+                if (!injectAll(context)) {
                     return;
                 }
             }
@@ -150,7 +149,31 @@ final class Run {
             logs.ifPresent(LogWorkload::finish);
             finished = true;
             finish.late().forEach(what -> violations.add(Verdict.LATE + what));
+            if (checked) {
+                checks.awaitComplete();
+                log.accept("a full check is complete");
+            }
         }
+    }
+
+    /** Returns false if the run cannot go on. */
+    private boolean injectAll(FaultContext context) {
+        boolean costly = false;
+        for (Fault fault : plan.faults()) {
+            if (fault != plan.faults().get(0)) {
+                Await.pause(Duration.ofMillis(random.nextInt(BETWEEN_FAULTS_MILLIS_MAX)));
+            }
+            costly |= fault.mayLoseData();
+            if (costly) {
+                cluster.awaitFaultTolerant();
+            }
+            inject(fault, context);
+            if (fault.isDisaster() && !violations.isEmpty()) {
+                // The final steps would only time out, waiting for revisions that this cluster does not have.
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean warm(Workload workload) {

@@ -1,0 +1,138 @@
+package io.cairn.cli.maintenance;
+
+import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.text.ByteSize;
+import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.ExitCode;
+import io.cairn.cli.text.Json;
+import io.cairn.cli.text.Table;
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.admin.FullCheck;
+import io.cairn.client.admin.FullCheck.MemberResult;
+import io.cairn.client.admin.FullCheck.Result;
+import io.cairn.common.concurrent.Clock;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "check",
+        description = {
+            "Has every member read all of its data, and compares their hashes",
+            "Runs at a limited rate while clients write, and goes on if this command is interrupted. A member that is"
+                    + " damaged, or differs from a majority, repairs itself.",
+            "Exits with 0 if all members agree, 20 if one is damaged or differs, and 21 if one did not take part."
+        })
+public final class CheckCommand extends ClientCommand {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
+
+    /** Outlasts the repair of a peer, which may be the only endpoint. */
+    private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
+
+    private final Clock clock = Clock.SYSTEM;
+
+    @Override
+    protected int run(CairnClient client) throws InterruptedException {
+        FullCheck check = await(client, client.maintenance().beginCheck());
+        List<MemberResult> members = sorted(check);
+        Table table = new Table("name", "result", "hash", "note");
+        members.forEach(member -> table.row(name(member), result(member), hash(member), member.note()));
+        Json json = new Json().put("index", check.index()).put("complete", check.complete());
+        output(json.put("members", members.stream().map(CheckCommand::json).toList()), table);
+        return conclude(check);
+    }
+
+    /** Follows a later check if that supersedes this one. */
+    private FullCheck await(CairnClient client, long index) throws InterruptedException {
+        long heardAt = clock.nanoTime();
+        long shownAt = heardAt;
+        String silence = "the peer has not applied the entry that began it";
+        while (clock.nanoTime() - heardAt < SILENCE_MAX.toNanos()) {
+            try {
+                FullCheck check = client.maintenance().describeCheck();
+                if (check.index() >= index) {
+                    heardAt = clock.nanoTime();
+                    if (check.ended()) {
+                        return check;
+                    }
+                    if (heardAt - shownAt >= PROGRESS_INTERVAL.toNanos()) {
+                        shownAt = heardAt;
+                        console().error(progress(check));
+                    }
+                }
+            } catch (CairnException e) {
+                silence = String.valueOf(e.getMessage());
+            }
+            clock.sleep(POLL_INTERVAL);
+        }
+        throw new CliException("cannot follow the check, which goes on: " + silence);
+    }
+
+    private static String progress(FullCheck check) {
+        return sorted(check).stream()
+                .map(member -> name(member) + ": "
+                        + switch (member.result()) {
+                            case WORKING -> member.note() + ", " + ByteSize.format(member.readBytes()) + " so far";
+                            case ABSENT -> member.note();
+                            default -> "done";
+                        })
+                .collect(Collectors.joining("; "));
+    }
+
+    private int conclude(FullCheck check) {
+        if (check.complete()) {
+            return ExitCode.OK;
+        }
+        if (has(check, Result.DISPUTED)) {
+            console().error("Error: " + AlarmCommand.CORRUPT_PROBLEM + "; " + AlarmCommand.CORRUPT_ADVICE);
+            return ExitCode.DAMAGE_FOUND;
+        }
+        if (has(check, Result.DAMAGED) || has(check, Result.OUTVOTED)) {
+            console()
+                    .error(
+                            "Error: a member has bad data. Unless its note or its log says otherwise, it repairs itself now; then check again");
+            return ExitCode.DAMAGE_FOUND;
+        }
+        console().error("Error: the check is incomplete, because not every member took part");
+        return ExitCode.CHECK_INCOMPLETE;
+    }
+
+    private static boolean has(FullCheck check, Result result) {
+        return check.members().stream().anyMatch(member -> member.result() == result);
+    }
+
+    private static List<MemberResult> sorted(FullCheck check) {
+        return check.members().stream()
+                .sorted(Comparator.comparing(CheckCommand::name))
+                .toList();
+    }
+
+    private static String name(MemberResult member) {
+        return member.name().isEmpty() ? Long.toHexString(member.id()) : member.name();
+    }
+
+    private static String result(MemberResult member) {
+        return member.result().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String hash(MemberResult member) {
+        return member.hash().isEmpty()
+                ? ""
+                : HexFormat.of().toHexDigits(member.hash().getAsInt());
+    }
+
+    private static Json json(MemberResult member) {
+        return new Json()
+                .put("name", member.name())
+                .putId("id", member.id())
+                .put("result", result(member))
+                .putUnlessEmpty("hash", hash(member))
+                .putUnlessEmpty("note", member.note());
+    }
+}

@@ -1,0 +1,94 @@
+package io.cairn.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.api.admin.Checks;
+import io.cairn.api.admin.DescribeCheckResponse;
+import io.cairn.api.admin.MemberCheck;
+import io.cairn.api.admin.MemberCheck.Result;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** How a full check is shown. scripts/dev/test/outage.sh runs it with real peers, and follows the advice. */
+class CheckCommandTest {
+    private final FakeCairn cluster = new FakeCairn(new long[] {5, 5, 5}, 7, 7, 7);
+
+    CheckCommandTest() throws IOException {}
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private CommandLineRun run(String command) {
+        return CommandLineRun.of(
+                (command + " --endpoints=" + cluster.endpoints().get(0)).split(" "));
+    }
+
+    private void describes(long index, Result... results) {
+        DescribeCheckResponse.Builder check = DescribeCheckResponse.newBuilder()
+                .setIndex(index)
+                .setEnded(!List.of(results).contains(Result.WORKING))
+                .setComplete(List.of(results).stream().allMatch(result -> result == Result.CONFIRMED));
+        for (int i = 0; i < results.length; i++) {
+            check.addMembers(MemberCheck.newBuilder()
+                    .setName("n" + (i + 1))
+                    .setResult(results[i])
+                    .setHash(-1));
+        }
+        cluster.check.add(check.build());
+    }
+
+    private CommandLineRun check(Result... results) {
+        cluster.check.clear();
+        describes(40, results);
+        return run("check");
+    }
+
+    @Test
+    void shouldWaitForItsOwnCheckOrALaterOne() {
+        describes(39, Result.DAMAGED);
+        describes(40, Result.WORKING);
+        describes(41, Result.CONFIRMED);
+        CommandLineRun run = run("check -w json");
+        assertEquals(0, run.exitCode(), run.err());
+        assertTrue(run.out().startsWith("{\"index\":41,\"complete\":true"), run.out());
+        assertTrue(run.out().contains("\"result\":\"confirmed\",\"hash\":\"ffffffff\""), run.out());
+    }
+
+    @Test
+    void shouldTellBadDataFromAnIncompleteCheck() {
+        assertEquals(
+                21, check(Result.CONFIRMED, Result.CONFIRMED, Result.ABSENT).exitCode());
+        assertEquals(
+                20, check(Result.UNCONFIRMED, Result.DAMAGED, Result.ABSENT).exitCode());
+        assertEquals(
+                20, check(Result.CONFIRMED, Result.CONFIRMED, Result.OUTVOTED).exitCode());
+        CommandLineRun disputed = check(Result.DISPUTED, Result.DISPUTED, Result.ABSENT);
+        assertEquals(20, disputed.exitCode());
+        assertTrue(disputed.err().contains("start every member"), disputed.err());
+    }
+
+    private String doctor(long ageHours, long intervalHours, int incomplete) {
+        cluster.checks = Checks.newBuilder()
+                .setAgeMs(Duration.ofHours(ageHours).toMillis())
+                .setIntervalMs(Duration.ofHours(intervalHours).toMillis())
+                .setIncomplete(incomplete)
+                .build();
+        return run("doctor").out();
+    }
+
+    @Test
+    void shouldReportAnOverdueCheck() {
+        assertFalse(doctor(47, 24, 9).contains("complete check"));
+        assertFalse(doctor(49, 0, 9).contains("complete check"), "none is scheduled");
+        assertFalse(doctor(-1, 24, 1).contains("complete check"), "the first one is running");
+        assertTrue(doctor(49, 24, 0).contains("the last complete check of all data was 49h0m0s ago"));
+        assertTrue(doctor(-1, 24, 3).contains("there has been no complete check of all data"));
+    }
+}

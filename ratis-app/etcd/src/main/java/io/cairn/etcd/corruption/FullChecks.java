@@ -1,0 +1,169 @@
+package io.cairn.etcd.corruption;
+
+import io.cairn.api.admin.DescribeCheckResponse;
+import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.log.FailStop;
+import io.cairn.log.Replica;
+import io.cairn.log.ReplicatedLog;
+import io.cairn.log.Requester;
+import io.cairn.log.integrity.Verdict;
+import io.cairn.log.raft.AppliedIndex;
+import io.cairn.statemachine.CheckStatus;
+import io.cairn.statemachine.ClusterVersion;
+import io.cairn.statemachine.command.ClusterCommand.BeginCheck;
+import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
+import io.cairn.statemachine.store.View;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Begins checks when they are due, and draws the consequences of each for this peer. Thread-safe. */
+public final class FullChecks implements CheckControl, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FullChecks.class);
+
+    /** An outvoted peer serves this much longer. A poll reads only memory unless there is something to do. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** A large store takes longer than a supervisor waits for a start, so its check goes on while the peer serves. */
+    private static final Duration INITIAL_WAIT = Duration.ofSeconds(30);
+
+    /** Some heartbeats, even at a long election timeout. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
+    private final ReplicatedLog log;
+    private final Replica replica;
+    private final CorruptionChecks settings;
+    private final FailStop failStop;
+    private final CheckWorker worker;
+    private final CheckSurvey survey;
+    private final Scheduler thread = new ThreadScheduler("check");
+
+    /** Confined to {@link #thread}. */
+    private final CheckSchedule schedule;
+
+    /** The last check whose verdict on this peer has been acted on, and that left it running. */
+    private final AppliedIndex judged = new AppliedIndex();
+
+    /** Call before the log starts. */
+    public FullChecks(ReplicatedLog log, CorruptionChecks settings, FailStop failStop) {
+        this.log = log;
+        this.replica = log.replica();
+        this.settings = settings;
+        this.failStop = failStop;
+        this.worker = new CheckWorker(log, failStop, Clock.SYSTEM);
+        this.survey = new CheckSurvey(log.store()::view, replica.network(), worker::progress, Clock.SYSTEM);
+        this.schedule = new CheckSchedule(settings, Clock.SYSTEM);
+        log.register(worker);
+    }
+
+    /** Call once the peer has joined its cluster. */
+    public void start() {
+        thread.every(POLL_INTERVAL, this::poll);
+    }
+
+    /** Runs the initial check, if it is enabled and there is a majority. Blocks; call it before the client port opens. */
+    public void checkInitially() throws InterruptedException {
+        if (!settings.initial()) {
+            return;
+        }
+        if (!isSupported()) {
+            LOG.warn("there is no initial corruption check until the upgrade is finalized: `cairn upgrade finalize`");
+            return;
+        }
+        try {
+            begin(Requester.CLUSTER).thenCompose(judged::reach).get(INITIAL_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            LOG.warn("skipping the initial corruption check: {}", e.getMessage());
+        } catch (TimeoutException e) {
+            LOG.info("the initial corruption check has no result yet; serving clients meanwhile");
+        }
+    }
+
+    private boolean isSupported() {
+        return log.store().versions().cluster() >= ClusterVersion.CHECKSUMS;
+    }
+
+    private void poll() {
+        worker.dropIfReported();
+        Tally tally;
+        long compacted;
+        try (View view = log.store().view()) {
+            tally = Tally.of(view);
+            compacted = view.compactedRevision();
+        }
+        try {
+            if (tally.status().index() > judged.get() && worker.standsBy(tally.status())) {
+                judge(tally);
+            }
+            if (replica.raft().leadsReady() && isSupported() && isDue(tally, compacted) && hasEnded(tally)) {
+                begin(Requester.CLUSTER).join();
+                schedule.begun(compacted);
+            }
+        } catch (CompletionException e) {
+            LOG.debug("a proposal failed; the next poll repeats it", e);
+        }
+    }
+
+    private boolean isDue(Tally tally, long compacted) {
+        boolean allRespond = tally.configuration().memberIds().stream()
+                .allMatch(id -> id == replica.memberId() || replica.silentMillis(id) < SILENCE_MAX.toMillis());
+        return schedule.isDue(tally.status(), compacted, replica.timeMillis(), allRespond);
+    }
+
+    /** False if the log has moved on, so that the next poll looks at that. */
+    private boolean hasEnded(Tally tally) {
+        return survey.describe().join().getEnded() && log.store().checks().equals(tally.status());
+    }
+
+    /**
+     * After a dispute, a majority proves nothing: a member that was away may since have copied the data of either side. So
+     * an operator decides, by clearing the alarm.
+     */
+    private void judge(Tally tally) {
+        long index = tally.status().index();
+        Verdict verdict = tally.verdict(replica.memberId());
+        if (verdict instanceof Verdict.Outvoted outvoted && !tally.disputed()) {
+            String message = "after entry " + index + ", the hash of all its data differs from that of a majority";
+            failStop.stop(message, new FailStop.OutvotedException(message, index, outvoted.majority()));
+            thread.close();
+        } else if (verdict instanceof Verdict.Outvoted || verdict instanceof Verdict.Confirmed) {
+            judged.publish(index);
+        } else if (verdict instanceof Verdict.Disputed && hasEnded(tally)) {
+            LOG.error(
+                    "members have different data after entry {}, and no majority agrees: raising the CORRUPT alarm",
+                    index);
+            log.propose(new SetAlarm(CheckStatus.DISPUTE, true), Requester.CLUSTER)
+                    .join();
+            judged.publish(index);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Long> begin(Requester requester) {
+        return log.propose(new BeginCheck(), requester)
+                .thenApply(outcome -> log.store().checks().index());
+    }
+
+    @Override
+    public CompletableFuture<DescribeCheckResponse> describe() {
+        return survey.describe();
+    }
+
+    @Override
+    public Duration interval() {
+        return settings.interval();
+    }
+
+    @Override
+    public void close() {
+        CloseStack.inOrder(worker, thread);
+    }
+}

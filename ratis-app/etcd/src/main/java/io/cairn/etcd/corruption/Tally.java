@@ -1,0 +1,54 @@
+package io.cairn.etcd.corruption;
+
+import io.cairn.api.admin.MemberCheck;
+import io.cairn.api.admin.MemberCheck.Result;
+import io.cairn.log.integrity.Verdict;
+import io.cairn.statemachine.CheckStatus;
+import io.cairn.statemachine.CheckStatus.Report;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.store.View;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What the reports of the newest check mean for each member.
+ *
+ * @param disputed whether the alarm of an earlier dispute is active
+ */
+record Tally(CheckStatus status, Configuration configuration, boolean disputed) {
+    static Tally of(View view) {
+        return new Tally(view.checks(), view.configuration(), view.alarms().contains(CheckStatus.DISPUTE));
+    }
+
+    boolean allHaveReported() {
+        return configuration.memberIds().stream()
+                .allMatch(member -> status.report(member).isPresent());
+    }
+
+    /** @param member has reported a hash */
+    Verdict verdict(long member) {
+        Set<Long> voters = configuration.current().stream()
+                .filter(Participant::voter)
+                .map(Participant::id)
+                .collect(Collectors.toSet());
+        return Verdict.of(member, status.hashes(), voters);
+    }
+
+    MemberCheck.Builder describe(Report report) {
+        MemberCheck.Builder member = MemberCheck.newBuilder().setNote(report.note());
+        if (report.damaged()) {
+            return member.setResult(Result.DAMAGED);
+        }
+        member.setHash(report.hash());
+        Verdict verdict = verdict(report.member());
+        if (verdict instanceof Verdict.Outvoted) {
+            return member.setResult(Result.OUTVOTED)
+                    .setNote(disputed ? "not repaired while the CORRUPT alarm is raised" : report.note());
+        }
+        if (verdict instanceof Verdict.Confirmed) {
+            return member.setResult(Result.CONFIRMED);
+        }
+        return member.setResult(verdict instanceof Verdict.Disputed ? Result.DISPUTED : Result.UNCONFIRMED);
+    }
+}

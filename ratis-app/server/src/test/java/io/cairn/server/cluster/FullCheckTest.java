@@ -1,0 +1,244 @@
+package io.cairn.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.admin.FullCheck;
+import io.cairn.client.admin.FullCheck.MemberResult;
+import io.cairn.client.admin.FullCheck.Result;
+import io.cairn.common.DurableFiles;
+import io.cairn.server.Peer;
+import io.cairn.server.config.PeerConfigReader;
+import io.cairn.statemachine.store.Inspection;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.ServerAddress;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Three real peers in this process, which restarts them. scripts/dev/test/outage.sh has processes that repair themselves. */
+@Timeout(300)
+class FullCheckTest {
+    private final List<ServerAddress> addresses =
+            Stream.generate(ServerAddress::onLoopback).limit(3).toList();
+    private final Peer[] peers = new Peer[3];
+    private final Queue<String> stops = new ConcurrentLinkedQueue<>();
+    private final CairnClient client = CairnClient.builder(
+                    List.of(addresses.get(0).clientUrl()))
+            .requestTimeout(Duration.ofSeconds(30))
+            .build();
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void stop() {
+        client.close();
+        Stream.of(peers).forEach(Peer::halt);
+    }
+
+    @Test
+    void shouldCheckOnScheduleWhileClientsWriteAndCompact() throws Exception {
+        startAll("--corrupt-check-time=100ms", "--initial-corrupt-check");
+        long first = client.maintenance().describeCheck().index();
+        assertTrue(first > 0, "the initial check");
+        AtomicBoolean writing = new AtomicBoolean(true);
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+            while (writing.get()) {
+                client.log("busy").append("more");
+                client.kv().compact(client.kv().put("key", "value").header().revision());
+            }
+        });
+        long seen = first;
+        for (int i = 0; i < 3; i++) {
+            long after = seen;
+            seen = Await.value(
+                            "another complete check",
+                            client.maintenance()::describeCheck,
+                            check -> check.index() > after && check.complete())
+                    .index();
+        }
+        writing.set(false);
+        writer.join();
+        assertEquals(List.of(), List.copyOf(stops));
+        assertEquals(List.of(), client.maintenance().alarms().alarms());
+        assertTrue(client.status()
+                .peer(addresses.get(1).clientUrl())
+                .checks()
+                .orElseThrow()
+                .age()
+                .isPresent());
+    }
+
+    @Test
+    void shouldFindEachKindOfDamage() throws Exception {
+        startAll();
+        client.kv().put("key", "value");
+        replacesADamagedSnapshot();
+        waitsForAMemberThatIsDown();
+        raisesTheAlarmWithoutAMajority();
+        outvotesOnceTheAlarmIsCleared();
+    }
+
+    private void replacesADamagedSnapshot() throws IOException {
+        client.snapshots().create(addresses.get(0).clientUrl(), Await.LONG);
+        Path file = DurableFiles.list(data(0).resolve("checkpoints")).get(0).resolve("files/CURRENT");
+        Files.writeString(file, Files.readString(file).replace('M', 'N'));
+
+        FullCheck check = check();
+        assertTrue(check.complete(), check.toString());
+        assertTrue(member(check, 0).note().startsWith("replaced the corrupt snapshot"), check.toString());
+        assertEquals("", member(check(), 0).note());
+        assertEquals(1, client.snapshots().list(addresses.get(0).clientUrl()).size());
+        assertEquals(List.of(), List.copyOf(stops));
+    }
+
+    private void waitsForAMemberThatIsDown() throws Exception {
+        peers[2].close();
+        long index = client.maintenance().beginCheck();
+        FullCheck missing = Await.value(
+                "two have reported",
+                client.maintenance()::describeCheck,
+                check -> check.index() == index && member(check, 0).result() == Result.CONFIRMED);
+        assertEquals(Result.ABSENT, member(missing, 2).result());
+        assertFalse(missing.complete());
+        start(2);
+        Await.until(
+                "it has caught up and reported",
+                () -> client.maintenance().describeCheck().complete());
+    }
+
+    private void raisesTheAlarmWithoutAMajority() throws Exception {
+        restartWith(2, 'x');
+        restartWith(1, 'y');
+
+        assertEquals(List.of(Result.DISPUTED, Result.DISPUTED, Result.DISPUTED), results(check()));
+        Await.until(
+                "the alarm is raised",
+                () -> !client.maintenance().alarms().alarms().isEmpty());
+        assertEquals(0, client.maintenance().alarms().alarms().get(0).memberId());
+        assertEquals(List.of(), List.copyOf(stops));
+    }
+
+    private void outvotesOnceTheAlarmIsCleared() throws Exception {
+        restartWith(1, 'e');
+        // It serves only after it has judged itself.
+        peers[2].close();
+        start(2, "--initial-corrupt-check");
+        awaitReady(2);
+        FullCheck held = Await.value("the initial check ends", client.maintenance()::describeCheck, FullCheck::ended);
+        assertEquals(List.of(Result.CONFIRMED, Result.CONFIRMED, Result.OUTVOTED), results(held));
+        assertEquals(List.of(), List.copyOf(stops));
+
+        client.maintenance().disarm();
+        check();
+        Await.until("n2 stops", () -> !stops.isEmpty());
+        assertTrue(stops.peek().matches("n2: .*the hash of all its data differs.*"), stops.peek());
+        assertEquals(1, stops.size());
+    }
+
+    private FullCheck check() {
+        long index = client.maintenance().beginCheck();
+        return Await.value(
+                "the check ends",
+                client.maintenance()::describeCheck,
+                check -> check.index() >= index && check.ended());
+    }
+
+    private static MemberResult member(FullCheck check, int i) {
+        return check.members().stream()
+                .filter(member -> member.name().equals("n" + i))
+                .findAny()
+                .orElseThrow();
+    }
+
+    private static List<Result> results(FullCheck check) {
+        return Stream.of(0, 1, 2).map(i -> member(check, i).result()).toList();
+    }
+
+    private void restartWith(int i, char last) throws Exception {
+        awaitReady(2);
+        peers[i].close();
+        forge(i, last);
+        start(i);
+        awaitReady(i);
+    }
+
+    /** Changes the last letter of the key's value. Checksums stay valid, the running one included. */
+    private void forge(int i, char last) throws IOException, RocksDBException {
+        String live = Inspection.live(data(i).resolve("store")).toString();
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        try (Options options = new Options();
+                RocksDB rocks = RocksDB.open(
+                        live,
+                        RocksDB.listColumnFamilies(options, live).stream()
+                                .map(ColumnFamilyDescriptor::new)
+                                .toList(),
+                        handles)) {
+            ColumnFamilyHandle latest = handles.get(1);
+            byte[] key = "key".getBytes(StandardCharsets.UTF_8);
+            byte[] row = rocks.get(latest, key);
+            row[row.length - 1] = (byte) last;
+            rocks.put(latest, key, row);
+            handles.forEach(ColumnFamilyHandle::close);
+        }
+    }
+
+    private Path data(int i) {
+        return directory.resolve("n" + i);
+    }
+
+    private void startAll(String... flags) throws Exception {
+        for (int i = 0; i < peers.length; i++) {
+            start(i, flags);
+        }
+        for (int i = 0; i < peers.length; i++) {
+            awaitReady(i);
+        }
+        Await.until(
+                "all have published their names",
+                () -> client.members().list().members().stream()
+                        .noneMatch(member -> member.name().isEmpty()));
+    }
+
+    private void awaitReady(int i) {
+        Await.until("n" + i + " is ready", () -> peers[i].info().status().getReady());
+    }
+
+    private void start(int i, String... more) throws Exception {
+        List<String> flags = new ArrayList<>(addresses.get(i).flags());
+        flags.addAll(List.of(more));
+        flags.addAll(List.of(
+                "--name=n" + i,
+                "--data-dir=" + data(i),
+                "--election-timeout=300ms",
+                "--disk-refuse-bytes=0",
+                "--disk-reserve-bytes=0"));
+        flags.add("--initial-cluster=n0=%s,n1=%s,n2=%s"
+                .formatted(addresses.stream().map(ServerAddress::peerUrl).toArray()));
+        peers[i] = Peer.start(
+                PeerConfigReader.read(flags.toArray(String[]::new), Map.of(), warning -> {}),
+                (what, cause) -> stops.add("n" + i + ": " + what));
+    }
+}

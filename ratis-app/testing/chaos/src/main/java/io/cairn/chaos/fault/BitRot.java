@@ -1,0 +1,132 @@
+package io.cairn.chaos.fault;
+
+import io.cairn.api.admin.CreateSnapshotRequest;
+import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.cluster.DataChecks;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.testkit.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/**
+ * Flips a bit in the oldest table of a running peer. A full check must find it, and the peer must repair itself within its
+ * process.
+ *
+ * @param inRows whether to hit a block of rows, which a compaction may read first. Otherwise it hits the table's properties,
+ *     which nothing but a check reads once the table is open
+ */
+record BitRot(boolean inRows) implements Fault {
+    /** The store may delete the table before anything has read it. */
+    private static final int FLIPS_MAX = 5;
+
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The first name in a table's block of properties. */
+    private static final String PROPERTIES = "rocksdb.block.based.table";
+
+    /** No table has less in its first block, or in its properties. */
+    private static final int BLOCK_BYTES_MIN = 24;
+
+    @Override
+    public boolean mayLoseData() {
+        return true;
+    }
+
+    @Override
+    public void inject(FaultContext context) {
+        ClusterUnderTest cluster = context.cluster();
+        // A peer repairs itself only once a day.
+        PeerUnderTest victim = context.oneOf(cluster.peers().stream()
+                .filter(peer -> !peer.hasLogged(DataChecks.REPAIR))
+                .toList());
+        context.allowExit(victim);
+        List<Integer> exits = victim.exits();
+        if (!isFound(context, victim)) {
+            context.violations().accept("repair: " + victim.name() + " passed a full check with a flipped bit");
+            return;
+        }
+        context.log("found by " + (victim.hasLogged("the full check found") ? "the full check" : "another read"));
+        new DataChecks(cluster).awaitComplete();
+        if (!victim.exits().equals(exits)) {
+            context.violations().accept("repair: " + victim.name() + " exited instead of repairing itself");
+        }
+        context.log(victim.name() + " is repaired, and all peers are equal again");
+    }
+
+    private boolean isFound(FaultContext context, PeerUnderTest victim) {
+        DataChecks checks = new DataChecks(context.cluster());
+        PeerUnderTest other = context.oneOf(context.cluster().others(victim));
+        for (int flips = 0; flips < FLIPS_MAX; flips++) {
+            // Makes sure that there is a table.
+            Await.response(
+                    "a snapshot",
+                    () -> victim.client()
+                            .admin(SNAPSHOT_TIMEOUT)
+                            .createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
+            Path table;
+            try {
+                table = flip(victim, context);
+            } catch (NoSuchFileException compacted) {
+                continue;
+            }
+            if (!checks.run(other).getComplete() || victim.hasLogged(DataChecks.REPAIR)) {
+                Await.until(
+                        victim.name() + " repairs itself",
+                        () -> victim.hasLogged(DataChecks.REPAIR) || !Files.exists(table));
+            }
+            if (victim.hasLogged(DataChecks.REPAIR)) {
+                return true;
+            }
+            if (Files.exists(table)) {
+                return false;
+            }
+        }
+        throw new IllegalStateException("the store deleted each damaged table before a check reached it");
+    }
+
+    /** Like decay, leaves the time of modification as it is. */
+    private Path flip(PeerUnderTest victim, FaultContext context) throws NoSuchFileException {
+        Random random = context.random();
+        try {
+            Path table = oldestTable(victim);
+            FileTime modified = Files.getLastModifiedTime(table);
+            String contents = Files.readString(table, StandardCharsets.ISO_8859_1);
+            int offset = (inRows ? 0 : contents.lastIndexOf(PROPERTIES)) + random.nextInt(BLOCK_BYTES_MIN);
+            byte[] flipped = {(byte) (contents.charAt(offset) ^ 1 << random.nextInt(Byte.SIZE))};
+            try (FileChannel file = FileChannel.open(table, StandardOpenOption.WRITE)) {
+                file.write(ByteBuffer.wrap(flipped), offset);
+            }
+            Files.setLastModifiedTime(table, modified);
+            context.log("flipped a bit of byte " + offset + " of " + table);
+            return table;
+        } catch (NoSuchFileException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Path oldestTable(PeerUnderTest victim) throws IOException {
+        Path store = victim.data().resolve("store");
+        Path live = store.resolve(
+                "live-" + Files.readString(store.resolve("GENERATION")).strip());
+        try (Stream<Path> files = Files.list(live)) {
+            return files.filter(file -> file.toString().endsWith(".sst"))
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow(() -> new NoSuchFileException(live + " has no table"));
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.cairn.chaos.run;
+
+import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.cluster.DataChecks;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * No peer may raise the CORRUPT alarm, and none may repair itself unless a fault has damaged it.
+ *
+ * @param damaged the peers whose files or disks a fault has touched
+ */
+record FalseAlarmCheck(ClusterUnderTest cluster, Set<PeerUnderTest> damaged) {
+    List<String> violations() {
+        List<String> found = new ArrayList<>();
+        Stream.concat(cluster.peers().stream(), cluster.retired().stream()).forEach(peer -> {
+            if (peer.hasLogged(DataChecks.ALARM)) {
+                found.add("integrity: " + peer.name() + " raised the CORRUPT alarm, see its log");
+            }
+            if (!damaged.contains(peer) && peer.hasLogged(DataChecks.REPAIR)) {
+                found.add("integrity: " + peer.name() + " repaired itself although no fault damaged it, see its log");
+            }
+        });
+        return found;
+    }
+}
