@@ -65,6 +65,11 @@ final class PinnedView implements View {
     }
 
     @Override
+    public int checksum() {
+        return metadata.checksum();
+    }
+
+    @Override
     public Outcome range(Range range) {
         return Query.run(rows(), range);
     }

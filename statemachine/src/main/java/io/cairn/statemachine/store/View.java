@@ -43,6 +43,9 @@ public interface View extends AutoCloseable {
     /** The latest time of an entry up to the {@link #position}, in milliseconds since the epoch; 0 if none had one. */
     long timeMillis();
 
+    /** The running checksum of the entries up to the {@link #position}; 0 below cluster version 4. */
+    int checksum();
+
     /**
      * {@link Outcome.Range}, or {@link Outcome.Rejected} for a compacted or future revision. Holds up to twice the result
      * on the heap; use {@link #scan} where a client decides its size.

@@ -85,12 +85,8 @@ final class BackupChoice {
         return backups.stream()
                 .filter(other ->
                         revision(other) == revision(last) && other.clusterId().equals(last.clusterId()))
-                .reduce((best, later) -> index(best) > index(later) ? best : later)
+                .reduce((best, later) -> best.index() > later.index() ? best : later)
                 .orElse(last);
-    }
-
-    private static long index(StoredBackup backup) {
-        return backup.manifest().map(BackupManifest::index).orElse(0L);
     }
 
     private static boolean supersedes(

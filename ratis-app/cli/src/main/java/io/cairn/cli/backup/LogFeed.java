@@ -17,8 +17,8 @@ import java.util.concurrent.Future;
 
 /** Streams the files of a plan to the process that replays them, so that the log is never on the local disk. */
 record LogFeed(LogArchive log, RestorePlan plan) implements StoreProcess.Input {
-    /** Most files are small, so a store's latency would set the pace. Also the most files that wait in memory. */
-    private static final int READ_AHEAD = 8;
+    /** Most files are small, so a store's latency would set the pace. So many full ones fit into a small heap. */
+    private static final int READ_AHEAD = 4;
 
     @Override
     public void writeTo(OutputStream out) throws IOException, InterruptedException {

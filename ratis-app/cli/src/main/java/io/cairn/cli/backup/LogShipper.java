@@ -146,7 +146,8 @@ final class LogShipper implements BackupLoop.Shipping {
         }
         pending.setStateIndex(page.getStateIndex())
                 .setRevision(page.getRevision())
-                .setTimeMs(page.getTimeMs());
+                .setTimeMs(page.getTimeMs())
+                .setChecksum(page.getChecksum());
         readNanos = OptionalLong.of(began);
         if (pending.getEntriesCount() == 0) {
             caughtUp();

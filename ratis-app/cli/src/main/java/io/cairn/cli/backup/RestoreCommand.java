@@ -46,7 +46,8 @@ final class RestoreCommand extends CliCommand {
 
     @Option(
             names = "--skip-hash-check",
-            description = "accept a file without a trailing SHA-256, such as member/snap/db of a stopped etcd")
+            description = "accept a file without a trailing SHA-256, such as member/snap/db of a stopped etcd,"
+                    + " or a replay whose result differs from the peer's")
     private boolean skipHashCheck;
 
     @Override
@@ -101,6 +102,7 @@ final class RestoreCommand extends CliCommand {
         List<StoreReport> done = staging.local(backup, found -> {
             say("restoring " + found.path().getFileName() + " and the shipped log after it");
             List<String> args = new ArrayList<>(List.of("replay", "--path=" + found.path()));
+            args.add("--check-hash=" + !skipHashCheck);
             args.add("--files=" + log.plan().files().size());
             args.addAll(until());
             args.addAll(machine.args());

@@ -53,7 +53,8 @@ public final class EntrySender {
                 .setClusterId(clusterId.getAsLong())
                 .setStateIndex(view.position().index())
                 .setRevision(view.revision())
-                .setTimeMs(view.timeMillis());
+                .setTimeMs(view.timeMillis())
+                .setChecksum(view.checksum());
         if (request.getClusterId() == entries.getClusterId()) {
             if (request.hasShippedAgeMs() && request.getShippedAgeMs() >= 0) {
                 report = new Report(request.getShippedAgeMs(), clock.nanoTime());

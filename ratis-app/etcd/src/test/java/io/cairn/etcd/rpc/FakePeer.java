@@ -503,6 +503,11 @@ public final class FakePeer
         }
 
         @Override
+        public int checksum() {
+            return 0;
+        }
+
+        @Override
         public long timeMillis() {
             return 0;
         }

@@ -27,8 +27,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * verify  --path=BACKUP
  * restore --path=BACKUP --check-hash=true|false CLUSTER
+ * <<<<<<< HEAD
  * replay  --path=BACKUP --files=N [--until-revision=N | --until-millis=N] MACHINE CLUSTER, with the files as input
  * keys    --path=BACKUP --prefix=HEX [--revision=N | --time=INSTANT] --out=FILE
+ * =======
+ * replay  --path=BACKUP --check-hash=true|false --files=N [--until-revision=N | --until-millis=N] MACHINE CLUSTER
+ * >>>>>>> 38b6b421 (Restore: compare the replay with the peer's running checksum)
  * inspect --dir=DIR …
  * commit  --dir=DIR … [--from=DIR] [--lose-entries=N] --plan=true|false MACHINE CLUSTER
  * reset   --dir=DIR --cluster=ID
@@ -102,14 +106,15 @@ public final class OfflineMain {
         }
     }
 
-    /** Like a restore, with the shipped log applied. While it reads that, it notices itself if the parent ends. */
+    /** Like a restore, with the shipped log from standard input. Until that is read, its reader notices the parent's end. */
     private static void replay(Path path, OfflineArguments flags, Report report) throws IOException, OfflineException {
         Supervisor machine = machine(flags);
         ShippedLog log = new ShippedLog(
                 System.in,
                 Long.parseLong(flags.one("files")),
                 flags.number("until-revision").orElse(ShippedLog.NO_LIMIT),
-                flags.number("until-millis").orElse(ShippedLog.NO_LIMIT));
+                flags.number("until-millis").orElse(ShippedLog.NO_LIMIT),
+                Boolean.parseBoolean(flags.one("check-hash")));
         try (NewDataDirectories members = NewDataDirectories.open(flags.spec(), report);
                 SavedBackup backup = SavedBackup.of(path)) {
             Path scratch = members.workspace().resolveSibling("replay");

@@ -13,6 +13,7 @@ import io.cairn.statemachine.command.BatchCodec.MalformedBatchException;
 import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.EntryCodec;
 import io.cairn.statemachine.store.Store;
+import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -25,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * @param in has the files as delimited messages. The CLI has verified them, and that they continue the backup
  * @param lastRevision the replay stops right after the timer or command that makes it; {@link #NO_LIMIT} for none
  * @param lastMillis entries with a later time are left out; {@link #NO_LIMIT} for none
+ * @param compare whether the result must be what the peer had at the end of each file
  */
-record ShippedLog(InputStream in, long files, long lastRevision, long lastMillis) {
+record ShippedLog(InputStream in, long files, long lastRevision, long lastMillis, boolean compare) {
     static final long NO_LIMIT = Long.MAX_VALUE;
 
     /** Bounds the memory for deleting compacted history. */
@@ -70,7 +72,7 @@ record ShippedLog(InputStream in, long files, long lastRevision, long lastMillis
             if (store.revision() >= lastRevision) {
                 return false;
             }
-            if (position.index() == file.getStateIndex()) {
+            if (compare && position.index() == file.getStateIndex()) {
                 requireSameResult(file, store);
             }
         }
@@ -106,11 +108,15 @@ record ShippedLog(InputStream in, long files, long lastRevision, long lastMillis
 
     /** The store may be past that entry, if the file overlaps the backup or another file. */
     private static void requireSameResult(CommittedEntries file, Store store) throws OfflineException {
-        boolean same = store.revision() == file.getRevision() && store.timeMillis() == file.getTimeMs();
-        if (!same && store.position().index() <= file.getStateIndex()) {
-            throw new OfflineException("after entry " + file.getStateIndex() + ", the replay differs from what the"
-                    + " cluster had. Give the --state-machine and --skip-command of its peers; if you did, the backup"
-                    + " and the log are of different clusters with one ID");
+        try (View view = store.view()) {
+            boolean same = view.revision() == file.getRevision()
+                    && view.timeMillis() == file.getTimeMs()
+                    && view.checksum() == file.getChecksum();
+            if (!same && view.position().index() <= file.getStateIndex()) {
+                throw new OfflineException("after entry " + file.getStateIndex() + ", the replay differs from what the"
+                        + " peer had. Give the --state-machine and --skip-command that it had, or begin with another"
+                        + " backup. To accept the difference, add --skip-hash-check");
+            }
         }
     }
 

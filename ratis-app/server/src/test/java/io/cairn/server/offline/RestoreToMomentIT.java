@@ -1,6 +1,7 @@
 package io.cairn.server.offline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -131,6 +133,13 @@ class RestoreToMomentIT {
         assertEquals(latest, restore().get("state_hash").getAsString());
 
         assertTrue(refusal().contains("CountingMachine: give it with --state-machine=FILE"));
+        String skipping = IntStream.range(1, 200)
+                .mapToObj(index -> index + ".1")
+                .collect(Collectors.joining(",", "--skip-command=", ""));
+        assertTrue(refusal(machine, skipping).contains("the replay differs"));
+        assertNotEquals(
+                latest, restore(skipping, "--skip-hash-check").get("state_hash").getAsString());
+
         List<Path> files = shipped();
         Files.write(files.get(files.size() - 1), new byte[5]);
         Matcher advice = Pattern.compile("is corrupt: .* (--at=\\S+) restores up to revision (\\d+)")

@@ -87,7 +87,7 @@ class ShippedLogTest {
     }
 
     private void replay(long lastRevision, long lastMillis) throws IOException, OfflineException {
-        new ShippedLog(new ByteArrayInputStream(input.toByteArray()), files, lastRevision, lastMillis)
+        new ShippedLog(new ByteArrayInputStream(input.toByteArray()), files, lastRevision, lastMillis, true)
                 .replay(store, null, new Report(new PrintStream(OutputStream.nullOutputStream())));
     }
 
@@ -155,6 +155,14 @@ class ShippedLogTest {
         entry(1000, PUT);
         ship(3, 1000);
         assertRefused(ShippedLog.NO_LIMIT, "after entry 2, the replay differs");
+    }
+
+    /** What a state machine writes makes no revision. */
+    @Test
+    void shouldNoticeAnotherChecksum() throws IOException {
+        entry(1000, new Command.Upgrade(ClusterVersion.CHECKSUMS, null));
+        ship(1, 1000);
+        assertRefused(ShippedLog.NO_LIMIT, "the replay differs");
     }
 
     @Test
