@@ -27,12 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * verify  --path=BACKUP
  * restore --path=BACKUP --check-hash=true|false CLUSTER
- * <<<<<<< HEAD
- * replay  --path=BACKUP --files=N [--until-revision=N | --until-millis=N] MACHINE CLUSTER, with the files as input
- * keys    --path=BACKUP --prefix=HEX [--revision=N | --time=INSTANT] --out=FILE
- * =======
  * replay  --path=BACKUP --check-hash=true|false --files=N [--until-revision=N | --until-millis=N] MACHINE CLUSTER
- * >>>>>>> 38b6b421 (Restore: compare the replay with the peer's running checksum)
+ * keys    --path=BACKUP --prefix=HEX [--revision=N | --time=INSTANT] --out=FILE
  * inspect --dir=DIR …
  * commit  --dir=DIR … [--from=DIR] [--lose-entries=N] --plan=true|false MACHINE CLUSTER
  * reset   --dir=DIR --cluster=ID
