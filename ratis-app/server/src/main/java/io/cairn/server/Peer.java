@@ -19,8 +19,8 @@ import io.cairn.log.StartRefusedException;
 import io.cairn.log.application.Application;
 import io.cairn.log.application.MachineFile;
 import io.cairn.log.bootstrap.DataDirectory;
-import io.cairn.log.bootstrap.Evidence;
 import io.cairn.log.bootstrap.FirstStart;
+import io.cairn.log.bootstrap.RepairEvidence;
 import io.cairn.log.bootstrap.StopReason;
 import io.cairn.log.integrity.DivergenceCheck;
 import io.cairn.log.node.RaftNode;
@@ -126,7 +126,7 @@ public final class Peer implements AutoCloseable {
                 options.name(),
                 options.cluster().token()));
         failStop = new StopReason(directory, onFault);
-        Evidence evidence = Evidence.in(options.dataDir());
+        RepairEvidence evidence = RepairEvidence.in(options.dataDir());
         metrics.register("cairn_repair_age_seconds", (Gauge<Long>) () -> evidence.time()
                 .map(time -> Math.max(0, Duration.between(time, Instant.now()).toSeconds()))
                 .orElse(-1L));

@@ -9,7 +9,7 @@ import io.cairn.log.FailStop;
 import io.cairn.log.Replica;
 import io.cairn.log.ReplicatedLog;
 import io.cairn.log.Requester;
-import io.cairn.log.integrity.Verdict;
+import io.cairn.log.integrity.HashVerdict;
 import io.cairn.log.raft.AppliedIndex;
 import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.ClusterVersion;
@@ -129,14 +129,14 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      */
     private void judge(Tally tally) {
         long index = tally.status().index();
-        Verdict verdict = tally.verdict(replica.memberId());
-        if (verdict instanceof Verdict.Outvoted outvoted && !tally.disputed()) {
+        HashVerdict verdict = tally.verdict(replica.memberId());
+        if (verdict instanceof HashVerdict.Outvoted outvoted && !tally.disputed()) {
             String message = "after entry " + index + ", the hash of all its data differs from that of a majority";
             failStop.stop(message, new FailStop.OutvotedException(message, index, outvoted.majority()));
             thread.close();
-        } else if (verdict instanceof Verdict.Outvoted || verdict instanceof Verdict.Confirmed) {
+        } else if (verdict instanceof HashVerdict.Outvoted || verdict instanceof HashVerdict.Confirmed) {
             judged.publish(index);
-        } else if (verdict instanceof Verdict.Disputed && hasEnded(tally)) {
+        } else if (verdict instanceof HashVerdict.Disputed && hasEnded(tally)) {
             LOG.error(
                     "members have different data after entry {}, and no majority agrees: raising the CORRUPT alarm",
                     index);

@@ -2,7 +2,7 @@ package io.cairn.etcd.corruption;
 
 import io.cairn.api.admin.MemberCheck;
 import io.cairn.api.admin.MemberCheck.Result;
-import io.cairn.log.integrity.Verdict;
+import io.cairn.log.integrity.HashVerdict;
 import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.CheckStatus.Report;
 import io.cairn.statemachine.Configuration;
@@ -27,12 +27,12 @@ record Tally(CheckStatus status, Configuration configuration, boolean disputed) 
     }
 
     /** @param member has reported a hash */
-    Verdict verdict(long member) {
+    HashVerdict verdict(long member) {
         Set<Long> voters = configuration.current().stream()
                 .filter(Participant::voter)
                 .map(Participant::id)
                 .collect(Collectors.toSet());
-        return Verdict.of(member, status.hashes(), voters);
+        return HashVerdict.of(member, status.hashes(), voters);
     }
 
     MemberCheck.Builder describe(Report report) {
@@ -41,14 +41,14 @@ record Tally(CheckStatus status, Configuration configuration, boolean disputed) 
             return member.setResult(Result.DAMAGED);
         }
         member.setHash(report.hash());
-        Verdict verdict = verdict(report.member());
-        if (verdict instanceof Verdict.Outvoted) {
+        HashVerdict verdict = verdict(report.member());
+        if (verdict instanceof HashVerdict.Outvoted) {
             return member.setResult(Result.OUTVOTED)
                     .setNote(disputed ? "not repaired while the CORRUPT alarm is raised" : report.note());
         }
-        if (verdict instanceof Verdict.Confirmed) {
+        if (verdict instanceof HashVerdict.Confirmed) {
             return member.setResult(Result.CONFIRMED);
         }
-        return member.setResult(verdict instanceof Verdict.Disputed ? Result.DISPUTED : Result.UNCONFIRMED);
+        return member.setResult(verdict instanceof HashVerdict.Disputed ? Result.DISPUTED : Result.UNCONFIRMED);
     }
 }

@@ -60,7 +60,7 @@ public final class DataDirectory implements AutoCloseable {
             RestoredStore.DIRECTORY,
             SUSPECT,
             OUTVOTED,
-            Evidence.NAME,
+            RepairEvidence.NAME,
             DIVERGED);
 
     private final Path path;
@@ -288,8 +288,8 @@ public final class DataDirectory implements AutoCloseable {
         return Outvote.read(path.resolve(OUTVOTED));
     }
 
-    Evidence evidence() {
-        return Evidence.in(path);
+    RepairEvidence evidence() {
+        return RepairEvidence.in(path);
     }
 
     /** Clears both markers, after the store was verified or rebuilt. */

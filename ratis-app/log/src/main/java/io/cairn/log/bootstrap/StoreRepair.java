@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Rebuilds a corrupt store before the log starts: from a local snapshot, by replaying the log, or from another peer. One
  * that was outvoted is only rebuilt from the majority. Keeps the peer's votes and acknowledged entries, and the bad files as
- * {@link Evidence}. A start after a crash continues the repair.
+ * {@link RepairEvidence}. A start after a crash continues the repair.
  */
 record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnapshots others, StoreOptions options) {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRepair.class);

@@ -17,7 +17,7 @@ import io.cairn.statemachine.store.Store;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -167,16 +167,16 @@ public final class DivergenceCheck implements AutoCloseable {
             if (ended || machineIsDisputed.getAsBoolean()) {
                 return;
             }
-            Verdict verdict = Verdict.of(network.ownId(), checksums, voters);
-            if (verdict instanceof Verdict.Confirmed) {
+            HashVerdict verdict = HashVerdict.of(network.ownId(), checksums, voters);
+            if (verdict instanceof HashVerdict.Confirmed) {
                 ended = true;
                 confirmed(sample);
-            } else if (verdict instanceof Verdict.Outvoted outvoted) {
+            } else if (verdict instanceof HashVerdict.Outvoted outvoted) {
                 ended = true;
                 stop(sample.index(), outvoted.majority());
             } else if (pending == 0) {
                 reachedIndex = reachedByMajority();
-                if (verdict instanceof Verdict.Disputed && voters.contains(network.ownId())) {
+                if (verdict instanceof HashVerdict.Disputed && voters.contains(network.ownId())) {
                     disputed(sample.index());
                 }
             }
@@ -186,7 +186,7 @@ public final class DivergenceCheck implements AutoCloseable {
         private long reachedByMajority() {
             return lastIndices.stream()
                     .filter(index -> index > confirmedIndex)
-                    .sorted(Comparator.reverseOrder())
+                    .sorted(Collections.reverseOrder())
                     .limit(voters.size() / 2 + 1)
                     .reduce(Long.MAX_VALUE, Math::min);
         }

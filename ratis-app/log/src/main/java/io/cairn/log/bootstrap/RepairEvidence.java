@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
  * The files that the last repair replaced, and why. While it is there and younger than a day, the peer does not repair
  * itself again: a bad disk or a bug would otherwise be hidden by one repair after the other.
  */
-public record Evidence(Path directory) {
+public record RepairEvidence(Path directory) {
     static final String NAME = "evidence";
 
     private static final String REASON = "reason";
     private static final Duration REPAIR_INTERVAL = Duration.ofDays(1);
 
     /** The evidence in a peer's data directory, whether or not there is any. */
-    public static Evidence in(Path dataDirectory) {
-        return new Evidence(dataDirectory.resolve(NAME));
+    public static RepairEvidence in(Path dataDirectory) {
+        return new RepairEvidence(dataDirectory.resolve(NAME));
     }
 
     /** When the damage was found; empty if there is no evidence. */

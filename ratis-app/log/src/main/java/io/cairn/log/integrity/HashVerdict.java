@@ -7,21 +7,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** What a comparison of the members' hashes of one state means for one of them. Only voters make a majority. */
-public sealed interface Verdict {
+public sealed interface HashVerdict {
     /** A majority has this peer's hash. */
-    record Confirmed() implements Verdict {}
+    record Confirmed() implements HashVerdict {}
 
     /** @param majority the ids of the voters that agree on another hash */
-    record Outvoted(Set<Long> majority) implements Verdict {}
+    record Outvoted(Set<Long> majority) implements HashVerdict {}
 
     /** A voter has another hash, and no majority agrees on any. */
-    record Disputed() implements Verdict {}
+    record Disputed() implements HashVerdict {}
 
     /** Too few voters have responded, and all of them have this peer's hash. */
-    record Unknown() implements Verdict {}
+    record Unknown() implements HashVerdict {}
 
     /** @param hashByMember of the members that have responded; must include {@code self} */
-    static Verdict of(long self, Map<Long, ?> hashByMember, Set<Long> voters) {
+    static HashVerdict of(long self, Map<Long, ?> hashByMember, Set<Long> voters) {
         Object own = Objects.requireNonNull(hashByMember.get(self));
         Map<Object, Set<Long>> votes = new HashMap<>();
         hashByMember.forEach((member, hash) -> {
