@@ -10,7 +10,7 @@ import io.cairn.log.proto.ChecksumResponse;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.proto.PeerResponse;
-import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.store.Store;
@@ -48,16 +48,15 @@ public final class DivergenceCheck implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** @param alarms the alarms of this check that were active at that entry */
-    private record Sample(long index, List<Alarm> alarms) {}
-
     private final Store store;
     private final PeerNetwork network;
     private final Proposals proposals;
     private final BooleanSupplier machineIsDisputed;
     private final FailStop failStop;
     private final Scheduler scheduler;
-    private final Queue<Sample> samples = new ArrayDeque<>();
+
+    /** The newest entry at each of the last rounds. */
+    private final Queue<Long> applied = new ArrayDeque<>();
 
     private long confirmedIndex;
     private int disputedRounds;
@@ -94,31 +93,20 @@ public final class DivergenceCheck implements AutoCloseable {
     }
 
     private void round() {
-        List<Alarm> alarms =
-                store.alarms().stream().filter(DivergenceCheck::isRaisedHere).toList();
-        samples.add(new Sample(store.checksums().lastIndex(), alarms));
-        if (samples.size() <= DELAY_ROUNDS) {
+        applied.add(store.checksums().lastIndex());
+        if (applied.size() <= DELAY_ROUNDS) {
             return;
         }
-        Sample due = samples.remove();
-        if (reachedIndex < due.index() && store.checksums().after(reachedIndex).isPresent()) {
-            compare(new Sample(reachedIndex, List.of()));
-        } else if (due.index() > confirmedIndex || !due.alarms().isEmpty()) {
-            compare(due);
+        long due = applied.remove();
+        long index = reachedIndex < due && store.checksums().after(reachedIndex).isPresent() ? reachedIndex : due;
+        if (index > confirmedIndex) {
+            store.checksums().after(index).ifPresent(own -> new Comparison(index, own).start());
         }
-    }
-
-    private static boolean isRaisedHere(Alarm alarm) {
-        return alarm.type() == Alarm.Type.CORRUPT && alarm.automatic() && alarm.member() != 0;
-    }
-
-    private void compare(Sample sample) {
-        store.checksums().after(sample.index()).ifPresent(own -> new Comparison(sample, own).start());
     }
 
     /** One round. Ends as soon as a majority agrees, so that a voter that is down delays nothing. */
     private final class Comparison {
-        private final Sample sample;
+        private final long index;
         private final Set<Long> voters = network.configuration().get().current().stream()
                 .filter(Participant::voter)
                 .map(Participant::id)
@@ -128,8 +116,8 @@ public final class DivergenceCheck implements AutoCloseable {
         private int pending;
         private boolean ended;
 
-        Comparison(Sample sample, int own) {
-            this.sample = sample;
+        Comparison(long index, int own) {
+            this.index = index;
             checksums.put(network.ownId(), own);
         }
 
@@ -145,7 +133,7 @@ public final class DivergenceCheck implements AutoCloseable {
 
         private void ask(long voter) {
             PeerRequest.Builder request = PeerRequest.newBuilder()
-                    .setChecksum(ChecksumRequest.newBuilder().setIndex(sample.index()));
+                    .setChecksum(ChecksumRequest.newBuilder().setIndex(index));
             network.calls()
                     .quickCall(voter, request, TIMEOUT)
                     .handle((response, failure) -> failure == null ? response.getChecksum() : null)
@@ -170,14 +158,14 @@ public final class DivergenceCheck implements AutoCloseable {
             HashVerdict verdict = HashVerdict.of(network.ownId(), checksums, voters);
             if (verdict instanceof HashVerdict.Confirmed) {
                 ended = true;
-                confirmed(sample);
+                confirmed(index);
             } else if (verdict instanceof HashVerdict.Outvoted outvoted) {
                 ended = true;
-                stop(sample.index(), outvoted.majority());
+                outvoted(index, outvoted.majority());
             } else if (pending == 0) {
                 reachedIndex = reachedByMajority();
                 if (verdict instanceof HashVerdict.Disputed && voters.contains(network.ownId())) {
-                    disputed(sample.index());
+                    disputed(index);
                 }
             }
         }
@@ -185,41 +173,38 @@ public final class DivergenceCheck implements AutoCloseable {
         /** By as many of the others as would outvote this peer, or else by all that responded. */
         private long reachedByMajority() {
             return lastIndices.stream()
-                    .filter(index -> index > confirmedIndex)
+                    .filter(last -> last > confirmedIndex)
                     .sorted(Collections.reverseOrder())
                     .limit(voters.size() / 2 + 1)
                     .reduce(Long.MAX_VALUE, Math::min);
         }
     }
 
-    /** The alarms can go: whoever differs from this majority is outvoted, and stops. */
-    private void confirmed(Sample sample) {
-        confirmedIndex = Math.max(confirmedIndex, sample.index());
+    private void confirmed(long index) {
+        confirmedIndex = Math.max(confirmedIndex, index);
         reachedIndex = Long.MAX_VALUE;
         disputedRounds = 0;
-        for (Alarm alarm : sample.alarms()) {
-            if (store.alarms().contains(alarm)) {
-                LOG.warn("a majority agrees on entry {}: clearing the CORRUPT alarm", sample.index());
-                proposals.propose(new SetAlarm(alarm, false));
-            }
-        }
     }
 
     /** A proposal that fails is repeated by the next round. */
     private void disputed(long index) {
-        if (++disputedRounds == DISPUTED_ROUNDS_MAX) {
+        if (++disputedRounds >= DISPUTED_ROUNDS_MAX && !isAlarmed()) {
             LOG.error(
                     "members have different data after entry {}, and no majority agrees: raising the CORRUPT alarm",
                     index);
-        }
-        Alarm alarm = new Alarm(network.ownId(), Alarm.Type.CORRUPT, true);
-        if (disputedRounds >= DISPUTED_ROUNDS_MAX
-                && store.alarms().stream().noneMatch(active -> active.is(alarm.member(), alarm.type()))) {
-            proposals.propose(new SetAlarm(alarm, true));
+            proposals.propose(new SetAlarm(CheckStatus.DISPUTE, true));
         }
     }
 
-    private void stop(long index, Set<Long> majority) {
+    private boolean isAlarmed() {
+        return store.alarms().contains(CheckStatus.DISPUTE);
+    }
+
+    /** After a dispute, a majority proves nothing: a voter that was away may have copied either side. An operator decides. */
+    private void outvoted(long index, Set<Long> majority) {
+        if (isAlarmed()) {
+            return;
+        }
         close();
         String message = "after entry " + index + ", its running checksum differs from that of a majority";
         // Stopping writes to the disk, which the scheduler must not wait for.

@@ -2,6 +2,7 @@ package io.cairn.log.integrity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.Scheduler;
@@ -11,6 +12,7 @@ import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.peer.PeerService;
 import io.cairn.statemachine.Alarm;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
@@ -143,8 +145,8 @@ class DivergenceCheckTest {
         }
     }
 
-    private List<Long> alarms() {
-        return node(1).store.alarms().stream().map(Alarm::member).sorted().toList();
+    private List<Alarm> alarms() {
+        return node(1).store.alarms();
     }
 
     private void assertRunning(int... ids) {
@@ -218,37 +220,50 @@ class DivergenceCheckTest {
         diverge(1L, 2L);
         time.advance(LONG);
 
-        assertEquals(List.of(1L, 2L, 3L), alarms());
+        assertEquals(List.of(CheckStatus.DISPUTE), alarms());
         assertRunning(1, 2, 3);
     }
 
     @Test
-    void shouldClearTheAlarmOnceTheThirdVoterBreaksTheTie() throws IOException {
+    void shouldLetAVoterThatIsBrieflyAwayBreakTheTie() throws IOException {
         cluster(3, 0);
-        node(3).silent = true;
-        node(3).lag = Integer.MAX_VALUE;
+        away(true);
         diverge(2L);
-        time.advance(LONG);
-        assertEquals(List.of(1L, 2L), alarms());
-        assertRunning(1, 2);
-
-        node(3).silent = false;
-        node(3).lag = 0;
-        node(3).catchUp();
+        time.advance(PROMISED);
+        away(false);
         time.advance(PROMISED);
 
         assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
         assertEquals(List.of(), alarms());
     }
 
+    /** The third voter comes back with the wrong data, as after a snapshot from the peer that has diverged. */
     @Test
-    void shouldLeaveOtherAlarmsAlone() throws IOException {
+    void shouldStopNobodyAfterADisputeUntilTheAlarmIsDisarmed() throws IOException {
         cluster(3, 0);
-        propose(node -> new ClusterCommand.SetAlarm(new Alarm(2, Alarm.Type.CORRUPT, false), true));
-        propose(node -> new ClusterCommand.SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, true), true));
+        away(true);
+        propose(node -> put(node.id == 1 ? "right" : "wrong"));
+        time.advance(LONG);
+        away(false);
         time.advance(LONG);
 
-        assertEquals(List.of(0L, 2L), alarms());
+        assertEquals(List.of(CheckStatus.DISPUTE), alarms());
+        calls = 0;
+        time.advance(PROMISED);
+        assertTrue(calls > 0, "the outvoted peer is still comparing");
+        assertRunning(1, 2, 3);
+
+        propose(node -> new ClusterCommand.SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, false), false));
+        time.advance(PROMISED);
+
+        assertEquals(Set.of(2L, 3L), node(1).outvotedBy());
+        assertEquals(List.of(), alarms());
+    }
+
+    private void away(boolean away) {
+        node(3).silent = away;
+        node(3).lag = away ? Integer.MAX_VALUE : 0;
+        node(3).catchUp();
     }
 
     @Test
