@@ -197,7 +197,7 @@ final class RestorePlanner {
             return "it is before " + (address.backup().isPresent() ? "that" : "the first") + " backup. These can:";
         }
         if (ranges.stream().allMatch(range -> compare(range.to(), moment) < 0)) {
-            return "it is after the last write that can. These are the ranges:";
+            return "it is after the last write in these ranges; for the latest state, leave out --at:";
         }
         return "it lies in a gap between these ranges:";
     }
