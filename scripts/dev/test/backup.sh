@@ -37,7 +37,7 @@ clean_up() {
   local code=$?
   if ((code != 0)); then
     warn "failed; the last lines of each log:"
-    tail -n 20 "$work"/*.log "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out 2>/dev/null >&2 || true
+    tail -n 20 "$work"/*.log "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out >&2 2>/dev/null || true
   fi
   local pid
   for pid in $server $tls_server; do

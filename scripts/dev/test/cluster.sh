@@ -19,7 +19,7 @@ clean_up() {
   local code=$?
   if ((code != 0)); then
     warn "failed; the last lines of each log:"
-    tail -n 20 "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out 2>/dev/null >&2 || true
+    tail -n 20 "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out >&2 2>/dev/null || true
     [[ -z ${schedule:-} ]] || kill "$schedule" || true
   fi
   [[ -z $cluster_runs ]] || "$SCRIPTS/stop-cluster.sh" --purge >/dev/null || true

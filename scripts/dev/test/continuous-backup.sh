@@ -37,7 +37,7 @@ clean_up() {
   local code=$?
   if ((code != 0)); then
     warn "failed; the last lines of each log:"
-    tail -n 20 "$work"/*.log "$CAIRN_DATA"/*.log 2>/dev/null >&2 || true
+    tail -n 20 "$work"/*.log "$CAIRN_DATA"/*.log >&2 2>/dev/null || true
   fi
   end "$server" ${schedule:+"$schedule"} "${clients[@]}"
   "$SCRIPTS/stop-cluster.sh" --purge >/dev/null || true

@@ -1,5 +1,8 @@
 package io.cairn.etcd.admin;
 
+import java.time.Duration;
+import io.cairn.log.Reads;
+import io.cairn.api.admin.ReadEntriesRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -98,6 +101,20 @@ class AdminServiceTest {
         server.peer.backups = proposed.status();
         assertEquals(60_000, status().getBackupIntervalMs());
         assertTrue(status().getBackupAgeMs() >= 5000, "age " + status().getBackupAgeMs());
+    }
+
+    @Test
+    void shouldReportTheAgeOfTheShippedLogAndReadNoEntriesWithoutAMajority() {
+        ReadEntriesRequest request = ReadEntriesRequest.newBuilder()
+                .setClusterId(server.peer.clusterId())
+                .setShippedAgeMs(5000)
+                .build();
+        server.admin().readEntries(request.toBuilder().setClusterId(1).build());
+        assertEquals(-1, status().getBackupLogAgeMs(), "that was about another cluster");
+        server.admin().readEntries(request);
+        assertTrue(status().getBackupLogAgeMs() >= 5000, "age " + status().getBackupLogAgeMs());
+        server.peer.barrier = CompletableFuture.failedFuture(new Reads.TooStaleException(null, Duration.ZERO));
+        assertThrows(StatusRuntimeException.class, () -> server.admin().readEntries(request));
     }
 
     private PeerStatusResponse status() {

@@ -1,5 +1,7 @@
 package io.cairn.server.cluster;
 
+import java.util.Optional;
+import io.cairn.api.admin.CommittedEntries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -56,6 +58,7 @@ class BackupIT {
         write(first, "b");
         BackupSaved more = save(first, backups);
         assertOnlyNewFilesMoved(full, more);
+        assertEquals(1, firstReadableIndex(first), "a backup purges nothing that is still to be shipped");
         List<KeyValue> saved = first.client().all("key-");
         int hash = first.client().hash(more.revision()).getHash();
         assertTrue(OfflineCommand.run(directory, "verify", "--path=" + more.directory())
@@ -94,6 +97,15 @@ class BackupIT {
         String endpoint = "127.0.0.1:" + peer.address().clientPort();
         try (CairnClient client = CairnClient.connect(endpoint)) {
             return client.backups().save(endpoint, backups, SAVE_TIMEOUT, (done, all) -> {});
+        }
+    }
+
+    private static long firstReadableIndex(PeerProcess peer) throws IOException {
+        String endpoint = "127.0.0.1:" + peer.address().clientPort();
+        try (CairnClient client = CairnClient.connect(endpoint)) {
+            byte[] page = client.backups()
+                    .readEntries(endpoint, peer.status().getClusterId(), 1, Optional.empty(), SAVE_TIMEOUT);
+            return CommittedEntries.parseFrom(page).getFirstIndex();
         }
     }
 
