@@ -188,6 +188,9 @@ kill "$schedule"
 wait "$schedule" || true
 schedule=
 expect "the range" " $revision\$" cairn backup list "$CAIRN_DATA/backups"
+printf x | tee -a "$CAIRN_DATA"/backups/log/*/*.log >/dev/null
+expect_failure "a damaged file of the log" 'the shipped log is corrupt' cairn backup verify "$CAIRN_DATA/backups"
+rm -r "$CAIRN_DATA/backups/log"
 cairn backup unschedule
 
 step "a fourth peer joins in two commands"

@@ -66,14 +66,16 @@ tick() {
   done
 }
 
-# is_shipping PEER...: one of them reports that the shipped log is less than 5 s behind.
-is_shipping() {
+# ages PEER...: prints the age of the shipped log and the name of each that knows it, the lowest first.
+ages() {
   local name
   for name; do
-    [[ ! $(metric "$name" cairn_backup_log_age_seconds) =~ ^[0-4](\.|$) ]] || return 0
-  done
-  return 1
+    say "$(metric "$name" cairn_backup_log_age_seconds) $name"
+  done | grep '^[0-9]' | sort -g
 }
+
+# is_shipping PEER...: one of them reports less than 5 s.
+is_shipping() { [[ $(ages "$@") =~ ^[0-4][.\ ] ]]; }
 
 ranges() { cairn backup list "$TARGET" | sed '1,/^$/d' | tail -n +2; }
 
@@ -86,18 +88,23 @@ start_schedule
 clients+=($!)
 tick >"$work/ticks" &
 clients+=($!)
-eventually is_shipping n1
+eventually is_shipping n1 n2 n3
 
 step "the peer that it reads from hangs, and it turns to another"
-kill -STOP "$(peer_pid n1)"
-eventually is_shipping n2 n3
-kill -CONT "$(peer_pid n1)"
+reader=$(ages n1 n2 n3 | sed -n '1s/.* //p')
+mapfile -t others < <(printf '%s\n' n1 n2 n3 | grep -vx "$reader")
+kill -STOP "$(peer_pid "$reader")"
+# What the others were told before must not count.
+sleep $((LOST_MS_MAX / 1000))
+eventually is_shipping "${others[@]}"
+kill -CONT "$(peer_pid "$reader")"
 
 step "a restarted schedule continues without a gap"
 end "$schedule"
 start_schedule
 eventually grep -q '^shipping the log' "$work/schedule.log"
-eventually is_shipping n1
+sleep $((LOST_MS_MAX / 1000))
+eventually is_shipping n1 n2 n3
 (($(ranges | wc -l) == 1)) || die "there should be one range: $(ranges)"
 
 step "peers purge while the schedule hangs: it reports the gap, and saves a backup"

@@ -1,12 +1,11 @@
 package io.cairn.server.cluster;
 
-import java.util.Optional;
-import io.cairn.api.admin.CommittedEntries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.api.admin.CommittedEntries;
 import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.Member;
 import io.cairn.client.CairnClient;
@@ -21,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
