@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,12 +53,8 @@ class BackupChoiceTest {
 
     @Test
     void shouldTakeTheLongerLogAmongEqualRevisionsWhateverTheClockSaid() throws IOException {
-        Path longer = backup(1, 5, 1);
-        Path manifest = longer.resolve("manifest");
-        List<String> lines = new ArrayList<>(
-                BackupText.decode(Files.readAllBytes(manifest)).orElseThrow().lines());
-        lines.add("index 900");
-        Files.write(manifest, new BackupText(lines).encode());
+        Path longer =
+                SampleBackups.make(directory, BackupNames.of(5, "2026-03-01T12:00:00Z"), 1, 900, List.of("a.sst"));
         backup(1, 5, 2);
 
         assertEquals(longer, RestoreSource.local(directory).path());
