@@ -194,7 +194,7 @@ new_cluster() {
 # forge NAME FAMILY ROW XOR: restarts the peer with a changed row.
 forge() {
   signal=TERM stop "$1"
-  "$java" -cp "$CAIRN_HOME/ratis-app/target/cairn/lib/*" "$SCRIPTS/dev/test/Forge.java" "$root/$1"/store/live-* "${@:2}" 2>forge.log
+  "$JAVA_HOME/bin/java" -cp "$CAIRN_HOME/ratis-app/target/cairn/lib/*" "$SCRIPTS/dev/test/Forge.java" "$root/$1"/store/live-* "${@:2}" 2>forge.log
   start "$1"
   serving "$1"
 }
@@ -206,19 +206,23 @@ check_ends() {
   if ((code != $1)) || ! grep -qE -- "$2" check.out; then die "the check ended with $code: $(<check.out)"; fi
 }
 
-is_repaired() { is_healthy && [[ $(cairn get kept --consistency=s --endpoints="$network.${1#n}:2379" --print-value-only) == yes ]]; }
+is_repaired() { cairn check >check.out 2>&1 && [[ $(cairn get kept --consistency=s --endpoints="$network.${1#n}:2379" --print-value-only) == yes ]]; }
 
 step "two peers have a bad block at once, and both repair themselves"
 find_java java
 new_cluster blocks
 for name in n2 n3; do
-  tables=("$root/$name"/store/live-*/*.sst)
-  for table in "${tables[@]}"; do printf 'rot' | dd of="$table" bs=1 seek=8 conv=notrunc status=none; done
+  # No compaction rewrites a new table of the history, and only a check reads its properties.
+  table=$(grep -al history "$root/$name"/store/live-*/*.sst)
+  offset=$(grep -abo rocksdb.block.based.table "$table" | sed -n '1s/:.*//p')
+  printf R | dd of="$table" bs=1 seek="$offset" conv=notrunc status=none
 done
 check_ends 20 '^n[23] +damaged'
 for name in n2 n3; do
   eventually is_repaired $name
   grep -q 'repairing this peer' $name.log || die "$name has not repaired itself"
+  diagnoses "^$name repaired damaged data" || die "the doctor does not mention the repair of $name"
+  rm -r "$root/$name/evidence"
 done
 expect "doctor" 'the last complete check of all data was [0-9ms]+ ago$' cairn doctor
 stop n3
@@ -231,7 +235,6 @@ for forged in 'latest kept' 'meta applied'; do
   stop n2
   # shellcheck disable=SC2086 # two words
   forge n3 $forged 1
-  eventually cairn put more data >/dev/null 2>&1
   [[ $forged == 'meta applied' ]] || check_ends 20 '^n3 +disputed'
   eventually diagnoses '^the alarm CORRUPT is raised'
   expect_failure "a write" 'corrupt cluster' cairn put refused yes

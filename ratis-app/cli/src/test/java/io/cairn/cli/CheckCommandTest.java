@@ -84,6 +84,13 @@ class CheckCommandTest {
     }
 
     @Test
+    void shouldReportARepairForADay() {
+        assertFalse(run("doctor").out().contains("repaired"));
+        cluster.repairAge = Duration.ofHours(23);
+        assertTrue(run("doctor").out().contains("n1 repaired damaged data 23h0m0s ago"));
+    }
+
+    @Test
     void shouldReportAnOverdueCheck() {
         assertFalse(doctor(47, 24, 9).contains("complete check"));
         assertFalse(doctor(49, 0, 9).contains("complete check"), "none is scheduled");

@@ -78,6 +78,7 @@ final class FakeCairn implements AutoCloseable {
     final Queue<DescribeCheckResponse> check = new ConcurrentLinkedQueue<>();
 
     volatile Checks checks = Checks.getDefaultInstance();
+    volatile Duration repairAge = Duration.ofHours(25);
 
     private volatile boolean withUnstarted;
     private volatile boolean led = true;
@@ -239,6 +240,7 @@ final class FakeCairn implements AutoCloseable {
                                     .setReserveBytes(32_000_000)
                                     .setLevel(leader ? "refusing" : "ok"))
                             .setChecks(checks)
+                            .setRepairAgeMs(repairAge.toMillis())
                             .setBackupAgeMs(System.currentTimeMillis() - backups.getGoodMs())
                             .setBackupContinuous(backups.getContinuous())
                             .setBackupLogAgeMs(peer == 0 ? shippedLogAge.toMillis() : -1)

@@ -60,6 +60,9 @@ record ClusterDiagnosis(
     /** A member may be down for maintenance during one. */
     private static final int MISSED_CHECKS = 2;
 
+    /** A peer repairs itself at most once in this time. */
+    private static final Duration REPAIR_INTERVAL = Duration.ofDays(1);
+
     /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
 
@@ -188,6 +191,7 @@ record ClusterDiagnosis(
             if (statuses.get(i) instanceof Response.Success<PeerStatus> given) {
                 running(given.value(), hasLeader(), findings);
                 clock(given.value(), findings);
+                repair(given.value(), findings);
                 quota(peers.get(i), stores.get(peers.get(i)), findings);
             } else {
                 findings.add(missing(peers.get(i), statuses.get(i).error()));
@@ -349,6 +353,18 @@ record ClusterDiagnosis(
                     "synchronize the clocks of all members. The cluster's time is what a majority of the voters' clocks have"
                             + " reached, and never goes back"));
         }
+    }
+
+    private static void repair(PeerStatus status, List<Finding> findings) {
+        status.repairAge()
+                .filter(age -> age.compareTo(REPAIR_INTERVAL) < 0)
+                .ifPresent(
+                        age -> findings.add(
+                                new Finding(
+                                        status.name(),
+                                        "repaired damaged data " + seconds(age)
+                                                + " ago, and would not do so again within a day",
+                                        "read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence")));
     }
 
     private static void quota(Peer peer, @Nullable EtcdStatus store, List<Finding> findings) {

@@ -37,6 +37,7 @@ import java.util.OptionalInt;
  * @param supportedVersions the highest that it can run
  * @param clockSkew how far its clock is ahead of the cluster's time; negative if it is behind, zero if that is not known
  * @param checks the full checks of the members' data; empty below cluster version 4
+ * @param repairAge time since it repaired its store; empty unless it has the evidence of a repair
  */
 public record PeerStatus(
         String name,
@@ -71,7 +72,8 @@ public record PeerStatus(
         VersionInfo activeVersions,
         VersionInfo supportedVersions,
         Duration clockSkew,
-        Optional<Checks> checks) {
+        Optional<Checks> checks,
+        Optional<Duration> repairAge) {
     public PeerStatus {
         transfers = List.copyOf(transfers);
     }
@@ -184,7 +186,8 @@ public record PeerStatus(
                 VersionInfo.of(wire.getActiveVersions()),
                 VersionInfo.of(wire.getSupportedVersions()),
                 Duration.ofMillis(wire.getClockSkewMs()),
-                wire.hasChecks() ? Optional.of(Checks.of(wire.getChecks())) : Optional.empty());
+                wire.hasChecks() ? Optional.of(Checks.of(wire.getChecks())) : Optional.empty(),
+                wire.hasRepairAgeMs() ? duration(wire.getRepairAgeMs()) : Optional.empty());
     }
 
     private static Role role(io.cairn.api.admin.Role wire) {

@@ -7,6 +7,7 @@ import io.cairn.log.LogOptions;
 import io.cairn.log.LogStatus;
 import io.cairn.log.Replica;
 import io.cairn.log.SnapshotControl.SnapshotMetadata;
+import io.cairn.log.bootstrap.Evidence;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -52,8 +53,12 @@ public record ReplicaInfo(Replica replica, LogOptions options, BooleanSupplier s
         String reason = status.notReady().isEmpty() && !serves.getAsBoolean()
                 ? "the client port is not open"
                 : status.notReady();
-        return PeerStatusResponse.newBuilder()
-                .setName(options.name())
+        PeerStatusResponse.Builder response = PeerStatusResponse.newBuilder();
+        Evidence.in(options.dataDir())
+                .time()
+                .ifPresent(
+                        time -> response.setRepairAgeMs(Math.max(0, System.currentTimeMillis() - time.toEpochMilli())));
+        return response.setName(options.name())
                 .setId(memberId())
                 .setClusterId(clusterId())
                 .setRole(role())

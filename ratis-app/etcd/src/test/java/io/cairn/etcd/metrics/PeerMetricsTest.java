@@ -9,11 +9,13 @@ import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.metrics.LogMetrics;
 import io.cairn.statemachine.BackupStatus;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.BatchResult;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,18 @@ class PeerMetricsTest {
         peer.backups = new BackupStatus(System.currentTimeMillis() + 3_600_000, 90_500);
         assertTrue(text().contains("\ncairn_backup_age_seconds 0\n"));
         assertTrue(text().contains("\ncairn_backup_interval_seconds 90.5\n"));
+    }
+
+    @Test
+    void shouldReportTheLastCompleteCheckAndADispute() {
+        PeerGauges.registerChecks(registry, peer, peer, Duration.ofDays(1));
+        assertTrue(text().contains("\ncairn_check_age_seconds +Inf\n"));
+        assertTrue(text().contains("cairn_corrupt_alarm 0\n"));
+        peer.checks = new CheckStatus(9, 0, List.of(), 1, System.currentTimeMillis() + 3_600_000);
+        peer.alarms = List.of(CheckStatus.DISPUTE);
+        assertTrue(text().contains("\ncairn_check_age_seconds 0\n"));
+        assertTrue(text().contains("\ncairn_check_interval_seconds 86400\n"));
+        assertTrue(text().contains("cairn_corrupt_alarm 1\n"));
     }
 
     @Test
