@@ -241,12 +241,10 @@ for forged in 'latest kept' 'meta applied'; do
   [[ $(cairn alarm list 2>&1) == *'cairn doctor'* ]] || die "the list of alarms gives no advice"
   start n2
   serving n2
-  if [[ $forged == 'latest kept' ]]; then
-    check_ends 20 '^n3 +outvoted .* not repaired while'
-    follow doctor.out 'alarm disarm' >/dev/null
-    check_ends 20 '^n3 +outvoted'
-  fi
+  check_ends 20 '^n3 +outvoted .* not repaired while'
+  follow doctor.out 'alarm disarm' >/dev/null
   eventually is_repaired n3
+  grep -q 'repairing this peer' n3.log || die "n3 has not repaired itself"
   cairn put accepted yes >/dev/null
   stop n1 n2 n3
 done

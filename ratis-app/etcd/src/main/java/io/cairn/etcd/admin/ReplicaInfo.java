@@ -7,7 +7,7 @@ import io.cairn.log.LogOptions;
 import io.cairn.log.LogStatus;
 import io.cairn.log.Replica;
 import io.cairn.log.SnapshotControl.SnapshotMetadata;
-import io.cairn.log.bootstrap.Evidence;
+import io.cairn.log.bootstrap.RepairEvidence;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -54,7 +54,7 @@ public record ReplicaInfo(Replica replica, LogOptions options, BooleanSupplier s
                 ? "the client port is not open"
                 : status.notReady();
         PeerStatusResponse.Builder response = PeerStatusResponse.newBuilder();
-        Evidence.in(options.dataDir())
+        RepairEvidence.in(options.dataDir())
                 .time()
                 .ifPresent(
                         time -> response.setRepairAgeMs(Math.max(0, System.currentTimeMillis() - time.toEpochMilli())));

@@ -32,6 +32,7 @@ final class LocalCheck {
 
     private final View pinned;
     private final long index;
+    private final int runningChecksum;
     private final Store store;
     private final SnapshotControl snapshots;
     private final Clock clock;
@@ -45,10 +46,11 @@ final class LocalCheck {
     private volatile String activity = "hashing its data";
     private volatile @Nullable String cancellation;
 
-    /** @param pinned closed by {@link #read} */
+    /** @param pinned the store's newest state; closed by {@link #read} */
     LocalCheck(View pinned, Store store, SnapshotControl snapshots, Clock clock) {
         this.pinned = pinned;
         this.index = pinned.position().index();
+        this.runningChecksum = store.checksums().after(index).orElse(0);
         this.store = store;
         this.snapshots = snapshots;
         this.clock = clock;
@@ -76,7 +78,8 @@ final class LocalCheck {
         int hash;
         try (pinned) {
             requireWanted();
-            hash = pinned.stateHash(pace);
+            // So that a complete check also settles a dispute about the running checksum.
+            hash = pinned.stateHash(pace) ^ runningChecksum;
         }
         hashed = true;
         // Before the snapshots, which share tables with the store.
