@@ -84,6 +84,16 @@ expect "history" "put .* $mistake" run history /app/greeting
 expect "revert" '^/app/greeting overwritten$' run revert --prefix=/app/g --to="$mistake"
 check_contents "a revert to the time of the mistake"
 
+step "a revert waits while all peers restart"
+mistake=$(run del --prefix /app/ -w json | grep -oP '"revision":\K[0-9]+')
+start "$work/outage" revert --prefix=/app/ --to=$((mistake - 1)) --until="$mistake"
+eventually has_keys /app/
+stop-cluster.sh >/dev/null
+start-cluster.sh >/dev/null
+wait "${background[@]}" || die "the revert failed: $(cat "$work/outage")"
+background=()
+check_contents "a revert through an outage"
+
 step "a killed revert continues after a compaction"
 good=$(revision)
 before=$(moment)
