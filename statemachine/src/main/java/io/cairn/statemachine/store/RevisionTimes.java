@@ -134,7 +134,7 @@ public final class RevisionTimes {
         }
         return "no revision is known for " + second + ": "
                 + row.map(first -> "times are recorded from " + first.second().plusSeconds(1) + " on")
-                        .orElse("no times are recorded, which needs cluster version " + ClusterVersion.CHECKSUMS)
+                        .orElse("snapshot files and data from before cluster version 4 have no times")
                 + "; name a revision instead";
     }
 

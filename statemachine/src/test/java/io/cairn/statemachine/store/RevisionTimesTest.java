@@ -134,7 +134,7 @@ class RevisionTimesTest {
         upgrade(0, ClusterVersion.REFERENCES);
         long old = write(1000);
         assertEquals(0, rows());
-        assertUnknown("needs cluster version 4", 2000);
+        assertUnknown("before cluster version 4 have no times", 2000);
 
         upgrade(5500, ClusterVersion.CHECKSUMS);
         apply(8000, new Command.Tick());
