@@ -206,4 +206,9 @@ read -r -a advice < <(sed -n 's/.*To delete them: cairn //p' <<<"$output")
 expect "the advice" "^deleted $TARGET/" cairn "${advice[@]}"
 [[ $(cairn backup list "$TARGET" | grep -cE '^[0-9]{19}_') == 1 ]] || die "one backup should be left: $(cairn backup list "$TARGET")"
 expect "the backup that shared their files" ' is intact' cairn backup verify "$TARGET"
+
+step "deleted keys are reverted from the bucket"
+before=$(cairn get after -w json | grep -oP '"revision":\K[0-9]+')
+cairn del after >/dev/null
+expect "revert" '^1 key restored$' cairn revert --prefix=after --to="$before" --from="$TARGET"
 say "passed"
