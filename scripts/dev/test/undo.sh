@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Deletes a prefix by mistake under load and gets it back: by time, from a backup, after a kill, and as a restricted user.
-# undo.sh [KEYS], 20000 by default. Needs the ports of n1 to n3.
+# undo.sh [KEYS], 50000 by default. Needs the ports of n1 to n3.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
-readonly KEYS=${1:-20000}
+readonly KEYS=${1:-50000}
 work=$(mktemp -d)
 export CAIRN_DATA=$work/data XDG_CACHE_HOME=$work/cache PATH=$CAIRN_HOME/scripts:$PATH TZ=Asia/Kolkata
 # The command line must not hold all keys.
@@ -19,7 +19,7 @@ background=()
 clean_up() {
   local code=$?
   ((code == 0)) || { warn "failed; the last lines of each log:"; tail -n 20 "$CAIRN_DATA"/*.log >&2 || true; }
-  kill "${background[@]}" 2>/dev/null || true
+  kill -KILL "${background[@]}" 2>/dev/null || true
   stop-cluster.sh --purge >/dev/null || true
   rm -rf "$work"
   exit "$code"
@@ -88,7 +88,10 @@ step "a revert waits while all peers restart"
 mistake=$(run del --prefix /app/ -w json | grep -oP '"revision":\K[0-9]+')
 start "$work/outage" revert --prefix=/app/ --to=$((mistake - 1)) --until="$mistake"
 eventually has_keys /app/
+kill -STOP "${background[@]}"
 stop-cluster.sh >/dev/null
+kill -CONT "${background[@]}"
+eventually grep -q '^retrying: ' "$work/outage"
 start-cluster.sh >/dev/null
 wait "${background[@]}" || die "the revert failed: $(cat "$work/outage")"
 background=()

@@ -45,7 +45,9 @@ public final class Errors {
             entry("etcdserver: corrupt cluster", Kind.CORRUPT),
             entry("etcdserver: permission denied", Kind.PERMISSION_DENIED),
             // grpc-java can report a broken connection this way, with code UNKNOWN.
-            entry("channel closed", Kind.UNAVAILABLE));
+            entry("channel closed", Kind.UNAVAILABLE),
+            // With code CANCELLED, although it is the server that ended the call, as a stopping peer may.
+            entry("RST_STREAM closed stream. HTTP/2 error code: CANCEL", Kind.UNAVAILABLE));
 
     private static final String NO_LEADER_TEXT = "etcdserver: no leader";
 

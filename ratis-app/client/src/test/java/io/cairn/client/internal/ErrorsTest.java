@@ -34,6 +34,7 @@ class ErrorsTest {
                 "UNAVAILABLE | etcdserver: request timed out, possibly due to previous leader failure | TIMEOUT | UNKNOWN",
                 "UNAVAILABLE | io exception | UNAVAILABLE | UNKNOWN",
                 "UNKNOWN | channel closed | UNAVAILABLE | UNKNOWN",
+                "CANCELLED | RST_STREAM closed stream. HTTP/2 error code: CANCEL | UNAVAILABLE | UNKNOWN",
                 "DEADLINE_EXCEEDED | late | TIMEOUT | UNKNOWN",
                 "UNIMPLEMENTED | unknown service | UNIMPLEMENTED | NO",
                 "UNKNOWN | anything | INTERNAL | UNKNOWN",
