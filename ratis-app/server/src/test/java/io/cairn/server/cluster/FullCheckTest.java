@@ -229,12 +229,9 @@ class FullCheckTest {
     private void start(int i, String... more) throws Exception {
         List<String> flags = new ArrayList<>(addresses.get(i).flags());
         flags.addAll(List.of(more));
-        flags.addAll(List.of(
-                "--name=n" + i,
-                "--data-dir=" + data(i),
-                "--election-timeout=300ms",
-                "--disk-refuse-bytes=0",
-                "--disk-reserve-bytes=0"));
+        flags.addAll(
+                List.of("--name=n" + i, "--data-dir=" + data(i), "--disk-refuse-bytes=0", "--disk-reserve-bytes=0"));
+
         flags.add("--initial-cluster=n0=%s,n1=%s,n2=%s"
                 .formatted(addresses.stream().map(ServerAddress::peerUrl).toArray()));
         peers[i] = Peer.start(

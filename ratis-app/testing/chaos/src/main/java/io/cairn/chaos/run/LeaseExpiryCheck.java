@@ -11,7 +11,7 @@ import java.util.List;
 /** Checks that unrenewed leases expire. This takes a full TTL, so only some runs do it. */
 final class LeaseExpiryCheck {
     /** Must not divide the number of faults, so that every fault gets its turn. */
-    static final int ONE_RUN_IN = 5;
+    static final int ONE_RUN_IN = 7;
 
     /** A new leader resets every lease to its full TTL. */
     private static final Duration TIMEOUT =
