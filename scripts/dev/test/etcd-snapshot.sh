@@ -31,7 +31,7 @@ clean_up() {
   local code=$?
   if ((code != 0)); then
     warn "failed; the last lines of each log:"
-    tail -n 20 "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out 2>/dev/null >&2 || true
+    tail -n 20 "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out >&2 2>/dev/null || true
   fi
   [[ -z $writer_pid ]] || kill "$writer_pid" 2>/dev/null || true
   [[ -z $etcd_pid ]] || kill "$etcd_pid" 2>/dev/null || true

@@ -21,7 +21,7 @@ clean_up() {
   [[ -z $load ]] || kill "$load" || true
   if ((code != 0)); then
     warn "failed; the last lines of each log:"
-    tail -n 20 "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out 2>/dev/null >&2 || true
+    tail -n 20 "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out >&2 2>/dev/null || true
   fi
   "$SCRIPTS/stop-cluster.sh" --purge >/dev/null || true
   rm -rf "$CAIRN_DATA"

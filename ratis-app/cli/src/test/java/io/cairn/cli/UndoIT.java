@@ -15,14 +15,18 @@ import io.cairn.client.PutOptions;
 import io.cairn.client.Txn;
 import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
+import io.cairn.testkit.Directories;
 import io.cairn.testkit.RealEtcd;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -284,6 +288,10 @@ class UndoIT {
         assertEquals("v0", state().get("a/00000"));
         assertEquals("wrong199", state().get("a/00199"));
         kv.compact(bad);
+        File plan = Directories.files(staging).get(0).toFile();
+        assertTrue(plan.setLastModified(Instant.now().minus(Duration.ofDays(2)).toEpochMilli()));
+        assertFails("to continue it, touch that file", revert);
+        assertTrue(plan.setLastModified(System.currentTimeMillis()));
 
         CommandLineRun again = cairn(revert);
 

@@ -67,6 +67,9 @@ final class BackupLoop {
 
         /** Whether the shipped log has a gap after that backup. */
         boolean needsBackup();
+
+        /** Fails if the log shows that an empty cluster with the same ID has replaced the one that was backed up. */
+        default void requireSameCluster() throws IOException {}
     }
 
     private final BackupSchedule schedule;
@@ -138,6 +141,7 @@ final class BackupLoop {
 
     private BackupInventory round(Duration early) throws IOException {
         long clusterId = cluster.id();
+        shipping.requireSameCluster();
         announce(clusterId);
         BackupInventory backups = inventory(clusterId);
         if (shipping.needsBackup() || schedule.untilNext(backups.good(), now()).compareTo(early) <= 0) {
@@ -192,6 +196,7 @@ final class BackupLoop {
     }
 
     private void prune(BackupInventory backups) throws IOException {
+        shipping.requireSameCluster();
         for (StoredBackup backup : backups.outdated(schedule, now())) {
             target.store().delete(backup, steps);
         }

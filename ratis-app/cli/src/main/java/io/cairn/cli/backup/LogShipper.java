@@ -63,7 +63,7 @@ final class LogShipper implements BackupLoop.Shipping {
     private long revision;
 
     /** Whether another cluster with the same ID has taken its place. */
-    private boolean replaced;
+    private volatile boolean replaced;
 
     /** Every write that was acknowledged before this time has been read. */
     private OptionalLong readNanos = OptionalLong.empty();
@@ -92,6 +92,14 @@ final class LogShipper implements BackupLoop.Shipping {
         Place start = runStart;
         Place backup = backedUp;
         return start.clusterId() == backup.clusterId() && start.index() > backup.index();
+    }
+
+    @Override
+    public void requireSameCluster() throws IOException {
+        if (replaced) {
+            throw new IOException("the cluster has started again without its data: " + store.location()
+                    + " has its log up to a later entry. Restore it, or give the schedule another target");
+        }
     }
 
     /** Runs until interrupted, retrying failures. */
@@ -180,11 +188,8 @@ final class LogShipper implements BackupLoop.Shipping {
 
     /** Peers that lost all their data start a cluster with the same ID, whose entries must never follow the old ones. */
     private void refuseStranger(CommittedEntries page) throws IOException {
-        replaced |= page.getRevision() < revision && page.getStateIndex() < nextIndex() - 1;
-        if (replaced) {
-            throw new IOException("the cluster has started again without its data: " + store.location()
-                    + " has its log up to a higher revision. Restore it, or give the schedule another target");
-        }
+        replaced |= page.getRevision() < revision || page.getStateIndex() < nextIndex() - 1;
+        requireSameCluster();
         revision = page.getRevision();
     }
 

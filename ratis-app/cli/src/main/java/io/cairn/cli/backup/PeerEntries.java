@@ -36,6 +36,7 @@ final class PeerEntries implements LogShipper.Source {
             throws InvalidProtocolBufferException {
         CommittedEntries best = null;
         CairnException failure = null;
+        boolean allTimedOut = true;
         int start = current;
         for (int i = 0; i < endpoints.size() && (best == null || best.getFirstIndex() > firstIndex); i++) {
             int peer = (start + i) % endpoints.size();
@@ -48,10 +49,12 @@ final class PeerEntries implements LogShipper.Source {
                 }
             } catch (CairnException e) {
                 failure = e;
+                allTimedOut &= e.kind() == CairnException.Kind.TIMEOUT;
             }
         }
         if (best == null) {
-            timeout = timeout.equals(TIMEOUT_MAX) ? timeout : timeout.multipliedBy(2);
+            Duration longer = timeout.equals(TIMEOUT_MAX) ? timeout : timeout.multipliedBy(2);
+            timeout = allTimedOut ? longer : TIMEOUT_MIN;
             throw Objects.requireNonNull(failure);
         }
         timeout = TIMEOUT_MIN;

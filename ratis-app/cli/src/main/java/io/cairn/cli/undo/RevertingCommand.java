@@ -11,11 +11,16 @@ import io.cairn.client.Op;
 import io.cairn.client.Txn;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** A command that takes changes back: it saves all differences, and only then begins to write. */
 abstract class RevertingCommand extends ComparingCommand {
+    /** After this long, the same arguments probably mean a new mistake. */
+    private static final Duration PLAN_AGE_MAX = Duration.ofDays(1);
+
     @Option(names = "--plan", description = "only show what would be done")
     private boolean dryRun;
 
@@ -74,6 +79,10 @@ abstract class RevertingCommand extends ComparingCommand {
     private boolean isUnfinished(SavedPlan plan) throws IOException {
         if (!plan.exists()) {
             return false;
+        }
+        if (plan.saved().isBefore(Instant.now().minus(PLAN_AGE_MAX))) {
+            throw new CliException("the same command was interrupted at " + plan.saved() + ". To start over, delete "
+                    + plan.file() + "; to continue it, touch that file");
         }
         console().error("continuing the unfinished run of " + plan.saved() + "; to start over, delete " + plan.file());
         return true;

@@ -266,6 +266,26 @@ class BackupLoopTest {
     }
 
     @Test
+    void shouldNotBackUpAClusterThatTheShippedLogShowsToBeAnother() throws Exception {
+        shipping = new BackupLoop.Shipping() {
+            @Override
+            public void backedUp(long clusterId, long newest) {}
+
+            @Override
+            public boolean needsBackup() {
+                return false;
+            }
+
+            @Override
+            public void requireSameCluster() throws IOException {
+                throw new IOException("another cluster");
+            }
+        };
+        run(Duration.ofHours(1));
+        assertEquals(List.of(), cluster.made);
+    }
+
+    @Test
     void shouldReadTheShippedLogAgainAndDeleteItADayAfterItsBackup() throws Exception {
         BackupStore store = new DirectoryBackups(directory);
         LogArchive log = store.log(cluster.id);

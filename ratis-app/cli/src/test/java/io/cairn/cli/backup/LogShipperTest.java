@@ -2,6 +2,7 @@ package io.cairn.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -25,6 +26,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** In simulated time, with two peers. */
 class LogShipperTest implements Clock {
@@ -41,6 +44,8 @@ class LogShipperTest implements Clock {
     private long clusterId = SampleBackups.CLUSTER;
     private long last = 10;
     private int entryBytes;
+    private boolean hasKeys = true;
+    private boolean down;
     private Optional<Duration> age = Optional.empty();
     private long nanos;
     private LogShipper shipper;
@@ -56,6 +61,9 @@ class LogShipperTest implements Clock {
     }
 
     private byte[] read(String peer, long cluster, long firstIndex, Optional<Duration> shippedAge, Duration timeout) {
+        if (down) {
+            throw new CairnException(Kind.UNAVAILABLE, Applied.NO, peer + " is down", null);
+        }
         if (hanging.contains(peer)) {
             nanos += timeout.toNanos();
             throw new CairnException(Kind.TIMEOUT, Applied.NO, peer + " hangs", null);
@@ -71,7 +79,7 @@ class LogShipperTest implements Clock {
         }
         return page.setClusterId(clusterId)
                 .setStateIndex(last)
-                .setRevision(last)
+                .setRevision(hasKeys ? last : 10)
                 .build()
                 .toByteArray();
     }
@@ -135,6 +143,19 @@ class LogShipperTest implements Clock {
             run(1, 1);
             assertTrue(age.orElseThrow().toMillis() <= 4000, age.toString());
         }
+    }
+
+    @Test
+    void shouldNotWaitLongerForAPeerAfterAnOutage() {
+        down = true;
+        run(60, 0);
+        down = false;
+        hanging.add("a");
+        long began = nanos;
+
+        shipper.step();
+
+        assertEquals(PeerEntries.TIMEOUT_MIN.toNanos(), nanos - began);
     }
 
     @Test
@@ -213,13 +234,16 @@ class LogShipperTest implements Clock {
         assertEquals(Optional.empty(), age, "it has no backup yet");
     }
 
-    @Test
-    void shouldNeverAppendTheLogOfAClusterThatStartedAgainWithoutItsData() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNeverAppendTheLogOfAClusterThatStartedAgainWithoutItsData(boolean keys) throws IOException {
+        hasKeys = keys;
         run(3, 5);
         run(3, 0);
         last = 2;
         run(30, 5);
-        assertEquals(List.of("10-40"), SampleLog.ranges(store));
+        assertEquals(40, files().get(files().size() - 1).lastIndex());
         assertEquals(1, lines("has started again without its data"), steps.toString());
+        assertThrows(IOException.class, shipper::requireSameCluster);
     }
 }

@@ -119,7 +119,12 @@ final class CheckWorker implements ReplicatedLog.Listener, AutoCloseable {
         } catch (FaultException fault) {
             String what = "the full check found: " + fault.getMessage();
             report(check, new Report(ownId, true, 0, String.valueOf(fault.getMessage())), DAMAGE_REPORT_TIMEOUT);
-            failStop.stop(what, fault);
+            if (log.replica().network().configuration().get().memberIds().size() > 1) {
+                failStop.stop(what, fault);
+            } else {
+                // Nobody has another copy, and clients may never need that block.
+                LOG.error("{}; this only member keeps serving, since it has nobody to repair from", what);
+            }
             return what;
         } catch (RuntimeException e) {
             if (!check.isCancelled()) {

@@ -13,6 +13,7 @@ import io.cairn.log.proto.PeerResponse;
 import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
+import io.cairn.statemachine.store.RecentChecksums;
 import io.cairn.statemachine.store.Store;
 import java.time.Duration;
 import java.util.ArrayDeque;

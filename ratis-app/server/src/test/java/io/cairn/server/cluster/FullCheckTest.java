@@ -13,19 +13,25 @@ import io.cairn.server.Peer;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.statemachine.store.Inspection;
 import io.cairn.testkit.Await;
+import io.cairn.testkit.Directories;
 import io.cairn.testkit.ServerAddress;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,10 +58,12 @@ class FullCheckTest {
     @TempDir
     private Path directory;
 
+    private int size = 3;
+
     @AfterEach
     void stop() {
         client.close();
-        Stream.of(peers).forEach(Peer::halt);
+        Stream.of(peers).filter(Objects::nonNull).forEach(Peer::halt);
     }
 
     @Test
@@ -99,6 +107,28 @@ class FullCheckTest {
         waitsForAMemberThatIsDown();
         raisesTheAlarmWithoutAMajority();
         outvotesOnceTheAlarmIsCleared();
+    }
+
+    @Test
+    void shouldReportButKeepServingIfTheOnlyMemberHasABadBlock() throws Exception {
+        size = 1;
+        start(0);
+        awaitReady(0);
+        client.kv().put("unread", "x".repeat(1 << 20));
+        client.snapshots().create(addresses.get(0).clientUrl(), Await.LONG);
+        Path table = Directories.files(data(0).resolve("store")).stream()
+                .filter(file -> file.toString().endsWith(".sst"))
+                .max(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElseThrow();
+        try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
+            file.write(new byte[] {-1, -1});
+        }
+
+        assertEquals(Result.DAMAGED, member(check(), 0).result());
+
+        // The next check runs on the thread that would have stopped the peer.
+        assertEquals(Result.DAMAGED, member(check(), 0).result());
+        assertEquals(List.of(), List.copyOf(stops));
     }
 
     private void replacesADamagedSnapshot() throws IOException {
@@ -228,12 +258,13 @@ class FullCheckTest {
 
     private void start(int i, String... more) throws Exception {
         List<String> flags = new ArrayList<>(addresses.get(i).flags());
-        flags.addAll(List.of(more));
         flags.addAll(
                 List.of("--name=n" + i, "--data-dir=" + data(i), "--disk-refuse-bytes=0", "--disk-reserve-bytes=0"));
 
-        flags.add("--initial-cluster=n0=%s,n1=%s,n2=%s"
-                .formatted(addresses.stream().map(ServerAddress::peerUrl).toArray()));
+        flags.add(IntStream.range(0, size)
+                .mapToObj(member -> "n" + member + "=" + addresses.get(member).peerUrl())
+                .collect(Collectors.joining(",", "--initial-cluster=", "")));
+        flags.addAll(List.of(more));
         peers[i] = Peer.start(
                 PeerConfigReader.read(flags.toArray(String[]::new), Map.of(), warning -> {}),
                 (what, cause) -> stops.add("n" + i + ": " + what));
