@@ -256,9 +256,9 @@ public final class Peer implements AutoCloseable {
         close();
     }
 
-    /** Call after {@link #close}. Completes when nothing touches the files of its store any more. */
-    CompletableFuture<Void> released() {
-        return log.store().released();
+    /** Call after {@link #close}. Whether nothing touches the files of its store any more. */
+    boolean isReleased() {
+        return log.store().isReleased();
     }
 
     /** Stops the peer and releases its resources. */

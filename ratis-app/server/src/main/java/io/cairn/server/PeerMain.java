@@ -16,10 +16,9 @@ import java.security.Security;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +48,8 @@ public final class PeerMain {
 
     /** For a damaged peer to close its ports and files, which takes less than a second unless the disk hangs. */
     private static final Duration HALT_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration HALT_POLL_INTERVAL = Duration.ofMillis(10);
 
     private static final AtomicReference<@Nullable Peer> RUNNING = new AtomicReference<>();
     private static final AtomicBoolean STOPPED = new AtomicBoolean();
@@ -127,14 +128,14 @@ public final class PeerMain {
                 "repairing this peer, which serves nothing meanwhile: {}",
                 damage.cause().getMessage(),
                 damage.cause());
-        try {
-            CompletableFuture.runAsync(peer::halt, task -> DaemonThreads.start("halt", task))
-                    .thenCompose(halted -> peer.released())
-                    .orTimeout(HALT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                    .join();
-        } catch (CompletionException e) {
-            LOG.error("the peer did not stop", e.getCause());
-            failStop(damage.what(), damage.cause());
+        CompletableFuture<Void> halted =
+                CompletableFuture.runAsync(peer::halt, task -> DaemonThreads.start("halt", task));
+        long deadline = System.nanoTime() + HALT_TIMEOUT.toNanos();
+        while (!halted.isDone() || halted.isCompletedExceptionally() || !peer.isReleased()) {
+            if (halted.isCompletedExceptionally() || System.nanoTime() - deadline > 0) {
+                failStop(damage.what(), damage.cause());
+            }
+            LockSupport.parkNanos(HALT_POLL_INTERVAL.toNanos());
         }
     }
 

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
@@ -29,7 +29,8 @@ final class Database {
     private final RangeCache ranges;
     private final PastCounts pastCounts = new PastCounts();
     private final AtomicReference<Layout> collected = new AtomicReference<>(Layout.UNKNOWN);
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private volatile @Nullable Runnable afterClose;
+    private volatile boolean closed;
 
     private Database(RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges) {
         this.ranges = ranges;
@@ -140,18 +141,26 @@ final class Database {
         if (references.release()) {
             handles.forEach(ColumnFamilyHandle::close);
             rocks.close();
-            closed.complete(null);
+            closed = true;
+            Runnable action = afterClose;
+            if (action != null) {
+                action.run();
+            }
         }
     }
 
-    /** Completed by the thread that releases the last reference. */
-    CompletableFuture<Void> closed() {
+    boolean isClosed() {
         return closed;
     }
 
-    /** Releases a database that was replaced, without flushing its memtables. */
-    void retire() throws RocksDBException {
+    /**
+     * Releases a database that was replaced, without flushing its memtables.
+     *
+     * @param action run after the database closes, by the thread that releases the last reference
+     */
+    void retire(Runnable action) throws RocksDBException {
         skipLastFlush();
+        afterClose = action;
         release();
     }
 

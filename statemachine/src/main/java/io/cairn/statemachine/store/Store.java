@@ -20,7 +20,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -56,11 +56,14 @@ public final class Store implements ReplicatedState, AutoCloseable {
     private final StoreOptions options;
     private final long entryBytesMax;
     private final Generations generations;
+
+    /** Databases that an install has replaced, and that are not deleted yet. */
+    private final AtomicInteger retiring = new AtomicInteger();
+
     private final Writer writer = new Writer();
     private final RecentChecksums checksums = new RecentChecksums();
     private final ReadOptions lookups = new ReadOptions();
     private Database database;
-    private CompletableFuture<Void> retiredClosed = CompletableFuture.completedFuture(null);
     /** The metadata in the database; differs from the published metadata only in its position. */
     private StoreMetadata metadata;
 
@@ -445,8 +448,11 @@ public final class Store implements ReplicatedState, AutoCloseable {
         publish(new Published(new SharedSnapshot(replacement), read.at(position), access));
         appendListener.appended(null);
         try {
-            retiredClosed = CompletableFuture.allOf(retiredClosed, old.closed().thenRun(() -> delete(retired)));
-            old.retire();
+            retiring.incrementAndGet();
+            old.retire(() -> {
+                delete(retired);
+                retiring.decrementAndGet();
+            });
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
         }
@@ -595,9 +601,9 @@ public final class Store implements ReplicatedState, AutoCloseable {
         lookups.close();
     }
 
-    /** Call after {@link #close}. Completes when the last view is closed too, and nothing touches the directory any more. */
-    public CompletableFuture<Void> released() {
-        return CompletableFuture.allOf(retiredClosed, database.closed());
+    /** Call after {@link #close}. Whether the last view is closed too, so that nothing touches the directory any more. */
+    public boolean isReleased() {
+        return database.isClosed() && retiring.get() == 0;
     }
 
     /** Notified when a published state changes the revision, the compacted revision, or users and roles. */

@@ -190,13 +190,17 @@ final class RestorePlanner {
     }
 
     private String reason(Moment moment, List<RestorableRange> ranges) {
+        boolean afterAll = ranges.stream().allMatch(range -> compare(range.to(), moment) < 0);
+        if (afterAll && logEnds.values().stream().anyMatch(end -> compare(end, moment) >= 0)) {
+            return "a file of the shipped log before it is missing or damaged. These can:";
+        }
         if (ranges.stream().allMatch(range -> range.from().equals(range.to()))) {
             return "no shipped log follows a backup, so only the backups' own moments can:";
         }
         if (ranges.stream().allMatch(range -> compare(range.from(), moment) > 0)) {
             return "it is before " + (address.backup().isPresent() ? "that" : "the first") + " backup. These can:";
         }
-        if (ranges.stream().allMatch(range -> compare(range.to(), moment) < 0)) {
+        if (afterAll) {
             return "it is after the last write in these ranges; for the latest state, leave out --at:";
         }
         return "it lies in a gap between these ranges:";

@@ -185,6 +185,7 @@ class RestorePlannerTest {
         ship(31, 40);
 
         assertRefused(() -> planner().latest(), "goes on to revision 40", "entry 21", "--at=" + second(20));
+        assertRefused(() -> planner().at(time(35)), "missing or damaged");
         assertPlan(planner().at(time(20)), backup, 20);
     }
 

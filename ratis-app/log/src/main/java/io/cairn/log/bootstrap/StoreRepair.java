@@ -162,9 +162,11 @@ record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnaps
             try {
                 if (snapshot.lastIncluded().index() >= needed) {
                     snapshots.verify(snapshot);
+                    // The manifest may have been made from a table that was already damaged.
+                    Inspection.verify(snapshot.files());
                     return snapshot;
                 }
-            } catch (CorruptSnapshotException e) {
+            } catch (CorruptSnapshotException | FaultException e) {
                 LOG.error("the snapshot {} is damaged: {}", snapshot.lastIncluded(), e.getMessage());
                 bad.add(snapshot);
             }

@@ -1,10 +1,14 @@
 package io.cairn.log.snapshot;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.log.peer.HelloClient;
 import io.cairn.log.proto.HelloResponse;
 import io.cairn.log.snapshot.SpaceCheck.NoSpaceException;
+import io.cairn.statemachine.FaultException;
+import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.store.Inspection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +59,7 @@ public final class SnapshotDownload {
         long nextLog = start;
         while (clock.nanoTime() - start < SEARCH_TIMEOUT.toNanos()) {
             for (String address : addresses) {
-                if (fetchFrom(address, sources, receiver, minIndex)) {
+                if (fetchFrom(address, sources, receiver, minIndex, directory)) {
                     return;
                 }
             }
@@ -69,7 +73,8 @@ public final class SnapshotDownload {
                 + SEARCH_TIMEOUT.toSeconds() + " s");
     }
 
-    private boolean fetchFrom(String address, LongPredicate sources, SnapshotReceiver receiver, long minIndex)
+    private boolean fetchFrom(
+            String address, LongPredicate sources, SnapshotReceiver receiver, long minIndex, Path directory)
             throws IOException {
         HelloResponse peer = hello.tryCall(address);
         if (peer == null
@@ -82,11 +87,24 @@ public final class SnapshotDownload {
             SnapshotReceiver.Sender sender =
                     request -> hello.calls().callAt(address, id, request, TransferLimits.CHUNK_TIMEOUT);
             // During startup, fails instead of waiting for disk space.
-            return receiver.fetch(id, sender, minIndex, receiving -> space.require(receiving.missing())) != null;
+            return receiver.fetch(id, sender, minIndex, receiving -> space.require(receiving.missing())) != null
+                    && isIntact(directory);
         } catch (NoSpaceException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
             LOG.warn("no snapshot from {}: {}", peer.getMe().getName(), e.toString());
+            return false;
+        }
+    }
+
+    /** The sender may have a bad block too, and a manifest that was made from it. */
+    private static boolean isIntact(Path directory) throws IOException {
+        try {
+            Inspection.verify(directory.resolve(Snapshot.FILES));
+            return true;
+        } catch (FaultException damage) {
+            LOG.warn("discarding the fetched snapshot: {}", damage.getMessage());
+            DurableFiles.delete(directory);
             return false;
         }
     }

@@ -324,6 +324,27 @@ class OpenedStateTest {
         assertEquals(1, setAside(), "and keeps the snapshot for whoever wants to look into it");
     }
 
+    @Test
+    void shouldNotRestoreASnapshotThatWasTakenOfADamagedTable() throws Exception {
+        storeAt(9, 0);
+        logFrom(1, 1);
+        try (Store store = Store.open(directory.store(), StoreOptions.DEFAULTS)) {
+            SnapshotStore.open(directory.snapshots(), 2)
+                    .create(
+                            new SnapshotInfo(store.position(), 1, 1, CLUSTER),
+                            files -> {
+                                store.writeCheckpoint(files);
+                                damage(".sst");
+                            },
+                            () -> false);
+        }
+        directory.markSuspect("a block was damaged");
+
+        opensAt(0, 0);
+
+        assertEquals(1, setAside());
+    }
+
     private long setAside() throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
             return all.filter(f -> f.toString().endsWith(".corrupt")).count();

@@ -1,5 +1,6 @@
 package io.cairn.log.snapshot;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -8,12 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.TransferStatus;
 import io.cairn.log.apply.AppliedEntries;
+import io.cairn.log.peer.HelloClient;
+import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.ChunkResponse;
+import io.cairn.log.proto.HelloResponse;
+import io.cairn.log.proto.InitialMember;
 import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.raft.ScriptedLog;
 import io.cairn.statemachine.Configuration.Participant;
@@ -338,5 +345,41 @@ class SnapshotTransferTest {
                 new Position(1, 2),
                 peer.control.create().get(60, TimeUnit.SECONDS).snapshot().lastIncluded());
         assertEquals(new Position(1, 2), follower.progress().report(), "the log may go up to it");
+    }
+
+    @Test
+    void shouldNotRepairFromASnapshotThatWasTakenOfADamagedTable() throws IOException {
+        leader.put();
+        leaderSnapshots.create(
+                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9), this::writeDamaged, () -> false);
+        leader.put();
+        InitialMember.Builder member = InitialMember.newBuilder().setId(2);
+        service.serve(CallCase.HELLO, hello -> {
+            if (requests.size() > 1) {
+                assertDoesNotThrow(this::takeSnapshot);
+            }
+            return CompletableFuture.completedFuture(PeerResponse.newBuilder()
+                    .setHello(HelloResponse.newBuilder().setMe(member).setClusterId(9)));
+        });
+        HelloClient hello = new HelloClient(new PeerCalls(this::carry, 1, () -> 9, id -> null), member.build(), "");
+        SnapshotStore local = SnapshotStore.open(directory.resolve("repaired"), 1);
+        Path incoming = directory.resolve("incoming");
+
+        new SnapshotDownload(hello, List.of("2"), () -> Long.MAX_VALUE, time).fetch(1, id -> true, local, incoming);
+
+        assertEquals(leader.last(), local.adopt(incoming).lastIncluded().index());
+    }
+
+    /** Leaves the store's own tables intact. */
+    private void writeDamaged(Path files) throws IOException {
+        leader.store().writeCheckpoint(files);
+        for (Path file : DurableFiles.list(files)) {
+            if (file.toString().endsWith(".sst")) {
+                byte[] bytes = Files.readAllBytes(file);
+                bytes[0] ^= 1;
+                Files.delete(file);
+                Files.write(file, bytes);
+            }
+        }
     }
 }
