@@ -1,10 +1,9 @@
 package io.cairn.server;
 
 import io.cairn.common.HostPort;
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.log.FailStop;
 import io.cairn.log.FailStop.RemovedException;
-import io.cairn.log.FailStop.RepairableException;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.disk.StartSpace;
@@ -13,18 +12,15 @@ import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
 import java.io.IOException;
 import java.security.Security;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** The process of one peer: {@code scripts/start-peer.sh} runs it. Restarts a peer whose store is damaged, which repairs it. */
+/** The process of one peer: {@code scripts/start-peer.sh} runs it. */
 public final class PeerMain {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMain.class);
 
@@ -43,20 +39,11 @@ public final class PeerMain {
     /** Shorter than a restart, and still spares the name service most reconnection attempts. */
     private static final String NAME_CACHE_SECONDS = "1";
 
-    /** A store that fails again and again, yet is intact when it is verified, must not keep the peer restarting. */
-    private static final Duration RESTART_INTERVAL_MIN = Duration.ofMinutes(1);
-
-    /** For a damaged peer to close its ports and files, which takes less than a second unless the disk hangs. */
-    private static final Duration HALT_TIMEOUT = Duration.ofSeconds(30);
-
-    private static final Duration HALT_POLL_INTERVAL = Duration.ofMillis(10);
-
     private static final AtomicReference<@Nullable Peer> RUNNING = new AtomicReference<>();
-    private static final AtomicBoolean STOPPED = new AtomicBoolean();
 
     private PeerMain() {}
 
-    public static void main(String[] args) {
+    public static void main(String[] args) throws InterruptedException {
         shortenNameCache();
         routeJavaLogging();
         Optional<String> text = PeerConfigReader.helpOrVersion(args);
@@ -86,57 +73,31 @@ public final class PeerMain {
         SLF4JBridgeHandler.install();
     }
 
-    private static void run(PeerConfig config) throws StartRefusedException {
+    private static void run(PeerConfig config) throws StartRefusedException, InterruptedException {
         for (HostPort endpoint : config.exposedWithoutTls()) {
             LOG.warn(
                     "!!! {} can be reached from other machines and there is no TLS: anyone who can connect can read and change all data !!!",
                     endpoint.hostPort());
         }
         Runtime.getRuntime().addShutdownHook(new Thread(PeerMain::stop, "stop"));
-        long restartedAt = System.nanoTime() - RESTART_INTERVAL_MIN.toNanos();
-        while (true) {
-            CompletableFuture<Damage> found = new CompletableFuture<>();
-            Peer peer = start(config, (what, cause) -> onFault(found, what, cause));
-            RUNNING.set(peer);
-            LOG.info("{} started, data in {}", config.log().name(), config.log().dataDir());
-            SystemdNotifier.sendWhen(peer::serves, found::isDone);
-            // This also keeps the JVM alive: all other threads of an idle peer are daemons.
-            Damage damage = found.join();
-            if (System.nanoTime() - restartedAt < RESTART_INTERVAL_MIN.toNanos()) {
-                failStop(damage.what(), damage.cause());
-            }
-            halt(peer, damage);
-            restartedAt = System.nanoTime();
-        }
+        // This also keeps the JVM alive: all other threads of an idle peer are daemons.
+        new RepairLoop((failStop, isDamaged) -> serve(config, failStop, isDamaged), PeerMain::failStop, Clock.SYSTEM)
+                .run();
     }
 
-    private record Damage(String what, Throwable cause) {}
-
-    /** Once damage is found, further faults of that peer are only its consequences. */
-    private static void onFault(CompletableFuture<Damage> found, String what, Throwable cause) {
-        if (cause instanceof RepairableException) {
-            found.complete(new Damage(what, cause));
-        } else if (!found.isDone()) {
-            failStop(what, cause);
-        }
+    private static RepairLoop.Running serve(PeerConfig config, FailStop failStop, BooleanSupplier isDamaged)
+            throws StartRefusedException {
+        Peer peer = start(config, failStop);
+        RUNNING.set(peer);
+        LOG.info("{} started, data in {}", config.log().name(), config.log().dataDir());
+        SystemdNotifier.sendWhen(peer::serves, isDamaged);
+        return new RepairLoop.Running(() -> halt(peer), peer::isReleased);
     }
 
-    /** If the peer does not let go of its files, only the end of the process makes a repair safe. */
-    private static void halt(Peer peer, Damage damage) {
+    /** A damaged peer must not take the final snapshot of a clean stop. */
+    private static void halt(Peer peer) {
         RUNNING.set(null);
-        LOG.error(
-                "repairing this peer, which serves nothing meanwhile: {}",
-                damage.cause().getMessage(),
-                damage.cause());
-        CompletableFuture<Void> halted =
-                CompletableFuture.runAsync(peer::halt, task -> DaemonThreads.start("halt", task));
-        long deadline = System.nanoTime() + HALT_TIMEOUT.toNanos();
-        while (!halted.isDone() || halted.isCompletedExceptionally() || !peer.isReleased()) {
-            if (halted.isCompletedExceptionally() || System.nanoTime() - deadline > 0) {
-                failStop(damage.what(), damage.cause());
-            }
-            LockSupport.parkNanos(HALT_POLL_INTERVAL.toNanos());
-        }
+        peer.halt();
     }
 
     private static Peer start(PeerConfig config, FailStop failStop) throws StartRefusedException {
@@ -175,18 +136,16 @@ public final class PeerMain {
         }
     }
 
-    private static void failStop(String what, Throwable cause) {
-        if (STOPPED.compareAndSet(false, true)) {
-            boolean fault = !(cause instanceof StartRefusedException) && !(cause instanceof RemovedException);
-            if (fault) {
-                LOG.error("details of the fault", cause);
-            } else {
-                LOG.error("stopped: {}", what);
-            }
-            System.err.println("cairn: stopped: " + what + (fault ? ": " + cause : ""));
-            Runtime.getRuntime()
-                    .halt(fault ? EXIT_FAULT : cause instanceof RemovedException ? EXIT_REMOVED : EXIT_REFUSED);
+    /** Never returns, so only the first fault is reported. */
+    private static synchronized void failStop(String what, Throwable cause) {
+        boolean fault = !(cause instanceof StartRefusedException) && !(cause instanceof RemovedException);
+        if (fault) {
+            LOG.error("details of the fault", cause);
+        } else {
+            LOG.error("stopped: {}", what);
         }
+        System.err.println("cairn: stopped: " + what + (fault ? ": " + cause : ""));
+        Runtime.getRuntime().halt(fault ? EXIT_FAULT : cause instanceof RemovedException ? EXIT_REMOVED : EXIT_REFUSED);
     }
 
     private static void exit(@Nullable String message, int status) {
