@@ -24,7 +24,7 @@ final class BackupListCommand extends CliCommand {
     protected int run() throws IOException {
         try (BackupStore store = BackupStore.open(target)) {
             List<StoredBackup> backups = store.list();
-            List<RestorableRange> ranges = RestorableRange.of(store, backups);
+            List<RestorableRange> ranges = RestorableRange.of(store, backups, this::warnOfDamage);
             output(() -> backups.stream().map(backup -> json(backup, ranges)).toList(), () -> {
                 printColumns(table(backups));
                 if (ranges.stream()
@@ -35,6 +35,10 @@ final class BackupListCommand extends CliCommand {
             });
             return backups.stream().anyMatch(backup -> backup.problem().isPresent()) ? ExitCode.ERROR : ExitCode.OK;
         }
+    }
+
+    private void warnOfDamage(String file) {
+        console().error("warning: " + file + " is damaged, so no range includes it");
     }
 
     private static Table table(List<StoredBackup> backups) {

@@ -35,6 +35,9 @@ final class BackupLoop {
     /** How often to recheck while waiting: clocks jump, clusters get restored, and the shipped log gets gaps. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
+    /** Six hours of a shipped log take a dozen requests to list, so this is rarer than a poll. */
+    static final Duration AUDIT_INTERVAL = Duration.ofMinutes(5);
+
     /** A backup is due soon if at most 1/SOON of the interval is left. */
     private static final int SOON = 10;
 
@@ -67,6 +70,9 @@ final class BackupLoop {
 
         /** Whether the shipped log has a gap after that backup. */
         boolean needsBackup();
+
+        /** Lists what was shipped after the newest backup. If a file is missing or known to be damaged, that is a gap. */
+        default void audit(BackupStore backups) throws IOException {}
 
         /** Fails if the log shows that an empty cluster with the same ID has replaced the one that was backed up. */
         default void requireSameCluster() throws IOException {}
@@ -218,11 +224,16 @@ final class BackupLoop {
     }
 
     /** Returns early if the cluster was restored, since it has no backup then, or if the shipped log has a gap. */
-    private void awaitNext(BackupInventory backups) throws InterruptedException {
+    private void awaitNext(BackupInventory backups) throws IOException, InterruptedException {
         List<BackupName> good = backups.good();
         Duration left = schedule.untilNext(good, now());
+        long auditedNanos = clock.nanoTime();
         while (!left.isZero() && !isReplaced(backups.clusterId())) {
             clock.sleep(min(left, POLL_INTERVAL));
+            if (clock.nanoTime() - auditedNanos >= AUDIT_INTERVAL.toNanos()) {
+                shipping.audit(target.store());
+                auditedNanos = clock.nanoTime();
+            }
             left = shipping.needsBackup() ? Duration.ZERO : schedule.untilNext(good, now());
         }
     }

@@ -2,7 +2,6 @@ package io.cairn.cli.backup;
 
 import io.cairn.api.admin.CommittedEntries;
 import io.cairn.api.admin.CommittedEntry;
-import io.cairn.api.shipping.ShippedFile;
 import io.cairn.cli.backup.RestorableRange.Point;
 import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnException;
@@ -10,7 +9,6 @@ import io.cairn.common.concurrent.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -53,6 +51,12 @@ final class LogShipper implements BackupLoop.Shipping {
     /** Of the newest good backup. */
     private volatile Place backedUp = new Place(0, 0);
 
+    /** The last entry that was stored. */
+    private volatile Place shipped = new Place(0, 0);
+
+    /** Files up to this entry were stored, and some of them have since been lost. */
+    private volatile Place lost = new Place(0, 0);
+
     /** The next file. */
     private CommittedEntries.Builder pending = CommittedEntries.newBuilder();
 
@@ -89,9 +93,39 @@ final class LogShipper implements BackupLoop.Shipping {
 
     @Override
     public boolean needsBackup() {
-        Place start = runStart;
+        return isAfterBackup(runStart) || isAfterBackup(lost);
+    }
+
+    private boolean isAfterBackup(Place place) {
         Place backup = backedUp;
-        return start.clusterId() == backup.clusterId() && start.index() > backup.index();
+        return place.clusterId() == backup.clusterId() && place.index() > backup.index();
+    }
+
+    @Override
+    public void audit(BackupStore backups) throws IOException {
+        Place end = shipped;
+        if (end.clusterId() != backedUp.clusterId() || needsBackup()) {
+            return;
+        }
+        Optional<StoredBackup> newest =
+                BackupInventory.of(backups, end.clusterId()).newest();
+        long backup = newest.map(StoredBackup::index).orElse(0L);
+        long restorable = newest.isEmpty()
+                ? 0
+                : endOfLog(backups.log(end.clusterId()), backup).index();
+        backedUp(end.clusterId(), backup);
+        if (restorable < end.index()) {
+            steps.accept(
+                    "entries " + (restorable + 1) + " to " + end.index() + " were shipped, but a file that they need is"
+                            + " missing or damaged: the log has a gap until the next backup, which is due now");
+            lost = end;
+        }
+    }
+
+    private static Point endOfLog(LogArchive log, long backup) throws IOException {
+        return log.after(backup, file -> false).stream()
+                .map(Point::after)
+                .reduce(new Point(backup, 0, Instant.EPOCH), Point::max);
     }
 
     @Override
@@ -171,8 +205,7 @@ final class LogShipper implements BackupLoop.Shipping {
     private void resume(long clusterId) throws IOException {
         Optional<StoredBackup> newest = BackupInventory.of(store, clusterId).newest();
         long backup = newest.map(StoredBackup::index).orElse(0L);
-        List<ShippedFile> files = store.log(clusterId).after(backup, file -> false);
-        Point end = files.stream().map(Point::after).reduce(new Point(backup, 0, Instant.EPOCH), Point::max);
+        Point end = endOfLog(store.log(clusterId), backup);
         pending = CommittedEntries.newBuilder()
                 .setClusterId(clusterId)
                 .setFirstIndex(end.index() + 1)
@@ -183,6 +216,7 @@ final class LogShipper implements BackupLoop.Shipping {
         readNanos = OptionalLong.empty();
         shippedNanos = OptionalLong.empty();
         runStart = new Place(clusterId, backup);
+        shipped = new Place(clusterId, end.index());
         steps.accept("shipping the log of cluster " + Long.toHexString(clusterId) + " from entry " + nextIndex());
     }
 
@@ -208,6 +242,7 @@ final class LogShipper implements BackupLoop.Shipping {
         if (pending.getEntriesCount() > 0) {
             long began = clock.nanoTime();
             store.log(pending.getClusterId()).add(pending.build());
+            shipped = new Place(pending.getClusterId(), nextIndex() - 1);
             pending.setFirstIndex(nextIndex()).clearEntries();
             pendingBytes = 0;
             writtenNanos = began;

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -52,8 +53,10 @@ record RestorableRange(long clusterId, List<StoredBackup> backups, Point from, P
      * The ranges of all clusters, by their first revision. Lists the shipped log, and reads none of it.
      *
      * @param backups of the store; those that are known to be corrupt do not count
+     * @param damaged receives the location of each file of the log that is left out because it is known to be damaged
      */
-    static List<RestorableRange> of(BackupStore store, List<StoredBackup> backups) throws IOException {
+    static List<RestorableRange> of(BackupStore store, List<StoredBackup> backups, Consumer<String> damaged)
+            throws IOException {
         Map<Long, List<StoredBackup>> byCluster = new TreeMap<>();
         backups.stream()
                 .filter(backup -> backup.problem().isEmpty())
@@ -63,14 +66,15 @@ record RestorableRange(long clusterId, List<StoredBackup> backups, Point from, P
                         .add(backup));
         List<RestorableRange> ranges = new ArrayList<>();
         for (Map.Entry<Long, List<StoredBackup>> cluster : byCluster.entrySet()) {
-            ranges.addAll(of(store.log(cluster.getKey()), cluster.getValue()));
+            ranges.addAll(of(store.log(cluster.getKey()), cluster.getValue(), damaged));
         }
         ranges.sort(Comparator.comparingLong(range -> range.from().revision()));
         return ranges;
     }
 
-    private static Deque<RestorableRange> of(LogArchive log, List<StoredBackup> oldestFirst) throws IOException {
-        Deque<Run> runs = runs(log, Point.of(oldestFirst.get(0)).index() + 1);
+    private static Deque<RestorableRange> of(LogArchive log, List<StoredBackup> oldestFirst, Consumer<String> damaged)
+            throws IOException {
+        Deque<Run> runs = runs(log, Point.of(oldestFirst.get(0)).index() + 1, damaged);
         Deque<RestorableRange> ranges = new ArrayDeque<>();
         for (StoredBackup backup : oldestFirst) {
             Point from = Point.of(backup);
@@ -92,10 +96,12 @@ record RestorableRange(long clusterId, List<StoredBackup> backups, Point from, P
         return new RestorableRange(clusterId, all, from, to.max(next.to));
     }
 
-    private static Deque<Run> runs(LogArchive log, long index) throws IOException {
+    private static Deque<Run> runs(LogArchive log, long index, Consumer<String> damaged) throws IOException {
         Deque<Run> runs = new ArrayDeque<>();
-        log.scan(index, (file, damaged) -> {
-            if (!damaged) {
+        log.scan(index, (file, knownDamaged) -> {
+            if (knownDamaged) {
+                damaged.accept(log.folder().locate(file.name()));
+            } else {
                 Run run = new Run(file.firstIndex(), Point.after(file));
                 while (!runs.isEmpty() && runs.getLast().end().index() + 1 >= run.firstIndex()) {
                     Run before = runs.removeLast();

@@ -180,7 +180,7 @@ final class RestorePlanner {
     }
 
     private IOException outsideRanges(Moment moment, List<StoredBackup> considered) throws IOException {
-        List<RestorableRange> ranges = RestorableRange.of(store, considered);
+        List<RestorableRange> ranges = RestorableRange.of(store, considered, damaged -> {});
         if (ranges.isEmpty()) {
             return new IOException("there is no intact backup "
                     + address.backup().map(name -> name + " ").orElse("") + "in " + address.location());

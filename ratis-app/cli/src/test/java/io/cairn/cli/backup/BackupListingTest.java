@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.api.shipping.ShippedFile;
+import io.cairn.cli.CommandLineRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,22 @@ class BackupListingTest {
             assertEquals(Optional.of("12"), first.state().value("revision"));
             assertEquals(List.of("x y", "z"), first.state().values("later"));
         }
+    }
+
+    @Test
+    void shouldNameADamagedFileOfTheShippedLog() throws IOException {
+        SampleBackups.at(directory, 10, Instant.ofEpochSecond(10));
+        LogArchive log = new DirectoryBackups(directory).log(SampleBackups.CLUSTER);
+        log.add(SampleLog.entries(11, 12));
+        ShippedFile file = log.after(10, last -> true).get(0);
+        assertEquals(
+                "", CommandLineRun.of("backup", "list", directory.toString()).err());
+
+        log.markDamaged(file);
+
+        String warning =
+                CommandLineRun.of("backup", "list", directory.toString()).err();
+        assertTrue(warning.contains(file.name() + " is damaged"), warning);
     }
 
     @Test

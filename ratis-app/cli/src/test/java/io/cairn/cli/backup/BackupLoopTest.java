@@ -266,6 +266,29 @@ class BackupLoopTest {
     }
 
     @Test
+    void shouldAuditTheShippedLogEveryFiveMinutes() throws Exception {
+        List<Long> minutes = new ArrayList<>();
+        shipping = new BackupLoop.Shipping() {
+            @Override
+            public void backedUp(long clusterId, long newest) {}
+
+            @Override
+            public boolean needsBackup() {
+                return false;
+            }
+
+            @Override
+            public void audit(BackupStore backups) {
+                minutes.add(time.slept.toMinutes());
+            }
+        };
+
+        run(Duration.ofMinutes(16));
+
+        assertEquals(List.of(5L, 10L, 15L), minutes);
+    }
+
+    @Test
     void shouldNotBackUpAClusterThatTheShippedLogShowsToBeAnother() throws Exception {
         shipping = new BackupLoop.Shipping() {
             @Override

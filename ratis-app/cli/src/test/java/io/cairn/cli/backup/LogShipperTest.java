@@ -212,6 +212,59 @@ class LogShipperTest implements Clock {
         assertEquals(Optional.of(LogShipper.POLL_INTERVAL), age);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "damaged", "backup"})
+    void shouldAskForABackupWhenWhatItHasShippedIsLost(String loss) throws IOException {
+        run(10, 1);
+        shipper.audit(store);
+        assertFalse(shipper.needsBackup());
+        LogArchive log = store.log(clusterId);
+        switch (loss) {
+            case "missing" -> log.folder().delete(files().get(1).name());
+            case "damaged" -> log.markDamaged(files().get(1));
+            default -> store.delete(store.list().get(0), step -> {});
+        }
+
+        shipper.audit(store);
+        run(60, 1);
+        shipper.audit(store);
+
+        assertTrue(shipper.needsBackup());
+        assertEquals(1, lines("is missing or damaged"), steps.toString());
+        assertTrue(age.orElseThrow().toSeconds() >= 59, "its metric shows the gap");
+        backUp();
+        run(3, 1);
+        run(3, 0);
+        shipper.audit(store);
+        assertFalse(shipper.needsBackup());
+        assertEquals(Optional.of(LogShipper.POLL_INTERVAL), age);
+    }
+
+    @Test
+    void shouldShipTheEntriesOfADamagedFileAgainAfterARestart() throws IOException {
+        run(10, 1);
+        store.log(clusterId).markDamaged(files().get(1));
+        assertEquals(List.of("10-11"), SampleLog.ranges(store));
+
+        shipper = newShipper();
+        run(3, 0);
+
+        assertEquals(List.of("10-30"), SampleLog.ranges(store));
+    }
+
+    @Test
+    void shouldWaitUpToTwelveSecondsForEachPeerWhileAllHang() {
+        hanging.addAll(List.of("a", "b"));
+        List<Long> millis = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            long began = nanos;
+            shipper.step();
+            millis.add(Duration.ofNanos(nanos - began).toMillis() / hanging.size());
+        }
+
+        assertEquals(List.of(1500L, 3000L, 6000L, 12_000L, 12_000L), millis);
+    }
+
     @Test
     void shouldSplitABacklogIntoFilesOfBoundedSize() throws IOException {
         entryBytes = 10_000;

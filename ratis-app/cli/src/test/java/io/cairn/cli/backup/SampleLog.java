@@ -26,7 +26,7 @@ final class SampleLog {
 
     /** The first and last revision of each range that can be restored. */
     static List<String> ranges(BackupStore store) throws IOException {
-        return RestorableRange.of(store, store.list()).stream()
+        return RestorableRange.of(store, store.list(), damaged -> {}).stream()
                 .map(range -> range.from().revision() + "-" + range.to().revision())
                 .toList();
     }
