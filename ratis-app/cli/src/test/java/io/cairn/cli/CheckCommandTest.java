@@ -8,6 +8,7 @@ import io.cairn.api.admin.Checks;
 import io.cairn.api.admin.DescribeCheckResponse;
 import io.cairn.api.admin.MemberCheck;
 import io.cairn.api.admin.MemberCheck.Result;
+import io.cairn.api.admin.PeerStatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -74,6 +75,16 @@ class CheckCommandTest {
         assertTrue(disputed.err().contains("start every member"), disputed.err());
     }
 
+    @Test
+    void shouldNotPromiseARepairToTheOnlyMember() {
+        assertTrue(check(Result.DAMAGED).err().contains("restore a backup"));
+        assertTrue(check(Result.DAMAGED, Result.UNCONFIRMED).err().contains("it repairs itself now"));
+        cluster.checks = Checks.newBuilder().setDamage("a bad block").build();
+        assertTrue(run("doctor")
+                .out()
+                .contains("n1 has damaged data, and no other member to repair it from: a bad block"));
+    }
+
     private String doctor(long ageHours, long intervalHours, int incomplete) {
         cluster.checks = Checks.newBuilder()
                 .setAgeMs(Duration.ofHours(ageHours).toMillis())
@@ -84,9 +95,11 @@ class CheckCommandTest {
     }
 
     @Test
-    void shouldReportARepairForADay() {
+    void shouldReportARepair() {
         assertFalse(run("doctor").out().contains("repaired"));
-        cluster.repairAge = Duration.ofHours(23);
+        cluster.extraStatus = PeerStatusResponse.newBuilder()
+                .setRepairAgeMs(Duration.ofHours(23).toMillis())
+                .build();
         assertTrue(run("doctor").out().contains("n1 repaired damaged data 23h0m0s ago"));
     }
 

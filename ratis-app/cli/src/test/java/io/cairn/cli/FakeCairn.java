@@ -78,7 +78,9 @@ final class FakeCairn implements AutoCloseable {
     final Queue<DescribeCheckResponse> check = new ConcurrentLinkedQueue<>();
 
     volatile Checks checks = Checks.getDefaultInstance();
-    volatile Duration repairAge = Duration.ofHours(25);
+
+    /** Merged into every status. */
+    volatile PeerStatusResponse extraStatus = PeerStatusResponse.getDefaultInstance();
 
     private volatile boolean withUnstarted;
     private volatile boolean led = true;
@@ -240,12 +242,12 @@ final class FakeCairn implements AutoCloseable {
                                     .setReserveBytes(32_000_000)
                                     .setLevel(leader ? "refusing" : "ok"))
                             .setChecks(checks)
-                            .setRepairAgeMs(repairAge.toMillis())
                             .setBackupAgeMs(System.currentTimeMillis() - backups.getGoodMs())
                             .setBackupContinuous(backups.getContinuous())
                             .setBackupLogAgeMs(peer == 0 ? shippedLogAge.toMillis() : -1)
                             .setBackupIntervalMs(backups.getIntervalMs())
                             .addAllTransfers(leader ? List.of(TO_N3) : List.of())
+                            .mergeFrom(extraStatus)
                             .build());
         }
 

@@ -11,9 +11,7 @@ import io.cairn.client.CairnException;
 import io.cairn.client.admin.Maintenance.Alarm;
 import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.Status.EtcdStatus;
-import io.cairn.common.GoDuration;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -51,31 +49,8 @@ record ClusterDiagnosis(
     /** In committed entries. A peer this far behind rejects its own clients' writes. */
     private static final long LAG_MAX = 5000;
 
-    /** Allows time for one failed backup to be retried. */
-    private static final int MISSED_BACKUPS = 2;
-
-    /** As in the alert CairnShippedLogBehind; it outlasts an election and a restart of the schedule. */
-    private static final Duration SHIPPED_LOG_AGE_MAX = Duration.ofMinutes(1);
-
-    /** A member may be down for maintenance during one. */
-    private static final int MISSED_CHECKS = 2;
-
-    /** A peer repairs itself at most once in this time. */
-    private static final Duration REPAIR_INTERVAL = Duration.ofDays(1);
-
     /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
-
-    private static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
-
-    /**
-     * A problem that needs an operator's attention.
-     *
-     * @param member the member's name; empty for a cluster-wide problem
-     * @param problem what is wrong, phrased to follow the member's name
-     * @param advice what to do
-     */
-    record Finding(String member, String problem, String advice) {}
 
     /** @throws CliException if a reachable member rejects the request: it is not Cairn, or requires a login */
     static ClusterDiagnosis of(CairnClient client) {
@@ -191,7 +166,6 @@ record ClusterDiagnosis(
             if (statuses.get(i) instanceof Response.Success<PeerStatus> given) {
                 running(given.value(), hasLeader(), findings);
                 clock(given.value(), findings);
-                repair(given.value(), findings);
                 quota(peers.get(i), stores.get(peers.get(i)), findings);
             } else {
                 findings.add(missing(peers.get(i), statuses.get(i).error()));
@@ -199,9 +173,8 @@ record ClusterDiagnosis(
         }
         findings.addAll(connectivity.findings(hasLeader()));
         alarms.stream().map(this::alarm).distinct().forEach(findings::add);
-        checks(findings);
-        backups(findings);
-        shippedLog(findings);
+        findings.addAll(new IntegrityDiagnosis(reportedStatuses()).findings());
+        findings.addAll(new BackupDiagnosis(reportedStatuses()).findings());
         versions(findings);
         return findings;
     }
@@ -226,7 +199,10 @@ record ClusterDiagnosis(
     String summary() {
         String leader = leading().map(PeerStatus::name).orElse("unknown");
         return peers.size() + " members, leader " + leader + ", " + tolerated().orElse(0) + " may fail"
-                + checks().map(checks -> "; " + lastCheck(checks)).orElse("");
+                + new IntegrityDiagnosis(reportedStatuses())
+                        .lastCheck()
+                        .map(check -> "; " + check)
+                        .orElse("");
     }
 
     /** How many members may fail before writes stop, if the leader could be queried. */
@@ -348,23 +324,11 @@ record ClusterDiagnosis(
         if (skew.abs().compareTo(CLOCK_SKEW_MAX) > 0) {
             findings.add(new Finding(
                     status.name(),
-                    "has a clock that is " + seconds(skew.abs()) + (skew.isNegative() ? " behind" : " ahead of")
+                    "has a clock that is " + Finding.seconds(skew.abs()) + (skew.isNegative() ? " behind" : " ahead of")
                             + " the cluster's time",
                     "synchronize the clocks of all members. The cluster's time is what a majority of the voters' clocks have"
                             + " reached, and never goes back"));
         }
-    }
-
-    private static void repair(PeerStatus status, List<Finding> findings) {
-        status.repairAge()
-                .filter(age -> age.compareTo(REPAIR_INTERVAL) < 0)
-                .ifPresent(
-                        age -> findings.add(
-                                new Finding(
-                                        status.name(),
-                                        "repaired damaged data " + seconds(age)
-                                                + " ago, and would not do so again within a day",
-                                        "read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence")));
     }
 
     private static void quota(Peer peer, @Nullable EtcdStatus store, List<Finding> findings) {
@@ -387,73 +351,6 @@ record ClusterDiagnosis(
                         member,
                         "has raised the alarm " + alarm.type() + ": writes are rejected",
                         "delete keys and compact, raise the quota, or free disk space; the alarm then clears itself");
-    }
-
-    /** According to the member that has applied the most. */
-    private Optional<PeerStatus.Checks> checks() {
-        return reportedStatuses().stream()
-                .max(Comparator.comparingLong(PeerStatus::applied))
-                .flatMap(PeerStatus::checks);
-    }
-
-    private void checks(List<Finding> findings) {
-        checks().filter(ClusterDiagnosis::isOverdue)
-                .ifPresent(checks -> findings.add(new Finding(
-                        "",
-                        lastCheck(checks) + ", and one is scheduled every " + seconds(checks.interval()),
-                        "run `cairn check`, which says why a member does not take part")));
-    }
-
-    private static boolean isOverdue(PeerStatus.Checks checks) {
-        return !checks.interval().isZero()
-                && checks.age()
-                        .map(age -> age.compareTo(checks.interval().multipliedBy(MISSED_CHECKS)) > 0)
-                        .orElse(checks.incomplete() > MISSED_CHECKS);
-    }
-
-    private static String lastCheck(PeerStatus.Checks checks) {
-        return checks.age()
-                .map(age -> "the last complete check of all data was " + seconds(age) + " ago")
-                .orElse("there has been no complete check of all data");
-    }
-
-    /** Uses the lowest reported age, since lagging members may not know of the latest backup. */
-    private void backups(List<Finding> findings) {
-        reportedStatuses().stream()
-                .filter(status -> !status.backupInterval().isZero())
-                .min(Comparator.comparing(status -> status.backupAge().orElse(NEVER)))
-                .filter(status -> status.backupAge()
-                                .orElse(NEVER)
-                                .compareTo(status.backupInterval().multipliedBy(MISSED_BACKUPS))
-                        > 0)
-                .ifPresent(status -> findings.add(new Finding(
-                        "",
-                        status.backupAge()
-                                        .map(age -> "the last good backup is " + seconds(age) + " old")
-                                        .orElse("there is no good backup yet")
-                                + ", and one is scheduled every " + seconds(status.backupInterval()),
-                        "check the output of 'cairn backup schedule'; if it was stopped on purpose:"
-                                + " cairn backup unschedule")));
-    }
-
-    /** Uses the lowest reported age, since only the peer that the log is read from knows the present one. */
-    private void shippedLog(List<Finding> findings) {
-        reportedStatuses().stream()
-                .filter(PeerStatus::backupContinuous)
-                .map(status -> status.backupLogAge().orElse(NEVER))
-                .min(Comparator.naturalOrder())
-                .filter(age -> age.compareTo(SHIPPED_LOG_AGE_MAX) > 0)
-                .ifPresent(age -> findings.add(new Finding(
-                        "",
-                        age.equals(NEVER)
-                                ? "backups are continuous, but no peer that responds knows of a shipped log"
-                                : "the shipped log is " + seconds(age) + " behind",
-                        "check the output of 'cairn backup schedule --continuous'; if it was stopped on purpose:"
-                                + " cairn backup unschedule")));
-    }
-
-    private static String seconds(Duration duration) {
-        return GoDuration.format(duration.truncatedTo(ChronoUnit.SECONDS));
     }
 
     private void versions(List<Finding> findings) {

@@ -2,7 +2,6 @@ package io.cairn.cli.status;
 
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
-import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Status.Probe;
 import io.cairn.client.admin.Status.Probes;

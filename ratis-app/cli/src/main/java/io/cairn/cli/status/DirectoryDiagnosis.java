@@ -2,7 +2,6 @@ package io.cairn.cli.status;
 
 import io.cairn.cli.command.StoreProcess;
 import io.cairn.cli.command.StoreReport;
-import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.Console;
 import java.io.File;

@@ -1,7 +1,6 @@
 package io.cairn.cli.status;
 
 import io.cairn.cli.command.CliCommand;
-import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;

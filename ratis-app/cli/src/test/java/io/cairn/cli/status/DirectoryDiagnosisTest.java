@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.command.StoreReport;
-import io.cairn.cli.status.ClusterDiagnosis.Finding;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

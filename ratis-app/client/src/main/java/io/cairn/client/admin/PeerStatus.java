@@ -37,7 +37,7 @@ import java.util.OptionalInt;
  * @param supportedVersions the highest that it can run
  * @param clockSkew how far its clock is ahead of the cluster's time; negative if it is behind, zero if that is not known
  * @param checks the full checks of the members' data; empty below cluster version 4
- * @param repairAge time since it repaired its store; empty unless it has the evidence of a repair
+ * @param repairAge time since it repaired its store; present only while the evidence of that repair prevents another
  */
 public record PeerStatus(
         String name,
@@ -145,10 +145,16 @@ public record PeerStatus(
      * @param age of the last complete one; empty if there is none
      * @param interval between scheduled ones, by this peer's settings; zero if there are none
      * @param incomplete how many have begun since, including one that is running
+     * @param damage what the newest one found wrong with this peer's store, if it is the only member and so cannot repair it;
+     *     otherwise empty
      */
-    public record Checks(Optional<Duration> age, Duration interval, int incomplete) {
+    public record Checks(Optional<Duration> age, Duration interval, int incomplete, String damage) {
         private static Checks of(io.cairn.api.admin.Checks wire) {
-            return new Checks(duration(wire.getAgeMs()), Duration.ofMillis(wire.getIntervalMs()), wire.getIncomplete());
+            return new Checks(
+                    duration(wire.getAgeMs()),
+                    Duration.ofMillis(wire.getIntervalMs()),
+                    wire.getIncomplete(),
+                    wire.getDamage());
         }
     }
 

@@ -55,7 +55,7 @@ public record ReplicaInfo(Replica replica, LogOptions options, BooleanSupplier s
                 : status.notReady();
         PeerStatusResponse.Builder response = PeerStatusResponse.newBuilder();
         RepairEvidence.in(options.dataDir())
-                .time()
+                .recentTime()
                 .ifPresent(
                         time -> response.setRepairAgeMs(Math.max(0, System.currentTimeMillis() - time.toEpochMilli())));
         return response.setName(options.name())

@@ -37,10 +37,15 @@ public record RepairEvidence(Path directory) {
         }
     }
 
+    /** Like {@link #time}, but empty once the peer may repair itself again. */
+    public Optional<Instant> recentTime() {
+        return time().filter(last -> Duration.between(last, Instant.now()).abs().compareTo(REPAIR_INTERVAL) < 0);
+    }
+
     /** Why there must be no repair now, and what to do; null if there may be one. */
     @Nullable
     String obstacle() {
-        return time().filter(last -> Duration.between(last, Instant.now()).abs().compareTo(REPAIR_INTERVAL) < 0)
+        return recentTime()
                 .map(last -> "This peer was already repaired at " + last.truncatedTo(ChronoUnit.SECONDS)
                         + ", and repairs itself only once a day. Check its disk and memory; then move or delete "
                         + directory + ", and start it again")

@@ -129,6 +129,12 @@ class FullCheckTest {
         // The next check runs on the thread that would have stopped the peer.
         assertEquals(Result.DAMAGED, member(check(), 0).result());
         assertEquals(List.of(), List.copyOf(stops));
+        String damage = client.status()
+                .peer(addresses.get(0).clientUrl())
+                .checks()
+                .orElseThrow()
+                .damage();
+        assertTrue(damage.contains(table.getFileName().toString()), damage);
     }
 
     private void replacesADamagedSnapshot() throws IOException {

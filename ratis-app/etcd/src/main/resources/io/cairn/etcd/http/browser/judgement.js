@@ -15,9 +15,6 @@ const CERTIFICATE_DAYS = 14;
 /** A peer may be down for maintenance during one. */
 const MISSED_CHECKS = 2;
 
-/** A peer repairs itself at most once in this time. */
-const REPAIR_INTERVAL_MS = 86400e3;
-
 export const nameOf = (member) => member.name || BigInt(member.id).toString(16);
 
 const statusOf = (member) => member.overview?.status;
@@ -104,8 +101,11 @@ function findingsOf(overview, led) {
   if (Number(status.lag) > LAG_MAX) {
     found.push(`is ${number(status.lag)} entries behind`);
   }
-  if (status.repair_age_ms < REPAIR_INTERVAL_MS) {
+  if (status.repair_age_ms >= 0) {
     found.push(`repaired damaged data ${span(status.repair_age_ms)} ago: check its disk and memory`);
+  }
+  if (status.checks?.damage) {
+    found.push("has damaged data, and no other member to repair it from: see cairn doctor");
   }
   if (status.disk.level !== "ok") {
     found.push(`has ${bytes(status.disk.free_bytes)} left on its disk (level: ${status.disk.level})`);
