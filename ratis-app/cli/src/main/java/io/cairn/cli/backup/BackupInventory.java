@@ -30,6 +30,12 @@ record BackupInventory(String location, long clusterId, List<StoredBackup> all) 
                 .toList();
     }
 
+    List<StoredBackup> goodSince(Instant time) {
+        return own().stream()
+                .filter(backup -> backup.isGood() && name(backup).time().isAfter(time))
+                .toList();
+    }
+
     /** The good backup that is furthest in the log. */
     Optional<StoredBackup> newest() {
         return own().stream().filter(StoredBackup::isGood).max(Comparator.comparingLong(StoredBackup::index));

@@ -27,8 +27,7 @@ final class BackupListCommand extends CliCommand {
             List<RestorableRange> ranges = RestorableRange.of(store, backups, this::warnOfDamage);
             output(() -> backups.stream().map(backup -> json(backup, ranges)).toList(), () -> {
                 printColumns(table(backups));
-                if (ranges.stream()
-                        .anyMatch(range -> range.to().index() > range.from().index())) {
+                if (ranges.stream().anyMatch(RestorableRange::hasLog)) {
                     console().line("");
                     printColumns(rangeTable(ranges));
                 }

@@ -38,6 +38,12 @@ final class BackupLoop {
     /** Six hours of a shipped log take a dozen requests to list, so this is rarer than a poll. */
     static final Duration AUDIT_INTERVAL = Duration.ofMinutes(5);
 
+    /** Time to notice a mistake that was made before a gap in the shipped log. */
+    private static final Duration RANGE_KEPT_FOR = Duration.ofDays(1);
+
+    /** A shipper that cannot keep up leaves one gap after the other. */
+    static final int KEPT_RANGES_MAX = 24;
+
     /** A backup is due soon if at most 1/SOON of the interval is left. */
     private static final int SOON = 10;
 
@@ -203,7 +209,7 @@ final class BackupLoop {
 
     private void prune(BackupInventory backups) throws IOException {
         shipping.requireSameCluster();
-        for (StoredBackup backup : backups.outdated(schedule, now())) {
+        for (StoredBackup backup : deletable(backups)) {
             target.store().delete(backup, steps);
         }
         target.store().deleteLeftovers(Set.of(backups.clusterId()), steps);
@@ -212,6 +218,20 @@ final class BackupLoop {
         if (files > 0) {
             steps.accept("deleted " + files + " files of the shipped log from before the oldest backup");
         }
+    }
+
+    /** The backup that closes a gap must not displace the only one from which the moments before the gap can be restored. */
+    private List<StoredBackup> deletable(BackupInventory backups) throws IOException {
+        List<StoredBackup> outdated = new ArrayList<>(backups.outdated(schedule, now()));
+        List<RestorableRange> ranges =
+                RestorableRange.of(target.store(), backups.goodSince(now().minus(RANGE_KEPT_FOR)), damaged -> {})
+                        .stream()
+                        .filter(range -> range.hasLog() && outdated.containsAll(range.backups()))
+                        .toList();
+        for (RestorableRange range : ranges.subList(Math.max(0, ranges.size() - KEPT_RANGES_MAX), ranges.size())) {
+            outdated.remove(range.backups().get(0));
+        }
+        return outdated;
     }
 
     /** Once for each new backup, and once for each start: the cluster may have been restored. */

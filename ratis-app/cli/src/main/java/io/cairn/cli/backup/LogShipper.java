@@ -115,9 +115,9 @@ final class LogShipper implements BackupLoop.Shipping {
                 : endOfLog(backups.log(end.clusterId()), backup).index();
         backedUp(end.clusterId(), backup);
         if (restorable < end.index()) {
-            steps.accept(
-                    "entries " + (restorable + 1) + " to " + end.index() + " were shipped, but a file that they need is"
-                            + " missing or damaged: the log has a gap until the next backup, which is due now");
+            String cause = newest.isEmpty() ? "no backup is left" : "a file that they need is missing or damaged";
+            steps.accept("entries " + (restorable + 1) + " to " + end.index() + " were shipped, but " + cause
+                    + ": the log has a gap until the next backup, which is due now");
             lost = end;
         }
     }

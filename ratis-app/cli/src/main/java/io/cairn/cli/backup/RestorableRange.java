@@ -90,6 +90,11 @@ record RestorableRange(long clusterId, List<StoredBackup> backups, Point from, P
         return ranges;
     }
 
+    /** Whether it is more than the moment of a backup. */
+    boolean hasLog() {
+        return to.index() > from.index();
+    }
+
     private RestorableRange followedBy(RestorableRange next) {
         List<StoredBackup> all =
                 Stream.concat(backups.stream(), next.backups.stream()).toList();

@@ -266,6 +266,38 @@ class BackupLoopTest {
     }
 
     @Test
+    void shouldKeepTheNewestRangesBeforeGapsForADay() throws Exception {
+        BackupStore store = new DirectoryBackups(directory);
+        shipping = new BackupLoop.Shipping() {
+            private long index;
+
+            @Override
+            public void backedUp(long clusterId, long newest) {
+                index = newest;
+            }
+
+            @Override
+            public boolean needsBackup() {
+                return index < cluster.revision - 1;
+            }
+        };
+        for (long backup = 100; backup <= 400; backup += 10) {
+            cluster.revision = backup;
+            time.now = time.now.plusSeconds(60);
+            loop(new RetentionRule(1, 0, 0)).once();
+            store.log(cluster.id).add(SampleLog.entries(backup + 1, backup + 5));
+        }
+
+        List<String> ranges = SampleLog.ranges(store);
+        assertEquals(BackupLoop.KEPT_RANGES_MAX + 1, ranges.size());
+        assertEquals(List.of("390-395", "400-405"), ranges.subList(ranges.size() - 2, ranges.size()));
+        cluster.revision = 500;
+        time.now = time.now.plus(Duration.ofDays(1));
+        loop(new RetentionRule(1, 0, 0)).once();
+        assertEquals(List.of(500L), revisions());
+    }
+
+    @Test
     void shouldAuditTheShippedLogEveryFiveMinutes() throws Exception {
         List<Long> minutes = new ArrayList<>();
         shipping = new BackupLoop.Shipping() {

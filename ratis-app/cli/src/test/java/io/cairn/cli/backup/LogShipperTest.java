@@ -230,7 +230,7 @@ class LogShipperTest implements Clock {
         shipper.audit(store);
 
         assertTrue(shipper.needsBackup());
-        assertEquals(1, lines("is missing or damaged"), steps.toString());
+        assertEquals(1, lines(loss.equals("backup") ? "no backup is left" : "is missing or damaged"), steps.toString());
         assertTrue(age.orElseThrow().toSeconds() >= 59, "its metric shows the gap");
         backUp();
         run(3, 1);
