@@ -91,6 +91,14 @@ groups:
           summary: "{{ $labels.instance }} has repaired damaged data; check its disk and memory."
           runbook: docs/operations.md#cairnpeerrepaired
 
+      - alert: CairnStoreDamaged
+        expr: cairn_store_damaged > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has damaged data, and no other member to repair it from."
+          runbook: docs/operations.md#cairnstoredamaged
+
       - alert: CairnCheckOverdue
         expr: min by (namespace, job) (cairn_check_age_seconds) > 2 * max by (namespace, job) (cairn_check_interval_seconds > 0)
         for: 3h

@@ -178,6 +178,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'cairn_store_damaged{job="bad",instance="a"}', values: 1+0x10}
+      - {series: 'cairn_store_damaged{job="good",instance="a"}', values: 0+0x10}
+    alert_rule_test:
+      - alertname: CairnStoreDamaged
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: critical}
+            exp_annotations:
+              summary: a has damaged data, and no other member to repair it from.
+              runbook: docs/operations.md#cairnstoredamaged
+
+  - interval: 1m
+    input_series:
       - {series: 'cairn_corrupt_alarm{job="bad",instance="a"}', values: 1+0x10}
       - {series: 'cairn_corrupt_alarm{job="good",instance="a"}', values: 0+0x10}
     alert_rule_test:

@@ -88,7 +88,7 @@ final class Services {
         log.register(new Observer(counts, traces));
         log.store().listenToAppends(arrivals);
         budgets = PortBudgets.ofClientPort(host.log().memory(), SpoolDisk.of(host.log()));
-        Failures failures = new Failures(fault -> host.failStop().stop("serving a request", fault));
+        Failures failures = new Failures(backend.checks()::requestFailed);
         Replies replies = new Replies(
                 resources.push(new Workers()),
                 failures,
@@ -173,6 +173,8 @@ final class Services {
                 options.quotaBytes());
         PeerGauges.registerChecks(
                 registry, context.peer(), context.reads(), backend.checks().interval());
+        registry.<Gauge<?>>register(
+                "cairn_store_damaged", () -> backend.checks().damage().isEmpty() ? 0L : 1L);
         ProcessGauges.register(registry);
         WatchPump watches = backend.watches();
         registry.<Gauge<?>>register("etcd_debugging_mvcc_watch_stream_total", () -> (long) watches.streams());

@@ -198,7 +198,8 @@ record ClusterDiagnosis(
     /** For a cluster without findings. */
     String summary() {
         String leader = leading().map(PeerStatus::name).orElse("unknown");
-        return peers.size() + " members, leader " + leader + ", " + tolerated().orElse(0) + " may fail"
+        return (peers.size() == 1 ? "1 member" : peers.size() + " members") + ", leader " + leader + ", "
+                + tolerated().orElse(0) + " may fail"
                 + new IntegrityDiagnosis(reportedStatuses())
                         .lastCheck()
                         .map(check -> "; " + check)

@@ -145,7 +145,7 @@ public record PeerStatus(
      * @param age of the last complete one; empty if there is none
      * @param interval between scheduled ones, by this peer's settings; zero if there are none
      * @param incomplete how many have begun since, including one that is running
-     * @param damage what the newest one found wrong with this peer's store, if it is the only member and so cannot repair it;
+     * @param damage what is known to be wrong with this peer's store, if it is the only member and so cannot repair it;
      *     otherwise empty
      */
     public record Checks(Optional<Duration> age, Duration interval, int incomplete, String damage) {

@@ -47,7 +47,6 @@ import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.UpgradeControl;
 import io.cairn.statemachine.BackupStatus;
-import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.RequiredPermission;
@@ -234,26 +233,16 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
                     .setBackupContinuous(view.backups().continuous())
                     .setBackupIntervalMs(view.backups().intervalMillis());
             if (view.versions().cluster() >= ClusterVersion.CHECKSUMS) {
-                response.setChecks(checkStatus(view, response.getId()));
+                response.setChecks(Checks.newBuilder()
+                        .setAgeMs(view.checks().ageMillis(System.currentTimeMillis()))
+                        .setIntervalMs(checks.interval().toMillis())
+                        .setIncomplete(view.checks().incomplete())
+                        .setDamage(checks.damage()));
             }
         } catch (UnavailableException e) {
             response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);
         }
         return response.build();
-    }
-
-    private Checks checkStatus(View view, long member) {
-        CheckStatus status = view.checks();
-        boolean alone = view.configuration().memberIds().size() == 1;
-        return Checks.newBuilder()
-                .setAgeMs(status.ageMillis(System.currentTimeMillis()))
-                .setIntervalMs(checks.interval().toMillis())
-                .setIncomplete(status.incomplete())
-                .setDamage(status.report(member)
-                        .filter(report -> alone && report.damaged())
-                        .map(CheckStatus.Report::note)
-                        .orElse(""))
-                .build();
     }
 
     /** The {@link #status()} as JSON for the HTTP port, where it is available even while the client port is closed. */

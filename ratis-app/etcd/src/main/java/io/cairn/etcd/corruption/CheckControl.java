@@ -16,4 +16,7 @@ public interface CheckControl {
 
     /** The time between scheduled checks; zero if there are none. */
     Duration interval();
+
+    /** What is known to be wrong with this peer's store, if it is the only member and so cannot repair it; otherwise empty. */
+    String damage();
 }

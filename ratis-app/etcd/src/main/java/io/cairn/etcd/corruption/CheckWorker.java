@@ -2,7 +2,6 @@ package io.cairn.etcd.corruption;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
-import io.cairn.log.FailStop;
 import io.cairn.log.ReplicatedLog;
 import io.cairn.log.Requester;
 import io.cairn.log.proto.CheckProgressResponse;
@@ -43,7 +42,7 @@ final class CheckWorker implements ReplicatedLog.Listener, AutoCloseable {
 
     private final ReplicatedLog log;
     private final long ownId;
-    private final FailStop failStop;
+    private final UnrepairedDamage damage;
     private final Clock clock;
 
     /** Its queue is short, because each check cancels the one before. */
@@ -54,10 +53,10 @@ final class CheckWorker implements ReplicatedLog.Listener, AutoCloseable {
     /** @param ended completes with the reason why this peer no longer works on the check */
     private record Job(LocalCheck check, CompletableFuture<String> ended) {}
 
-    CheckWorker(ReplicatedLog log, FailStop failStop, Clock clock) {
+    CheckWorker(ReplicatedLog log, UnrepairedDamage damage, Clock clock) {
         this.log = log;
         this.ownId = log.replica().memberId();
-        this.failStop = failStop;
+        this.damage = damage;
         this.clock = clock;
     }
 
@@ -109,6 +108,7 @@ final class CheckWorker implements ReplicatedLog.Listener, AutoCloseable {
     private String run(LocalCheck check) {
         try {
             LocalCheck.Reading reading = check.read();
+            damage.clear();
             List<String> replaced = reading.replacedSnapshots();
             String note = replaced.isEmpty() ? "" : "replaced the corrupt " + String.join(", ", replaced);
             LOG.info(
@@ -118,13 +118,9 @@ final class CheckWorker implements ReplicatedLog.Listener, AutoCloseable {
             return report(check, new Report(ownId, false, reading.hash(), note), REPORT_TIMEOUT);
         } catch (FaultException fault) {
             String what = "the full check found: " + fault.getMessage();
+            LOG.error(what);
             report(check, new Report(ownId, true, 0, String.valueOf(fault.getMessage())), DAMAGE_REPORT_TIMEOUT);
-            if (log.replica().network().configuration().get().memberIds().size() > 1) {
-                failStop.stop(what, fault);
-            } else {
-                // Nobody has another copy, and clients may never need that block.
-                LOG.error("{}; this only member keeps serving, since it has nobody to repair from", what);
-            }
+            damage.readFailed(what, fault);
             return what;
         } catch (RuntimeException e) {
             if (!check.isCancelled()) {

@@ -42,6 +42,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     private final Replica replica;
     private final CorruptionChecks settings;
     private final FailStop failStop;
+    private final UnrepairedDamage damage;
     private final CheckWorker worker;
     private final CheckSurvey survey;
     private final Scheduler thread = new ThreadScheduler("check");
@@ -58,7 +59,9 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         this.replica = log.replica();
         this.settings = settings;
         this.failStop = failStop;
-        this.worker = new CheckWorker(log, failStop, Clock.SYSTEM);
+        this.damage = new UnrepairedDamage(
+                () -> replica.network().configuration().get().memberIds().size() == 1, failStop);
+        this.worker = new CheckWorker(log, damage, Clock.SYSTEM);
         this.survey = new CheckSurvey(log.store()::view, replica.network(), worker::progress, Clock.SYSTEM);
         this.schedule = new CheckSchedule(settings, Clock.SYSTEM);
         log.register(worker);
@@ -160,6 +163,16 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     @Override
     public Duration interval() {
         return settings.interval();
+    }
+
+    @Override
+    public String damage() {
+        return damage.description();
+    }
+
+    /** Stops the peer for a fault in serving a request, unless it is the only member and has read a bad block. */
+    public void requestFailed(Throwable fault) {
+        damage.readFailed("serving a request", fault);
     }
 
     @Override

@@ -62,8 +62,13 @@ public final class Failures {
         if (cause instanceof TimeoutException) {
             return EtcdError.TIMED_OUT.exception();
         }
-        if (cause instanceof FaultException) {
-            failStop.accept(cause);
+        if (cause instanceof FaultException fault) {
+            failStop.accept(fault);
+            if (fault.isDamage()) {
+                return Status.UNKNOWN
+                        .withDescription("cairn: this peer's store is damaged; run cairn doctor")
+                        .asRuntimeException();
+            }
         } else {
             // This is a bug, so the stack trace is needed; but a client may trigger it with every request.
             unexpected.log(line -> LOG.error(line, cause), "a client call failed unexpectedly; the peer keeps running");

@@ -339,6 +339,11 @@ public final class FakePeer
     }
 
     @Override
+    public String damage() {
+        return "";
+    }
+
+    @Override
     public List<SnapshotMetadata> list() {
         return List.of(new SnapshotMetadata(new Position(3, 80), 40, 512, 1_700_000_000_000L));
     }

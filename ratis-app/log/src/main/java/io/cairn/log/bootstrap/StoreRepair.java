@@ -182,7 +182,7 @@ record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnaps
         } catch (IOException e) {
             throw new StartRefusedException(
                     "the store is damaged, no local snapshot can replace it, and " + e.getMessage()
-                            + ". Start the other peers, then this one again; do the following only if that does not help. "
+                            + ". Start any other peers, then this one again; do the following only if that does not help. "
                             + directory.remedy(),
                     e);
         }

@@ -54,6 +54,9 @@ public final class SnapshotDownload {
      * @throws IOException if no peer supplied one in time, or disk space is insufficient
      */
     public void fetch(long minIndex, LongPredicate sources, SnapshotStore local, Path directory) throws IOException {
+        if (addresses.isEmpty()) {
+            throw new IOException("this peer knows of no other");
+        }
         SnapshotReceiver receiver = new SnapshotReceiver(directory, hello.self().getName(), local, () -> 0, clock);
         long start = clock.nanoTime();
         long nextLog = start;

@@ -396,7 +396,7 @@ class OpenedStateTest {
         storeAt(12, 12);
         logFrom(1, 1);
         directory.markOutvoted(new Outvote(10, Set.of(2L)));
-        refuses("nobody answers. Start the other peers");
+        refuses("nobody answers. Start any other peers");
         List<Long> wanted = othersHave(new Position(1, 11), theirs);
 
         opensAt(11, 11);
@@ -462,7 +462,7 @@ class OpenedStateTest {
         damage(".sst");
         directory.markSuspect("a block was damaged");
         StartRefusedException refused = assertThrows(StartRefusedException.class, this::open);
-        assertTrue(refused.getMessage().contains("nobody answers. Start the other peers"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("nobody answers. Start any other peers"), refused.getMessage());
         assertTrue(refused.getMessage().contains("cairn member reset "), refused.getMessage());
         assertTrue(Files.exists(directory.damagedStore()));
         assertEquals(0, setAside());

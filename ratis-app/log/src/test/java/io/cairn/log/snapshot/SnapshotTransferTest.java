@@ -365,6 +365,9 @@ class SnapshotTransferTest {
         SnapshotStore local = SnapshotStore.open(directory.resolve("repaired"), 1);
         Path incoming = directory.resolve("incoming");
 
+        SnapshotDownload alone = new SnapshotDownload(hello, List.of(), () -> Long.MAX_VALUE, time);
+        IOException refusal = assertThrows(IOException.class, () -> alone.fetch(1, id -> true, local, incoming));
+        assertEquals("this peer knows of no other", refusal.getMessage());
         new SnapshotDownload(hello, List.of("2"), () -> Long.MAX_VALUE, time).fetch(1, id -> true, local, incoming);
 
         assertEquals(leader.last(), local.adopt(incoming).lastIncluded().index());

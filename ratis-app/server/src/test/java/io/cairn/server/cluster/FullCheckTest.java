@@ -2,9 +2,12 @@ package io.cairn.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.codahale.metrics.MetricRegistry;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.admin.FullCheck;
 import io.cairn.client.admin.FullCheck.MemberResult;
 import io.cairn.client.admin.FullCheck.Result;
@@ -36,6 +39,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -59,6 +63,9 @@ class FullCheckTest {
     private Path directory;
 
     private int size = 3;
+
+    /** Of the peer that started last. */
+    private MetricRegistry metrics = new MetricRegistry();
 
     @AfterEach
     void stop() {
@@ -124,17 +131,30 @@ class FullCheckTest {
             file.write(new byte[] {-1, -1});
         }
 
-        assertEquals(Result.DAMAGED, member(check(), 0).result());
+        String endpoint = addresses.get(0).clientUrl();
 
+        for (Executable request : List.<Executable>of(
+                () -> client.backups().save(endpoint, directory.resolve("backups"), Await.LONG, (done, all) -> {}),
+                () -> client.kv().get("unread"))) {
+            assertThrows(CairnException.class, request);
+        }
+        assertTrue(damage().contains(table.getFileName().toString()), damage());
+        assertEquals(Result.DAMAGED, member(check(), 0).result());
+        client.maintenance().beginCheck();
+        assertFalse(damage().isEmpty(), "while the next check runs");
         // The next check runs on the thread that would have stopped the peer.
         assertEquals(Result.DAMAGED, member(check(), 0).result());
+        client.kv().put("other", "value");
         assertEquals(List.of(), List.copyOf(stops));
-        String damage = client.status()
+        assertEquals(1L, metrics.getGauges().get("cairn_store_damaged").getValue());
+    }
+
+    private String damage() {
+        return client.status()
                 .peer(addresses.get(0).clientUrl())
                 .checks()
                 .orElseThrow()
                 .damage();
-        assertTrue(damage.contains(table.getFileName().toString()), damage);
     }
 
     private void replacesADamagedSnapshot() throws IOException {
@@ -271,8 +291,11 @@ class FullCheckTest {
                 .mapToObj(member -> "n" + member + "=" + addresses.get(member).peerUrl())
                 .collect(Collectors.joining(",", "--initial-cluster=", "")));
         flags.addAll(List.of(more));
+        metrics = new MetricRegistry();
         peers[i] = Peer.start(
                 PeerConfigReader.read(flags.toArray(String[]::new), Map.of(), warning -> {}),
+                null,
+                metrics,
                 (what, cause) -> stops.add("n" + i + ": " + what));
     }
 }
