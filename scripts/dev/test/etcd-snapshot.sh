@@ -43,7 +43,7 @@ trap clean_up EXIT
 
 as_root() { as_root_at "$ENDPOINT" "$@"; }
 
-as_root_at() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$1" --user=root:secret "${@:2}"; }
+as_root_at() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$1" --user=root:secret --command-timeout=1m "${@:2}"; }
 
 as_alice() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$ENDPOINT" --user=alice:secret "$@"; }
 
