@@ -212,6 +212,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
             }
         }
         boolean accessChanged = access != execution.access();
+        boolean authWasOff = access.tokenKey() == null;
         access = execution.access();
         ApplicationUsage.update(overlay.application(), stored.application());
         StoreMetadata after = entry.withRevisions(overlay.revision(), overlay.compactedRevision())
@@ -219,10 +220,22 @@ public final class Store implements ReplicatedState, AutoCloseable {
                 .with(execution.versions());
         RevisionTimes.record(overlay.meta(), metadata, after);
         write(overlay, after);
+        if (authWasOff && access.tokenKey() != null) {
+            persistAuth();
+        }
         if (accessChanged || !execution.appended().isEmpty()) {
             appendListener.appended(accessChanged ? null : execution.appended());
         }
         return applied;
+    }
+
+    /** A peer that crashes and finds no majority serves what it has flushed. That must not be open to everyone. */
+    private void persistAuth() {
+        try {
+            database.flush();
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        }
     }
 
     /** Creates and removes member and origin rows. Apply thread. */

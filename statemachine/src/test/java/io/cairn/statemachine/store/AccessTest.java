@@ -316,6 +316,16 @@ class AccessTest {
         }
     }
 
+    /** A peer that restarts without a majority serves its store as it finds it. */
+    @Test
+    void shouldKeepAuthEnabledAfterACrash() throws IOException {
+        fixture.applyOne(ENABLE);
+        fixture.store.skipLastFlush();
+        fixture.close();
+        fixture = new Fixture(directory.resolve("store"));
+        assertEquals(ENABLE.key(), fixture.store.tokenKey());
+    }
+
     @Test
     void shouldDiscardTheTokenKeyWhenAuthIsDisabled() {
         assertNull(fixture.store.tokenKey());
