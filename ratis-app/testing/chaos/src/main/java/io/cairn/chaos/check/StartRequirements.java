@@ -1,6 +1,8 @@
 package io.cairn.chaos.check;
 
 import io.cairn.api.etcd.CompactionRequest;
+import io.cairn.chaos.history.History;
+import io.cairn.chaos.history.HistoryEntry.InjectedFault;
 import io.cairn.chaos.history.HistoryEntry.PeerStarted;
 import io.cairn.chaos.history.Invocation;
 import java.time.Duration;
@@ -39,8 +41,7 @@ final class StartRequirements {
 
     StartRequirements(Evidence evidence) {
         for (PeerStarted started : evidence.history().all(PeerStarted.class)) {
-            boolean mayExit = started.alone()
-                    && !couldFindMajority(started, evidence.history().operations());
+            boolean mayExit = started.alone() && !couldFindMajority(started, evidence.history());
             long revision = Math.max(evidence.began(), evidence.observed().before(started.at()));
             byTime.computeIfAbsent(started.peer(), peer -> new TreeMap<>())
                     .put(
@@ -69,14 +70,22 @@ final class StartRequirements {
                 .orElse(0);
     }
 
-    /** Whether a majority served other peers' clients while this process sought one, before its first response. */
-    private static boolean couldFindMajority(PeerStarted started, List<Invocation> operations) {
+    /**
+     * Whether a majority served other peers' clients while this process sought one, before its first response, and no
+     * fault can have cut it off from them.
+     */
+    private static boolean couldFindMajority(PeerStarted started, History history) {
+        List<Invocation> operations = history.operations();
         OptionalLong first = operations.stream()
                 .filter(op -> op.peer().equals(started.peer()) && op.called() > started.at())
                 .filter(op -> Responses.of(op).isPresent())
                 .mapToLong(Invocation::returned)
                 .min();
         long served = first.orElse(started.at());
+        if (history.all(InjectedFault.class).stream()
+                .anyMatch(fault -> fault.network() && fault.began() < served && fault.ended() > started.at())) {
+            return false;
+        }
         LongSummaryStatistics elsewhere = operations.stream()
                 .filter(op -> !op.peer().equals(started.peer()) && Responses.isLinearizable(op.request()))
                 .filter(op -> op.called() > served - POLLS_FOR.toNanos() && op.returned() < served)

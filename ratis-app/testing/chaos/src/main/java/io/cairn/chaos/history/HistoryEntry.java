@@ -55,10 +55,12 @@ public sealed interface HistoryEntry
      * @param kind its name in the list of faults, such as "kill-leader"
      * @param target the cluster's peers at the time
      * @param detail the parameters needed to reproduce it
+     * @param network whether it disturbs the links between peers
      * @param began the start time
      * @param ended the end time; equal to began for an instantaneous fault
      */
-    record InjectedFault(String kind, String target, String detail, long began, long ended) implements HistoryEntry {}
+    record InjectedFault(String kind, String target, String detail, boolean network, long began, long ended)
+            implements HistoryEntry {}
 
     /**
      * All faults have been healed; liveness is measured from this moment.

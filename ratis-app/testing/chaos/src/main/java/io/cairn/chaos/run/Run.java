@@ -200,6 +200,7 @@ final class Run {
                     plan.kinds().get(plan.faults().indexOf(fault)),
                     cluster.peers().stream().map(PeerUnderTest::name).toList().toString(),
                     fault + " " + reached.subList(before, reached.size()),
+                    !fault.requiredCapabilities().isEmpty(),
                     began,
                     System.nanoTime()));
         }

@@ -278,7 +278,7 @@ final class Simulation {
         while (!later.isEmpty()) {
             later.poll().effect.on(store);
         }
-        entries.add(new InjectedFault("none", "", "", now, now));
+        entries.add(new InjectedFault("none", "", "", false, now, now));
         entries.add(new Healed(List.of("n0", "n1", "n2"), now));
         for (int client = 0; client < PEERS; client++) {
             now += 100 * MILLI;

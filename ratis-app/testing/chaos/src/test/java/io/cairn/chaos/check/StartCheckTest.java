@@ -19,6 +19,7 @@ import io.cairn.chaos.check.OrderChecks.StartCheck;
 import io.cairn.chaos.history.History;
 import io.cairn.chaos.history.HistoryEntry;
 import io.cairn.chaos.history.HistoryEntry.Began;
+import io.cairn.chaos.history.HistoryEntry.InjectedFault;
 import io.cairn.chaos.history.HistoryEntry.PeerStarted;
 import io.cairn.chaos.history.HistoryEntry.WatchOpened;
 import io.cairn.chaos.history.HistoryEntry.WatchReceived;
@@ -240,6 +241,18 @@ class StartCheckTest {
         writes(2, LAST);
         restart(true);
         invoke("n2", LOCAL, 28, read(3));
+        entries.add(new InjectedFault("isolate", "", "", true, at(15), at(20)));
+        entries.add(new InjectedFault("clock", "", "", false, at(21), at(30)));
+        entries.add(new InjectedFault("isolate", "", "", true, at(30), at(35)));
         assertGuilty("responded at revision 3,");
+    }
+
+    @Test
+    void shouldExcuseAPeerThatWasCutOffFromItsMajority() {
+        writes(2, LAST);
+        restart(true);
+        invoke("n2", LOCAL, 28, read(3));
+        entries.add(new InjectedFault("isolate", "", "", true, at(21), at(30)));
+        assertInnocent();
     }
 }

@@ -71,7 +71,7 @@ class HistoryFileTest {
             new PeerHash("n3", 17, -1, 4235783168L, 6),
             new PeerSample("n3", 2, 1, true, 4, 17, 40, 39, 1 << 20, 7),
             new PeerStarted("n3", 3, true, 7),
-            new InjectedFault("kill", "n1", "leader", 8, 8),
+            new InjectedFault("kill", "n1", "leader", true, 8, 8),
             new Healed(List.of("n1", "n2"), 9),
             new Began(40, 10),
             new LogCall.Append(

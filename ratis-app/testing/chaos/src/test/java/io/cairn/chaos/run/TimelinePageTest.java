@@ -26,8 +26,8 @@ class TimelinePageTest {
                 5 * MILLISECOND,
                 9 * MILLISECOND,
                 new Completion.Unknown("UNAVAILABLE", "<gone>"));
-        InjectedFault fault =
-                new InjectedFault("kill-leader", "[n1]", "Kill[target=LEADER]", 6 * MILLISECOND, 8 * MILLISECOND);
+        InjectedFault fault = new InjectedFault(
+                "kill-leader", "[n1]", "Kill[target=LEADER]", false, 6 * MILLISECOND, 8 * MILLISECOND);
         Verdict verdict = new Verdict(
                 Plan.of(3, List.of("kill-leader"), Set.of(), 3, false),
                 true,
