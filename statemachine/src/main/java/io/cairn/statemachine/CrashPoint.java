@@ -61,8 +61,7 @@ public enum CrashPoint {
 
     /** The snapshot may be reported to the log; no purge was requested yet. */
     PURGE_ALLOWED,
-    /** The configuration is durable outside the log. */
-    PURGE_ASKED,
+
     PURGED,
 
     INSTALL_BEGUN,
@@ -71,13 +70,19 @@ public enum CrashPoint {
     /** The received directory is now a snapshot, but the rename is not durable. */
     INSTALL_RENAMED,
     INSTALL_FINISHED,
+    /** The received snapshot is among the peer's own; nothing else has changed. */
+    INSTALL_ADOPTED,
     /** The store's next generation exists alongside the live one. */
     INSTALL_CLONED,
     INSTALL_OPENED,
     /** The next generation is live on disk; the old one is still live in memory. */
     INSTALL_IN_CHARGE,
+    /** The store has the snapshot's state; the log and the configuration are still the old ones. */
+    INSTALL_STORED,
+    /** The log continues from the store; the configuration is still the old one. */
+    INSTALL_LOG_CUT,
+    /** Everything on disk continues from the snapshot; Ratis has not opened it yet. */
     INSTALL_CONTINUES,
-    INSTALL_ADOPTED,
 
     BACKUP_PINNED,
     BACKUP_PART_SENT;

@@ -1,5 +1,6 @@
 package io.cairn.log;
 
+import io.cairn.log.integrity.Witnesses;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.raft.AppliedIndex;
 import io.cairn.log.raft.LogState;
@@ -39,6 +40,9 @@ public interface Replica {
     long timeMillis();
 
     PeerNetwork network();
+
+    /** Which members are copies of each other. */
+    Witnesses witnesses();
 
     DiskHeadroom disk();
 

@@ -16,6 +16,7 @@ import io.cairn.log.LocalMachine;
 import io.cairn.log.LogOptions;
 import io.cairn.log.Reads;
 import io.cairn.log.StartRefusedException;
+import io.cairn.log.UnavailableException;
 import io.cairn.log.application.Application;
 import io.cairn.log.application.MachineFile;
 import io.cairn.log.bootstrap.DataDirectory;
@@ -148,6 +149,7 @@ public final class Peer implements AutoCloseable {
                 .push(new DivergenceCheck(
                         log.store(),
                         log.replica().network(),
+                        log.replica().witnesses(),
                         log,
                         application::isDisputed,
                         failStop,
@@ -223,8 +225,13 @@ public final class Peer implements AutoCloseable {
      * @param maxStaleness as in {@link Reads#fresh}; null for no bound
      */
     public CompletableFuture<Outcome> querySerializable(Bytes query, @Nullable Duration maxStaleness) {
-        return query(
-                query, maxStaleness == null ? CompletableFuture.completedFuture(log.local()) : log.fresh(maxStaleness));
+        return query(query, maxStaleness == null ? local() : log.fresh(maxStaleness));
+    }
+
+    private CompletableFuture<View> local() {
+        return log.hasReplayed()
+                ? CompletableFuture.completedFuture(log.local())
+                : CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NOT_READY));
     }
 
     private CompletableFuture<Outcome> query(Bytes query, CompletableFuture<View> after) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -56,6 +57,11 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      * @throws IOException they cannot be read
      */
     public static void verify(Path files) throws IOException {
+        verify(files, bytes -> {});
+    }
+
+    /** @param progress told the size of each table that was read; may throw to give up */
+    public static void verify(Path files, LongConsumer progress) throws IOException {
         RocksVersion.loaded().requireReadable(files);
         List<byte[]> all;
         try (Options options = new Options()) {
@@ -64,7 +70,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
             throw RocksFailures.opening(files, e);
         }
         read(files, all, (rocks, first) -> {
-            TableScrub.run(rocks, bytes -> {});
+            TableScrub.run(rocks, progress);
             return files;
         });
     }

@@ -4,8 +4,6 @@ import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.command.Batch;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +18,6 @@ public interface ReplicatedState {
     void applyConfiguration(Position position, Configuration configuration);
 
     void advance(Position position);
-
-    boolean install(Path files) throws IOException;
 
     @Nullable
     DedupEntry dedupEntry(long id);

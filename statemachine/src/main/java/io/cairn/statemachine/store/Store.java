@@ -212,7 +212,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
             }
         }
         boolean accessChanged = access != execution.access();
-        boolean authWasOff = access.tokenKey() == null;
+
         access = execution.access();
         ApplicationUsage.update(overlay.application(), stored.application());
         StoreMetadata after = entry.withRevisions(overlay.revision(), overlay.compactedRevision())
@@ -220,22 +220,11 @@ public final class Store implements ReplicatedState, AutoCloseable {
                 .with(execution.versions());
         RevisionTimes.record(overlay.meta(), metadata, after);
         write(overlay, after);
-        if (authWasOff && access.tokenKey() != null) {
-            persistAuth();
-        }
+
         if (accessChanged || !execution.appended().isEmpty()) {
             appendListener.appended(accessChanged ? null : execution.appended());
         }
         return applied;
-    }
-
-    /** A peer that crashes and finds no majority serves what it has flushed. That must not be open to everyone. */
-    private void persistAuth() {
-        try {
-            database.flush();
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
-        }
     }
 
     /** Creates and removes member and origin rows. Apply thread. */
@@ -419,7 +408,6 @@ public final class Store implements ReplicatedState, AutoCloseable {
      * @return whether the state was replaced
      * @throws IOException if the files are unusable; the store keeps its current state
      */
-    @Override
     public boolean install(Path files) throws IOException {
         Position offered = Inspection.of(files).state().position();
         if (offered.index() <= metadata.position().index()) {

@@ -316,30 +316,6 @@ class AccessTest {
         }
     }
 
-    /** A peer that restarts without a majority serves its store as it finds it. */
-    @Test
-    void shouldKeepAuthEnabledAfterACrash() throws IOException {
-        fixture.applyOne(ENABLE);
-        crash();
-        assertEquals(ENABLE.key(), fixture.store.tokenKey());
-    }
-
-    @Test
-    void shouldKeepAuthEnabledASecondTimeAfterACrash() throws IOException {
-        fixture.applyOne(ENABLE);
-        by(ROOT, new DisableAuth());
-        EnableAuth again = new EnableAuth(new TokenKey(Bytes.utf8("other")));
-        fixture.applyOne(again);
-        crash();
-        assertEquals(again.key(), fixture.store.tokenKey());
-    }
-
-    private void crash() throws IOException {
-        fixture.store.skipLastFlush();
-        fixture.close();
-        fixture = new Fixture(directory.resolve("store"));
-    }
-
     @Test
     void shouldDiscardTheTokenKeyWhenAuthIsDisabled() {
         assertNull(fixture.store.tokenKey());

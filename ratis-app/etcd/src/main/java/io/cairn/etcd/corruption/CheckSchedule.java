@@ -5,7 +5,7 @@ import io.cairn.statemachine.CheckStatus;
 import java.time.Duration;
 
 /**
- * Decides when the leader begins a check. The times of earlier checks are replicated, so restarts and elections neither
+ * Decides when a check begins. The times of earlier checks are replicated, so restarts and elections neither
  * repeat nor postpone one. Not thread-safe.
  */
 final class CheckSchedule {
@@ -15,6 +15,9 @@ final class CheckSchedule {
     /** After an incomplete check; doubles with each further one, up to the interval. */
     static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
+    /** Leaves a peer that has copied a snapshot time to catch up, before all members read all their data. */
+    static final Duration COPY_DELAY = Duration.ofMinutes(1);
+
     /** Keeps the doubling from overflowing. */
     private static final int DOUBLINGS_MAX = 20;
 
@@ -22,6 +25,8 @@ final class CheckSchedule {
     private final Clock clock;
     private final long startedAt;
     private long checkedCompaction;
+    private long copiedIndex;
+    private long copiedAt;
 
     CheckSchedule(CorruptionChecks settings, Clock clock) {
         this.settings = settings;
@@ -50,6 +55,22 @@ final class CheckSchedule {
         }
         return hasPassed(settings.interval(), since)
                 || (!status.isComplete() && allRespond && hasPassed(retryDelay(status), since));
+    }
+
+    /**
+     * Whether this peer should begin a check because none has begun since it copied a snapshot.
+     *
+     * @param index the last one in that snapshot; 0 if there is no such copy
+     */
+    boolean isDueForCopy(CheckStatus status, long index) {
+        if (index != copiedIndex) {
+            copiedIndex = index;
+            copiedAt = clock.nanoTime();
+        }
+        return index > 0
+                && status.index() <= index
+                && !settings.interval().isZero()
+                && clock.nanoTime() - copiedAt >= COPY_DELAY.toNanos();
     }
 
     private static Duration retryDelay(CheckStatus status) {

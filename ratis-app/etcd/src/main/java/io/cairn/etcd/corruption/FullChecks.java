@@ -10,12 +10,14 @@ import io.cairn.log.Replica;
 import io.cairn.log.ReplicatedLog;
 import io.cairn.log.Requester;
 import io.cairn.log.integrity.HashVerdict;
+import io.cairn.log.integrity.Provenance;
 import io.cairn.log.raft.AppliedIndex;
 import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.command.ClusterCommand.BeginCheck;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.store.View;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -110,6 +112,9 @@ public final class FullChecks implements CheckControl, AutoCloseable {
                 begin(Requester.CLUSTER).join();
                 schedule.begun(compacted);
             }
+            confirmCopy(tally);
+        } catch (IOException e) {
+            LOG.warn("cannot record that a check has confirmed this peer's data: {}", e.toString());
         } catch (CompletionException e) {
             LOG.debug("a proposal failed; the next poll repeats it", e);
         }
@@ -126,26 +131,38 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         return survey.describe().join().getEnded() && log.store().checks().equals(tally.status());
     }
 
-    /**
-     * After a dispute, a majority proves nothing: a member that was away may since have copied the data of either side. So
-     * an operator decides, by clearing the alarm.
-     */
+    /** While the alarm of a dispute is raised, nothing is replaced: an operator decides. */
     private void judge(Tally tally) {
         long index = tally.status().index();
         HashVerdict verdict = tally.verdict(replica.memberId());
-        if (verdict instanceof HashVerdict.Outvoted outvoted && !tally.disputed()) {
+        if (verdict instanceof HashVerdict.Unknown) {
+            return;
+        }
+        if (verdict instanceof HashVerdict.Confirmed || tally.disputed()) {
+            judged.publish(index);
+        } else if (verdict instanceof HashVerdict.Outvoted outvoted
+                && replica.witnesses().areMajority(outvoted.majority()).join()) {
             String message = "after entry " + index + ", the hash of all its data differs from that of a majority";
             failStop.stop(message, new FailStop.OutvotedException(message, index, outvoted.majority()));
             thread.close();
-        } else if (verdict instanceof HashVerdict.Outvoted || verdict instanceof HashVerdict.Confirmed) {
-            judged.publish(index);
-        } else if (verdict instanceof HashVerdict.Disputed && hasEnded(tally)) {
+        } else if (hasEnded(tally)) {
             LOG.error(
-                    "members have different data after entry {}, and no majority agrees: raising the CORRUPT alarm",
+                    "members have different data after entry {}, and no independent majority agrees: raising the CORRUPT alarm",
                     index);
             log.propose(new SetAlarm(CheckStatus.DISPUTE, true), Requester.CLUSTER)
                     .join();
             judged.publish(index);
+        }
+    }
+
+    /** A copy is no witness until a check has compared it with all other members, so it asks for one. */
+    private void confirmCopy(Tally tally) throws IOException {
+        Provenance provenance = replica.witnesses().own();
+        if (tally.status().isComplete()) {
+            provenance.confirmed(tally.status().index());
+        }
+        if (schedule.isDueForCopy(tally.status(), provenance.copiedIndex()) && isSupported() && hasEnded(tally)) {
+            begin(Requester.CLUSTER).join();
         }
     }
 

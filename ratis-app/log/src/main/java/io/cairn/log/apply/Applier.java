@@ -14,7 +14,6 @@ import io.cairn.statemachine.store.BatchResult;
 import io.cairn.statemachine.store.DedupEntry;
 import io.cairn.statemachine.store.ReplicatedState;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -37,7 +36,6 @@ public final class Applier implements LogConsumer {
     private final ApplyMeter meter;
     private final Listeners listeners;
 
-    private volatile boolean paused;
     private volatile boolean stopping;
 
     /** @param identity identifies this process's own batches */
@@ -77,9 +75,7 @@ public final class Applier implements LogConsumer {
 
     @Override
     public void apply(Position position, Entry entry, int bytes) {
-        if (paused) {
-            return;
-        }
+
         expectNext(position);
         CrashPoint.ENTRY_DELIVERED.reached();
         meter.begins();
@@ -103,7 +99,7 @@ public final class Applier implements LogConsumer {
         for (int i = 0; i < batches.size(); i++) {
             Batch batch = batches.get(i);
             if (batch.origin() == identity.id()) {
-                identity.check(batch);
+                requireOwn(batch.incarnation(), batch.nonce());
                 listeners.own().applied(batch, applied.get(i));
             }
         }
@@ -111,9 +107,7 @@ public final class Applier implements LogConsumer {
 
     @Override
     public void configuration(Position position, Configuration configuration) {
-        if (paused) {
-            return;
-        }
+
         expectNext(position);
         boolean wasMember = store.dedupEntry(identity.id()) != null;
         store.applyConfiguration(position, configuration);
@@ -131,7 +125,7 @@ public final class Applier implements LogConsumer {
     @Override
     public void advance(Position position) {
         // Configuration entries have already been delivered.
-        if (paused || position.index() <= delivered().index()) {
+        if (position.index() <= delivered().index()) {
             return;
         }
         expectNext(position);
@@ -153,33 +147,36 @@ public final class Applier implements LogConsumer {
     }
 
     @Override
-    public CompletableFuture<@Nullable Position> install(long leader, Position first) {
-        return listeners.installs().fetch(leader, first);
+    public CompletableFuture<@Nullable Position> fetch(long leader, Position first, Configuration members) {
+        return listeners.installs().fetch(leader, first, members);
     }
 
     @Override
-    public void pause() {
-        paused = true;
-        listeners.installs().abandonSnapshots();
-    }
-
-    @Override
-    public void reinitialize() throws IOException {
-        Installs installs = listeners.installs();
-        Installs.Fetched fetched = installs.fetched();
-        boolean opened = store.install(fetched.files());
-        installs.finished();
-        progress.installed(fetched.lastIncluded());
+    public void install() throws IOException {
+        listeners.installs().install();
         CrashPoint.INSTALL_CONTINUES.reached();
-        LOG.info(
-                "installed the snapshot {}; {}",
-                fetched.lastIncluded(),
-                opened ? "the store is now at " + store.position() : "the live store was ahead and stays");
+        LOG.info("installed the snapshot {}; the store is at {}", delivered(), store.position());
         listeners.entries().installed();
         meter.forget();
-        paused = false;
-        listeners.own().installed(store.dedupEntry(identity.id()));
+        DedupEntry row = store.dedupEntry(identity.id());
+        if (row != null) {
+            requireOwn(row.incarnation(), row.nonce());
+        }
+        listeners.own().installed(row);
         progress.publish();
+    }
+
+    /** The log has a batch of a later start than this one, or of another process with this start's number. */
+    private void requireOwn(long incarnation, long nonce) {
+        if (identity.isContradictedBy(incarnation, nonce)) {
+            String message =
+                    "this data directory is not the latest of its member: it was set back to an earlier copy, or"
+                            + " another process runs on a copy of it. It may have forgotten votes and entries, so it must not be"
+                            + " used again. Stop any such process, run `cairn member reset` on this directory, and start this"
+                            + " peer: it fetches the data from the other members";
+            failStop.stop(message, new FailStop.DivergedException(message));
+            throw new FaultException(message);
+        }
     }
 
     @Override
@@ -187,7 +184,7 @@ public final class Applier implements LogConsumer {
         listeners.entries().leadershipChanged();
     }
 
-    @Override
+    /** This peer has learned that it was removed from the cluster: the process must stop. Any thread. */
     public void removed() {
         if (!stopping) {
             RemovedException cause = new RemovedException();
@@ -204,26 +201,15 @@ public final class Applier implements LogConsumer {
 
     /** Supplies snapshots from other peers when the required log entries have been purged. */
     public interface Installs {
-        /** A fetched snapshot: its last included position and verified files. */
-        record Fetched(Position lastIncluded, Path files) {}
 
         /**
          * Fetches and verifies a snapshot that a log starting at {@code first} can continue from; null if the leader
          * has none and needs none. Thread-safe; must not block. The caller cancels by failing the future.
          */
-        CompletableFuture<@Nullable Position> fetch(long leader, Position first);
+        CompletableFuture<@Nullable Position> fetch(long leader, Position first, Configuration members);
 
-        /** The result of the last fetch. Apply thread only. */
-        Fetched fetched();
-
-        /** Adopts the files as a local snapshot once they were opened or found unnecessary. Apply thread only. */
-        void finished() throws IOException;
-
-        /**
-         * Starts the install of the last fetch, which lasts until {@link #finished}. Snapshots in progress capture
-         * state that the install replaces and must not be published. Must not block.
-         */
-        void abandonSnapshots();
+        /** Takes on the snapshot of the last fetch, and restarts the {@link ApplyProgress}. The log must be closed. Blocks. */
+        void install() throws IOException;
     }
 
     /** Apply callbacks for the proposer. They run on the apply thread and must be quick. */

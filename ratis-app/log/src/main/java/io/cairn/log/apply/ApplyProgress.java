@@ -2,9 +2,7 @@ package io.cairn.log.apply;
 
 import io.cairn.log.raft.AppliedIndex;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.store.ReplicatedState;
-import java.io.IOException;
 
 /** How far the log has been applied, and how far it may be purged. The {@link Applier} writes it; any thread reads it. */
 public final class ApplyProgress {
@@ -86,13 +84,13 @@ public final class ApplyProgress {
     }
 
     /** Starts from a snapshot instead of the empty store. Call before the log exists. */
-    public void startFrom(Snapshot snapshot) throws IOException {
-        store.install(snapshot.files());
-        installed(snapshot.lastIncluded());
+    public void startFrom(Position snapshot) {
+        installed(snapshot);
         publish();
     }
 
-    synchronized void installed(Position snapshot) {
+    /** The log is closed, and will deliver the entries after this snapshot. */
+    public synchronized void installed(Position snapshot) {
         // First, so that no reader of the log takes the skipped entries for delivered ones.
         reportedPurgeLimit = snapshot;
         delivered = snapshot;

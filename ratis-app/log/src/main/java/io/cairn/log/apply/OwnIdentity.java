@@ -1,6 +1,5 @@
 package io.cairn.log.apply;
 
-import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.command.Batch;
 
 /**
@@ -11,11 +10,9 @@ import io.cairn.statemachine.command.Batch;
  * @param nonce a random number for this process
  */
 public record OwnIdentity(long id, long incarnation, long nonce) {
-    /** Stops this process if another one has the same identity, which means a data directory was copied. */
-    void check(Batch batch) {
-        if (batch.incarnation() > incarnation || (batch.incarnation() == incarnation && batch.nonce() != nonce)) {
-            throw new FaultException("another process runs with this peer's identity: its data directory was copied");
-        }
+    /** Whether a batch with these numbers cannot be from this process or an earlier one on the same directory. */
+    boolean isContradictedBy(long batchIncarnation, long batchNonce) {
+        return batchIncarnation > incarnation || (batchIncarnation == incarnation && batchNonce != nonce);
     }
 
     /** Whether this process created the batch, as opposed to an earlier one on the same directory. */

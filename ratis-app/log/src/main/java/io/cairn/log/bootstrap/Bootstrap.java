@@ -1,6 +1,7 @@
 package io.cairn.log.bootstrap;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.log.FailStop;
 import io.cairn.log.LogOptions;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.MemberDiscovery.Round;
@@ -37,6 +38,8 @@ public final class Bootstrap {
     private final Joiner joiner;
     private final RestoredFounding restored;
     private final InitialMember self;
+    private final Callers callers;
+    private final Clock clock;
     private volatile List<InitialMember> adopted = List.of();
     private volatile String waitingFor = "";
 
@@ -48,7 +51,9 @@ public final class Bootstrap {
             Store store,
             JoinProgress catchUp,
             RestoredFounding restored,
+            FailStop failStop,
             Clock clock) {
+        this.clock = clock;
         this.options = options;
         this.directory = directory;
         this.server = server;
@@ -58,10 +63,11 @@ public final class Bootstrap {
                 directory.identity().helloClient(calls, options.address().advertised());
         this.discovery = new MemberDiscovery(hello, clock);
         this.self = hello.self();
+        this.callers = new Callers(directory, options.address().advertised(), server.log(), failStop);
     }
 
     public PeerService.Call hello() {
-        return new HelloService(directory, self, () -> adopted, restored, server.log(), joiner.store());
+        return new HelloService(directory, self, () -> adopted, restored, callers, server.log(), joiner.store());
     }
 
     /** A human-readable description of what bootstrap is waiting for; empty once it is done. Thread-safe. */
@@ -94,7 +100,12 @@ public final class Bootstrap {
     private void discover() throws IOException, StartRefusedException, InterruptedException {
         Map<String, String> members = new LinkedHashMap<>();
         options.cluster().members().forEach((name, address) -> members.put(name, address.hostPort()));
+        if (members.size() == 1 && options.address().open()) {
+            // If this peer was the first of a cluster that has grown since, the others call it within this time.
+            clock.sleep(options.electionTimeout());
+        }
         while (true) {
+            callers.addresses().forEach(members::putIfAbsent);
             Round round = discovery.query(members);
             Optional<HelloResponse> cluster = round.responses().values().stream()
                     .filter(HelloResponse::getStarted)
@@ -142,9 +153,7 @@ public final class Bootstrap {
         // A peer that has a cluster but is still catching up is not a founder; it will report that cluster later.
         boolean allNew =
                 responses.values().stream().allMatch(response -> response.getClusterId() == 0 && !isRestored(response));
-        if (!coordinator().equals(options.name())
-                || responses.size() < options.cluster().members().size() - 1
-                || !allNew) {
+        if (!coordinator().equals(options.name()) || !round.silent().isEmpty() || !allNew) {
             return List.of();
         }
         List<InitialMember> all = new ArrayList<>();
@@ -168,7 +177,7 @@ public final class Bootstrap {
     private void begin() throws IOException {
         Identity identity = directory.identity();
         if (!server.log().isOpen()) {
-            server.createLog(identity.clusterId(), new Configuration(identity.founders(), List.of()));
+            server.createLog(identity.clusterId(), identity.initialConfiguration());
         }
         CrashPoint.LOG_FORMED.reached();
         directory.started();

@@ -21,21 +21,22 @@ record CheckedLog(LogContents contents, long end) {
     /**
      * Truncates an unacknowledged torn tail, completes an interrupted purge, and rejects any other corruption.
      *
-     * @param committed an index known to be committed; damage up to it cannot be a torn write
+     * @param covered the last index in the store or in a snapshot
      */
-    static CheckedLog check(DataDirectory directory, LogFiles files, long committed)
+    static CheckedLog check(DataDirectory directory, LogFiles files, long covered)
             throws IOException, StartRefusedException {
         if (files.exists()) {
-            files.endPurge(committed);
+            files.endPurge(covered);
         }
-        LogContents contents = files.read(committed, null);
+        LogContents contents = files.read(covered, null);
         LogDamage damage = contents.damage();
         long start = files.exists() ? files.firstIndex() : 0;
         long end = Math.max(contents.last().index(), start - 1);
         if (damage == null) {
             return new CheckedLog(contents, end);
         }
-        if (!damage.torn() || damage.index() <= committed) {
+        // A committed entry was synced, so damage to it cannot be a torn write.
+        if (!damage.torn() || damage.index() <= Math.max(covered, files.commitIndex())) {
             throw new StartRefusedException("the log is damaged where it may have been acknowledged: " + damage
                     + ". Nothing was changed, and without it this peer must not vote. " + directory.remedy());
         }

@@ -4,6 +4,7 @@ import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.bootstrap.Identity.Phase;
 import io.cairn.log.disk.OwnerOnly;
+import io.cairn.log.integrity.Provenance;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.store.UnsupportedRocksDbException;
 import java.io.IOException;
@@ -39,8 +40,11 @@ public final class DataDirectory implements AutoCloseable {
     /** See {@link Outvote}. */
     private static final String OUTVOTED = "outvoted";
 
-    /** Marker file: this peer applied an entry differently from the others. Names the entry. */
+    /** Marker file: this peer's history is not that of its cluster. Says why, and what to do. */
     private static final String DIVERGED = "diverged";
+
+    /** See {@link Provenance}. */
+    private static final String PROVENANCE = "provenance";
 
     static final String RAFT = "raft";
     static final String STORE = "store";
@@ -61,12 +65,14 @@ public final class DataDirectory implements AutoCloseable {
             SUSPECT,
             OUTVOTED,
             RepairEvidence.NAME,
-            DIVERGED);
+            DIVERGED,
+            PROVENANCE);
 
     private final Path path;
     private final FileChannel lockFile;
     private final IdentityFile identityFile;
     private volatile Identity identity;
+    private @Nullable Provenance provenance;
 
     private DataDirectory(Path path, FileChannel lockFile, IdentityFile identityFile, Identity identity) {
         this.path = path;
@@ -271,7 +277,11 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Makes every later start fail with this message. */
     public void diverged(String reason) throws IOException {
-        DurableFiles.write(path.resolve(DIVERGED), reason.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.write(divergedMarker(), reason.getBytes(StandardCharsets.UTF_8));
+    }
+
+    Path divergedMarker() {
+        return path.resolve(DIVERGED);
     }
 
     boolean isSuspect() {
@@ -286,6 +296,14 @@ public final class DataDirectory implements AutoCloseable {
     @Nullable
     Outvote outvote() throws IOException {
         return Outvote.read(path.resolve(OUTVOTED));
+    }
+
+    /** Call once the id is final, which it is after an invitation has been looked up. */
+    public Provenance provenance() throws IOException {
+        if (provenance == null) {
+            provenance = new Provenance(path.resolve(PROVENANCE), identity.id());
+        }
+        return provenance;
     }
 
     RepairEvidence evidence() {

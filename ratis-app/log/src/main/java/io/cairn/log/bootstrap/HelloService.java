@@ -9,6 +9,7 @@ import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.raft.LogState;
+import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.store.Store;
@@ -30,6 +31,7 @@ record HelloService(
         InitialMember self,
         Supplier<List<InitialMember>> founders,
         RestoredFounding restored,
+        Callers callers,
         LogState log,
         Store store)
         implements PeerService.Call {
@@ -43,6 +45,7 @@ record HelloService(
                     self.getName() + " has the cluster token '" + identity.token()
                             + "', the caller another one; correct --initial-cluster-token or --initial-cluster");
         }
+        callers.calledBy(request.getHello());
         // The member list is empty while the log is opening; callers must not mistake that for the real list.
         boolean started = identity.phase() == Identity.Phase.STARTED
                 && !log.configuration().current().isEmpty();
@@ -54,10 +57,18 @@ record HelloService(
         restored.describe(hello);
         if (started) {
             try (View view = store.view()) {
-                hello.addAllMembers(members(view)).addAllInvited(invited(view));
+                hello.addAllMembers(members(view))
+                        .addAllInvited(invited(view))
+                        .setAppliedIndex(view.position().index())
+                        .addAllAppliedMembers(appliedMembers(view.configuration()));
             }
         }
         return CompletableFuture.completedFuture(PeerResponse.newBuilder().setHello(hello));
+    }
+
+    /** None during joint consensus, when a member that is leaving may still be needed. */
+    private static List<Long> appliedMembers(Configuration applied) {
+        return applied.isStable() ? applied.memberIds() : List.of();
     }
 
     private List<PeerMember> invited(View view) {

@@ -53,13 +53,9 @@ public record Identity(
         founders = List.copyOf(founders);
     }
 
-    /**
-     * The log's initial configuration: the store's if it includes this peer, and never one from flags. A joiner's
-     * snapshot predates its membership; the log after it supplies the later changes.
-     */
-    public Configuration begin(Configuration applied) {
-        boolean known = applied.current().stream().anyMatch(p -> p.id() == id);
-        return known ? applied : new Configuration(founders, List.of());
+    /** The configuration that the log starts with while the store has none. It never comes from flags. */
+    public Configuration initialConfiguration() {
+        return new Configuration(founders, List.of());
     }
 
     /** Introduces this directory to other peers, as the peer at the advertised address. */

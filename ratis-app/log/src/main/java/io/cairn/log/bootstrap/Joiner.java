@@ -12,20 +12,20 @@ import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.ratis.RatisServer;
 import io.cairn.statemachine.ClusterVersion;
-import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,9 +96,13 @@ record Joiner(
         long nextLog = clock.nanoTime();
         while (true) {
             String lastFailure = "no member is known";
-            for (long member : candidates(self)) {
+            for (Participant member : candidates(self)) {
                 try {
-                    return calls.call(member, PeerRequest.newBuilder().setJoin(join), STEP_TIMEOUT)
+                    return calls.callAt(
+                                    member.address(),
+                                    member.id(),
+                                    PeerRequest.newBuilder().setJoin(join),
+                                    STEP_TIMEOUT)
                             .get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                             .getJoin();
                 } catch (ExecutionException e) {
@@ -117,25 +121,20 @@ record Joiner(
         }
     }
 
-    /** All candidates have addresses, so these rejections are real responses, which only a leader sends. */
+    /** Only a leader sends these rejections. */
     private static void failIfPermanent(Throwable cause) throws StartRefusedException {
         if (cause instanceof PeerRefusalException refusal && PERMANENT.contains(refusal.reason())) {
             throw new StartRefusedException("cannot join: " + refusal.getMessage());
         }
     }
 
-    /** The leader first, if known. */
-    private List<Long> candidates(InitialMember self) {
-        List<Long> ids = new ArrayList<>();
-        Configuration known = server.log().configuration();
-        if (known.includes(server.log().leader())) {
-            ids.add(server.log().leader());
-        }
-        for (Participant p : known.current()) {
-            if (p.voter() && p.id() != self.getId() && !ids.contains(p.id())) {
-                ids.add(p.id());
-            }
-        }
-        return ids;
+    /** The leader first, if known. While this peer catches up, its log may name only members that have left since. */
+    private List<Participant> candidates(InitialMember self) {
+        long leader = server.log().leader();
+        return Stream.concat(server.log().configuration().current().stream(), directory.identity().founders().stream())
+                .filter(p -> p.id() != self.getId())
+                .distinct()
+                .sorted(Comparator.comparing(p -> p.id() != leader))
+                .toList();
     }
 }

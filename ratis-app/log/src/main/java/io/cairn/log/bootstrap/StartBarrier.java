@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays opening the client port at startup. Clients must not see state older than what was acknowledged before, so the
- * peer first gets the leader's commit index and applies up to it. Only a peer that cannot reach a majority serves its
- * local state as is. Blocks.
+ * peer first gets the leader's commit index and applies up to it. Only a peer that cannot reach a majority serves the
+ * state that it had before it stopped. Blocks.
  */
 public final class StartBarrier {
     private static final Logger LOG = LoggerFactory.getLogger(StartBarrier.class);
@@ -52,8 +52,12 @@ public final class StartBarrier {
         this.clock = clock;
     }
 
-    /** Returns true once this peer has caught up, or false if no majority was reachable for several seconds. */
-    public boolean await() throws InterruptedException {
+    /**
+     * Returns true once this peer has caught up, or false if no majority was reachable for several seconds.
+     *
+     * @param storedCommit what this peer had committed before it stopped; it is applied in either case
+     */
+    public boolean await(long storedCommit) throws InterruptedException {
         Long target = null;
         long now = clock.nanoTime();
         long reached = now;
@@ -61,7 +65,7 @@ public final class StartBarrier {
         long nextLog = now + LOG_INTERVAL.toNanos();
         while (true) {
             target = target == null ? resultOrNull(committed.get()) : target;
-            if (target != null && applied.getAsLong() >= target) {
+            if (target != null && applied.getAsLong() >= Math.max(target, storedCommit)) {
                 return true;
             }
             now = clock.nanoTime();
@@ -69,7 +73,7 @@ public final class StartBarrier {
                 if (Boolean.TRUE.equals(resultOrNull(reachesMajority.get()))) {
                     target = lowerTarget(target);
                     reached = clock.nanoTime();
-                } else if (now - reached >= ALONE_AFTER.toNanos()) {
+                } else if (now - reached >= ALONE_AFTER.toNanos() && applied.getAsLong() >= storedCommit) {
                     // Uses the time from before the probe: a machine that was paused since then contacted no one.
                     return false;
                 }

@@ -93,21 +93,22 @@ record StoreRepair(DataDirectory directory, SnapshotStore snapshots, RemoteSnaps
     }
 
     /**
-     * Advances a store that is empty or behind the newest snapshot to a position that the log continues from.
+     * Finds a snapshot that the log continues from, for a store that is empty or behind the newest snapshot. Returns null if
+     * the log suffices.
      *
      * @throws StartRefusedException if no source has the required data
      */
-    void catchUp(Store store, LogFiles log) throws IOException, StartRefusedException {
+    @Nullable
+    Snapshot source(Store store, LogFiles log) throws IOException, StartRefusedException {
         long needed = needed(log);
         Outvote outvote = directory.outvote();
-        Snapshot good = outvote == null
+        return outvote == null
                 ? fromAnywhere(store, needed)
                 : fetch(Math.max(needed, outvote.index()), outvote.majority()::contains, snapshots.list());
-        if (good != null) {
-            // The store must never be of a later term than the log.
-            log.raiseTerm(Inspection.of(good.files()).state().position().term());
-            store.install(good.files());
-        }
+    }
+
+    /** Call once the store has been rebuilt. */
+    void finish() throws IOException {
         directory.clearSuspect();
         if (Files.exists(directory.damagedStore())) {
             directory.evidence().keep(directory.damagedStore(), snapshots.quarantined());

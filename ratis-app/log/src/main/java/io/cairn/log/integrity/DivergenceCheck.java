@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares this peer's {@linkplain RecentChecksums running checksum} with the voters', in the background. Each peer judges
- * only itself: it stops for a repair if a majority agrees on another checksum, and raises the CORRUPT alarm if there is a
- * difference and no majority. Its state is confined to the scheduler.
+ * only itself: it stops for a repair if a majority of {@link Witnesses} agrees on another checksum, and raises the CORRUPT
+ * alarm if there is a difference and no such majority. Its state is confined to the scheduler.
  */
 public final class DivergenceCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DivergenceCheck.class);
@@ -51,6 +51,7 @@ public final class DivergenceCheck implements AutoCloseable {
 
     private final Store store;
     private final PeerNetwork network;
+    private final Witnesses witnesses;
     private final Proposals proposals;
     private final BooleanSupplier machineIsDisputed;
     private final FailStop failStop;
@@ -69,12 +70,14 @@ public final class DivergenceCheck implements AutoCloseable {
     public DivergenceCheck(
             Store store,
             PeerNetwork network,
+            Witnesses witnesses,
             Proposals proposals,
             BooleanSupplier machineIsDisputed,
             FailStop failStop,
             Scheduler scheduler) {
         this.store = store;
         this.network = network;
+        this.witnesses = witnesses;
         this.proposals = proposals;
         this.machineIsDisputed = machineIsDisputed;
         this.failStop = failStop;
@@ -94,6 +97,7 @@ public final class DivergenceCheck implements AutoCloseable {
     }
 
     private void round() {
+        confirmByCompleteCheck();
         applied.add(store.checksums().lastIndex());
         if (applied.size() <= DELAY_ROUNDS) {
             return;
@@ -102,6 +106,14 @@ public final class DivergenceCheck implements AutoCloseable {
         long index = reachedIndex < due && store.checksums().after(reachedIndex).isPresent() ? reachedIndex : due;
         if (index > confirmedIndex) {
             store.checksums().after(index).ifPresent(own -> new Comparison(index, own).start());
+        }
+    }
+
+    /** A complete check covers the running checksum. Older entries may still differ on a peer whose store was replaced. */
+    private void confirmByCompleteCheck() {
+        CheckStatus checks = store.checks();
+        if (checks.isComplete() && checks.index() > confirmedIndex) {
+            confirmed(checks.index());
         }
     }
 
@@ -161,13 +173,35 @@ public final class DivergenceCheck implements AutoCloseable {
                 ended = true;
                 confirmed(index);
             } else if (verdict instanceof HashVerdict.Outvoted outvoted) {
-                ended = true;
-                outvoted(index, outvoted.majority());
+                witnesses
+                        .areMajority(outvoted.majority())
+                        .thenAcceptAsync(independent -> weigh(outvoted.majority(), independent), scheduler);
             } else if (pending == 0) {
-                reachedIndex = reachedByMajority();
-                if (verdict instanceof HashVerdict.Disputed && voters.contains(network.ownId())) {
-                    disputed(index);
-                }
+                undecided(verdict instanceof HashVerdict.Disputed);
+            }
+        }
+
+        /** Voters that have yet to respond may add the witnesses that are missing. */
+        private void weigh(Set<Long> majority, boolean independent) {
+            if (!ended && independent) {
+                ended = true;
+                outvoted(index, majority);
+            } else if (!ended && pending == 0 && majority.equals(agreeing())) {
+                undecided(true);
+            }
+        }
+
+        private Set<Long> agreeing() {
+            return HashVerdict.of(network.ownId(), checksums, voters) instanceof HashVerdict.Outvoted outvoted
+                    ? outvoted.majority()
+                    : Set.of();
+        }
+
+        private void undecided(boolean differs) {
+            ended = true;
+            reachedIndex = reachedByMajority();
+            if (differs && voters.contains(network.ownId())) {
+                disputed(index);
             }
         }
 
@@ -189,9 +223,11 @@ public final class DivergenceCheck implements AutoCloseable {
 
     /** A proposal that fails is repeated by the next round. */
     private void disputed(long index) {
-        if (++disputedRounds >= DISPUTED_ROUNDS_MAX && !isAlarmed()) {
+        confirmByCompleteCheck();
+        disputedRounds = isAlarmed() || index <= confirmedIndex ? 0 : disputedRounds + 1;
+        if (disputedRounds >= DISPUTED_ROUNDS_MAX) {
             LOG.error(
-                    "members have different data after entry {}, and no majority agrees: raising the CORRUPT alarm",
+                    "members have different data after entry {}, and no independent majority agrees: raising the CORRUPT alarm",
                     index);
             proposals.propose(new SetAlarm(CheckStatus.DISPUTE, true));
         }
@@ -201,9 +237,10 @@ public final class DivergenceCheck implements AutoCloseable {
         return store.alarms().contains(CheckStatus.DISPUTE);
     }
 
-    /** After a dispute, a majority proves nothing: a voter that was away may have copied either side. An operator decides. */
+    /** While the alarm is raised, nothing is replaced: an operator decides. */
     private void outvoted(long index, Set<Long> majority) {
-        if (isAlarmed()) {
+        confirmByCompleteCheck();
+        if (isAlarmed() || index <= confirmedIndex) {
             return;
         }
         close();

@@ -298,7 +298,7 @@ record LeaderMembers(
         };
     }
 
-    /** Best effort: otherwise the peer learns of its removal when it requests votes. */
+    /** Best effort: otherwise the peer learns of its removal when it misses its leader and calls the members. */
     private void notifyRemoved(Participant removed) {
         PeerRequest.Builder request = PeerRequest.newBuilder().setRemoved(RemovedRequest.getDefaultInstance());
         calls.callAt(removed.address(), removed.id(), request, NOTIFY_TIMEOUT).whenComplete((response, failure) -> {

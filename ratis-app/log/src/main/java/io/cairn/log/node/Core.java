@@ -12,6 +12,7 @@ import io.cairn.log.apply.OwnIdentity;
 import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.Identity;
 import io.cairn.log.bootstrap.OpenedState;
+import io.cairn.log.bootstrap.SnapshotInstall;
 import io.cairn.log.metrics.LogMetrics;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerNetwork;
@@ -19,14 +20,10 @@ import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.ratis.RatisLog;
 import io.cairn.log.transport.PeerTransport;
-import io.cairn.statemachine.Configuration;
-import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.store.Store;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What every part of a {@link RaftNode} builds on.
@@ -58,8 +55,11 @@ record Core(
         Identity identity = directory.identity();
         RatisLog log = new RatisLog();
         LongSupplier clusterId = () -> directory.identity().clusterId();
-        PeerCalls calls =
-                new PeerCalls(transport::call, identity.id(), clusterId, id -> address(log.configuration(), id));
+        PeerCalls calls = new PeerCalls(
+                transport::call,
+                identity.id(),
+                clusterId,
+                id -> log.configuration().address(id).orElse(null));
         LogMetrics metrics = new LogMetrics(host.metrics());
         return new Core(
                 options,
@@ -75,23 +75,16 @@ record Core(
                 host.failStop());
     }
 
-    private static @Nullable String address(Configuration configuration, long id) {
-        for (List<Participant> members : List.of(configuration.current(), configuration.previous())) {
-            for (Participant member : members) {
-                if (member.id() == id) {
-                    return member.address();
-                }
-            }
-        }
-        return null;
-    }
-
     long id() {
         return identity.id();
     }
 
     Store store() {
         return state.store();
+    }
+
+    SnapshotInstall install() {
+        return new SnapshotInstall(directory, state.store(), state.snapshots());
     }
 
     PeerCalls calls() {

@@ -8,6 +8,7 @@ import io.cairn.log.Replica;
 import io.cairn.log.Role;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
+import io.cairn.log.integrity.Witnesses;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.propose.ProposalLimits;
 import io.cairn.log.raft.AppliedIndex;
@@ -38,7 +39,8 @@ record LocalReplica(
         ClusterClock clock,
         Versions supported,
         Supplier<String> waitingFor,
-        CommittedLog committed)
+        CommittedLog committed,
+        Witnesses witnesses)
         implements Replica {
     /** Maximum number of committed but unapplied entries for a peer to count as ready. */
     private static final long READY_LAG_MAX = 1000;

@@ -28,15 +28,18 @@ import io.cairn.log.bootstrap.DataDirectory;
 import io.cairn.log.bootstrap.Identity;
 import io.cairn.log.bootstrap.JoinProgress;
 import io.cairn.log.bootstrap.JoinService;
+import io.cairn.log.bootstrap.MemberWatch;
 import io.cairn.log.bootstrap.RestoredFounding;
 import io.cairn.log.bootstrap.StartBarrier;
 import io.cairn.log.disk.DiskWatch;
+import io.cairn.log.integrity.Witnesses;
 import io.cairn.log.membership.LeaderHandover;
 import io.cairn.log.membership.LeaderMoves;
 import io.cairn.log.membership.MemberCalls;
 import io.cairn.log.membership.MemberService;
 import io.cairn.log.membership.Removal;
 import io.cairn.log.metrics.SlowRequests;
+import io.cairn.log.peer.HelloClient;
 import io.cairn.log.peer.MemberFeatures;
 import io.cairn.log.propose.Forwarder;
 import io.cairn.log.propose.GroupCommit;
@@ -110,9 +113,13 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private final RatisServer ratis;
     private final MemberCalls members;
     private final Bootstrap bootstrap;
+    private final MemberWatch memberWatch;
     private final LocalReplica replica;
     private volatile boolean joined;
     private volatile boolean versionSettled;
+
+    /** What this peer knew to be committed when it started. */
+    private volatile long storedCommit;
 
     /** Loads the data directory, and repairs it from other peers if it has to. Opens no port. Blocks. */
     public static RaftNode open(LogOptions options, Host host) throws IOException, StartRefusedException {
@@ -155,8 +162,17 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
 
         members = memberCalls();
         bootstrap = bootstrap();
+        memberWatch = resources.push(memberWatch());
         replica = new LocalReplica(
-                core, storage, readIndex, lag, clock, features.supported(), bootstrap::waitingFor, committedLog(core));
+                core,
+                storage,
+                readIndex,
+                lag,
+                clock,
+                features.supported(),
+                bootstrap::waitingFor,
+                committedLog(core),
+                new Witnesses(core.directory().provenance(), core.network()));
     }
 
     private Proposer proposer(Lag lag, SlowRequests slow) {
@@ -218,25 +234,23 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         LogOptions options = core.options();
         HostPort listen = options.address().listen();
         Identity identity = core.directory().identity();
-        // The initial configuration comes from the store, never from the settings.
-        try (View view = core.store().view()) {
-            return RatisServer.open(
-                    new RatisServer.Options(
-                            core.directory().raft(),
-                            core.id(),
-                            options.address().open() ? new InetSocketAddress(listen.host(), listen.port()) : null,
-                            options.electionTimeout(),
-                            tls,
-                            options.memory()),
-                    new RatisServer.Connections(
-                            core.log(),
-                            applier,
-                            core.network().service(),
-                            storage.pressure()::rejectsEntries,
-                            () -> clusterVersion() >= ClusterVersion.REFERENCES),
-                    identity.clusterId(),
-                    identity.begin(view.configuration()));
-        }
+
+        return RatisServer.open(
+                new RatisServer.Options(
+                        core.directory().raft(),
+                        core.id(),
+                        options.address().open() ? new InetSocketAddress(listen.host(), listen.port()) : null,
+                        options.electionTimeout(),
+                        tls,
+                        options.memory()),
+                new RatisServer.Connections(
+                        core.log(),
+                        applier,
+                        core.network().service(),
+                        storage.pressure()::rejectsEntries,
+                        () -> clusterVersion() >= ClusterVersion.REFERENCES),
+                identity.clusterId(),
+                identity.initialConfiguration());
     }
 
     private MemberCalls memberCalls() {
@@ -245,9 +259,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                 core.log(), core.store(), proposer, core.calls(), core.options().maxLearners(), silenceMax));
         core.serve(CallCase.MEMBER_CHANGE, service);
         core.serve(CallCase.JOIN, new JoinService(core.log(), core.store(), proposer, silenceMax));
-        core.serve(
-                CallCase.REMOVED,
-                new Removal(() -> DaemonThreads.start("removed", applier::removed), SharedScheduler.newScheduler()));
+        core.serve(CallCase.REMOVED, new Removal(this::removed, SharedScheduler.newScheduler()));
         return new MemberCalls(
                 core.id(),
                 core.log(),
@@ -256,6 +268,24 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                 core.progress().appliedIndex(),
                 core.store(),
                 core.clock(),
+                SharedScheduler.newScheduler());
+    }
+
+    /** Stopping writes to the disk, which the callers' threads must not wait for. */
+    private void removed() {
+        DaemonThreads.start("removed", applier::removed);
+    }
+
+    private MemberWatch memberWatch() {
+        HelloClient hello = core.directory()
+                .identity()
+                .helloClient(core.calls(), core.options().address().advertised());
+        return new MemberWatch(
+                hello,
+                core.log(),
+                core.store(),
+                core.options().electionTimeout(),
+                this::removed,
                 SharedScheduler.newScheduler());
     }
 
@@ -271,10 +301,18 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                 directory,
                 core.state().snapshots(),
                 core.options().memory().store(),
-                core.progress()::startFrom,
+                snapshot -> core.progress().startFrom(core.install().of(snapshot)),
                 core.clock()));
         Bootstrap created = new Bootstrap(
-                core.options(), directory, ratis, core.calls(), core.store(), catchUp, restored, core.clock());
+                core.options(),
+                directory,
+                ratis,
+                core.calls(),
+                core.store(),
+                catchUp,
+                restored,
+                core.failStop(),
+                core.clock());
         core.serve(CallCase.HELLO, created.hello());
         return created;
     }
@@ -282,6 +320,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     /** Opens the peer port. Commands are queued until this peer has joined its cluster, or they time out. */
     public void start() throws IOException {
         ratis.start(replica.clusterId());
+        storedCommit = core.log().commit();
         if (!core.options().address().open()
                 && core.log().configuration().current().size() > 1) {
             throw new IOException("the other members of this peer's cluster must reach it; set listen-peer-urls");
@@ -294,6 +333,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         bootstrap.run();
         storage.start();
         clock.start();
+        memberWatch.start(core.directory().identity());
         joined = true;
         core.proposerLoop().wake();
     }
@@ -319,7 +359,12 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         QuorumProbe probe = new QuorumProbe(core.id(), core.log(), core.calls());
         return new StartBarrier(
                         readIndex::fromLeader, probe::reachesMajority, replica.appliedIndex()::get, core.clock())
-                .await();
+                .await(storedCommit);
+    }
+
+    /** Whether this peer is back at the state that it had before it stopped. Until then, its state must not be served. */
+    public boolean hasReplayed() {
+        return replica.appliedIndex().get() >= storedCommit;
     }
 
     /**

@@ -35,6 +35,7 @@ final class StateLoader {
             SnapshotDownload others = new SnapshotDownload(
                     identity.helloClient(own, options.address().advertised()),
                     others(options, directory),
+                    directory.provenance(),
                     TransferSpace.of(options.disk(), options.dataDir())::bytes,
                     Clock.SYSTEM);
             return OpenedState.open(

@@ -19,8 +19,13 @@ record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
     static Storage open(Core core, CloseStack resources) throws IOException {
         LogOptions options = core.options();
         Clock clock = core.clock();
-        LocalState state =
-                new LocalState(core.store(), core.progress(), core.state().snapshots(), core.calls()::clusterId);
+        LocalState state = new LocalState(
+                core.store(),
+                core.progress(),
+                core.state().snapshots(),
+                core.calls()::clusterId,
+                core.directory().provenance(),
+                core.install()::ofReceived);
         Snapshotting snapshots = resources.push(new Snapshotting(
                 options,
                 state,

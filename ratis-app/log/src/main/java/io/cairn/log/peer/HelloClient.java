@@ -5,9 +5,11 @@ import io.cairn.log.proto.HelloRequest;
 import io.cairn.log.proto.HelloResponse;
 import io.cairn.log.proto.InitialMember;
 import io.cairn.log.proto.PeerRequest;
+import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.Refusal;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,12 +32,8 @@ public record HelloClient(PeerCalls calls, InitialMember self, String token) {
      * @throws PeerRefusalException if it has another cluster token
      */
     public @Nullable HelloResponse call(String address) throws InterruptedException {
-        HelloRequest hello =
-                HelloRequest.newBuilder().setMe(self).setToken(token).build();
         try {
-            return calls.introduce(address, PeerRequest.newBuilder().setHello(hello), TIMEOUT)
-                    .get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .getHello();
+            return send(address, HelloRequest.newBuilder()).get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             if (e.getCause() instanceof PeerRefusalException rejection
                     && rejection.reason() == Refusal.Reason.INVALID) {
@@ -57,5 +55,20 @@ public record HelloClient(PeerCalls calls, InitialMember self, String token) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         }
+    }
+
+    /** Calls the address of another member of this peer's cluster, and tells whoever is there so. Does not block. */
+    public CompletableFuture<HelloResponse> callMember(String address, String name) {
+        return send(
+                address,
+                HelloRequest.newBuilder().setClusterId(calls.clusterId()).setCalleeName(name));
+    }
+
+    private CompletableFuture<HelloResponse> send(String address, HelloRequest.Builder hello) {
+        return calls.introduce(
+                        address,
+                        PeerRequest.newBuilder().setHello(hello.setMe(self).setToken(token)),
+                        TIMEOUT)
+                .thenApply(PeerResponse::getHello);
     }
 }

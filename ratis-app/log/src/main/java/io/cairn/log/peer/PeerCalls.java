@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.Refusal;
+import io.cairn.statemachine.Configuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,12 @@ public final class PeerCalls {
         this.ownId = ownId;
         this.clusterId = clusterId;
         this.addresses = addresses;
+    }
+
+    /** The same calls, to the addresses in a configuration that this peer's log may not have yet. */
+    public PeerCalls among(Configuration members) {
+        return new PeerCalls(
+                transport, ownId, clusterId, id -> members.address(id).orElse(null));
     }
 
     /** 0 while this peer has no cluster. */

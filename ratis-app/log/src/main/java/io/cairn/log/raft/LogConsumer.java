@@ -1,5 +1,6 @@
 package io.cairn.log.raft;
 
+import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -19,26 +20,24 @@ public interface LogConsumer extends EntryConsumer {
     /** Reports the new purge limit to the log: the last entry of a finished snapshot. */
     Position report();
 
-    /** The log is about to skip entries; drop any delivered before {@link #reinitialize}. Must not block. */
-    void pause();
-
-    /** Resumes from the snapshot fetched by {@link #install}. */
-    void reinitialize() throws IOException;
-
     /**
-     * Fetches a snapshot because the leader has purged entries that this peer needs. Called under Ratis' locks.
+     * Fetches a snapshot because the leader has purged entries that this peer needs. Any thread; must not block.
      *
      * @param first the oldest entry that the leader still has
+     * @param members the leader's configuration; this peer's own may be too old to know any of them
      * @return the position of the verified snapshot, or null if the leader has none. The log fails this future if it
-     *     no longer needs a snapshot. The result is used only if and when {@link #pause} is called.
+     *     no longer needs a snapshot.
      */
-    CompletableFuture<@Nullable Position> install(long leader, Position first);
+    CompletableFuture<@Nullable Position> fetch(long leader, Position first, Configuration members);
+
+    /**
+     * Takes on the snapshot of the last fetch. The log is closed meanwhile, and then delivers the entries after
+     * {@link #reported}. Any thread; blocks.
+     */
+    void install() throws IOException;
 
     /** The leader or term changed, or the leader became ready. Called under Ratis' locks, so hand off any work. */
     void leadershipChanged();
-
-    /** The leader reported that this peer was removed from the configuration: the process must stop. Any thread. */
-    void removed();
 
     /** The division is gone, or its log failed: the process must stop. Any thread. */
     void failed(String what, Throwable cause);

@@ -7,8 +7,8 @@ import io.cairn.log.raft.MemberChanges;
 import io.cairn.log.raft.RefusedException;
 import io.cairn.log.ratis.convert.RaftGroups;
 import io.cairn.log.ratis.convert.RaftIds;
+import io.cairn.log.ratis.repair.LeaderContact;
 import io.cairn.log.ratis.rpc.Replicators;
-import io.cairn.log.ratis.storage.ConfigurationDurability;
 import io.cairn.log.ratis.storage.LogFiles;
 import io.cairn.log.ratis.storage.PurgeableLog;
 import io.cairn.statemachine.Configuration;
@@ -38,6 +38,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,12 +55,13 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
     /** Cached because every read round and peer call needs the configuration. */
     private record Converted(RaftConfiguration from, Configuration to) {}
 
-    /** The parts of a running log. */
+    /**
+     * The parts of a running log. During an install they are closed, and then replaced.
+     *
+     * @param closed completes when the division begins to close
+     */
     record Running(
-            Division division,
-            Replicators replicators,
-            FollowerMonitor followers,
-            ConfigurationDurability configurations) {}
+            Division division, Replicators replicators, FollowerMonitor followers, CompletableFuture<?> closed) {}
 
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
@@ -171,8 +173,22 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
     @Override
     public long lastIndex() {
         Division current = division();
-        TermIndex last = current == null ? null : current.getRaftLog().getLastEntryTermIndex();
+        TermIndex last = current == null ? null : lastEntry(current.getRaftLog());
         return last == null ? commit() : last.getIndex() + 1;
+    }
+
+    private static @Nullable TermIndex lastEntry(RaftLog entries) {
+        try {
+            return entries.getLastEntryTermIndex();
+        } catch (IllegalStateException closedForInstall) {
+            return null;
+        }
+    }
+
+    /** Whether this peer follows a leader that it has heard from within the election timeout. */
+    public boolean hearsLeader() {
+        Division current = division();
+        return current != null && LeaderContact.isRecent(current);
     }
 
     @Override
@@ -270,12 +286,8 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
     public CompletableFuture<?> purge(Duration timeout) {
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
                 clientId, server().getId(), groupId(), callId.incrementAndGet(), timeout.toMillis(), 1);
-        try {
-            running().configurations().ensureWritten(files().directory());
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        return succeeded(server().snapshotManagementAsync(request));
+        // Ratis would let the request time out when it closes. An install supersedes the purge anyway.
+        return CompletableFuture.anyOf(running().closed(), succeeded(server().snapshotManagementAsync(request)));
     }
 
     /** Ratis reports a rejection as a normal reply; converts it to a failure. */

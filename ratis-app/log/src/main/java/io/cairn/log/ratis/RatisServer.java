@@ -13,17 +13,17 @@ import io.cairn.log.ratis.repair.CandidateOrder;
 import io.cairn.log.ratis.repair.DeadLeader;
 import io.cairn.log.ratis.repair.ElectionTimer;
 import io.cairn.log.ratis.repair.EntryPause;
-import io.cairn.log.ratis.repair.InstallReplies;
+import io.cairn.log.ratis.repair.GrantedVotes;
+import io.cairn.log.ratis.repair.InstallRequests;
 import io.cairn.log.ratis.repair.QuorumWatchdog;
 import io.cairn.log.ratis.repair.RaftCallGuard;
 import io.cairn.log.ratis.repair.VoteRequests;
+import io.cairn.log.ratis.repair.VoterRole;
 import io.cairn.log.ratis.rpc.PeerTraffic;
 import io.cairn.log.ratis.rpc.RaftRpc;
 import io.cairn.log.ratis.rpc.RaftRpcType;
 import io.cairn.log.ratis.rpc.RaftService;
 import io.cairn.log.ratis.rpc.Replicators;
-import io.cairn.log.ratis.storage.ConfigurationDurability;
-import io.cairn.log.ratis.storage.LogFileDurability;
 import io.cairn.log.ratis.storage.TermDurability;
 import io.cairn.log.transport.PeerHandler;
 import io.cairn.statemachine.Configuration;
@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -40,15 +41,20 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs Ratis behind the peer port, with Cairn's repairs around it. Thread-safe. */
 public final class RatisServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RatisServer.class);
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     /**
@@ -88,17 +94,24 @@ public final class RatisServer implements AutoCloseable {
     private final RatisLog log;
     private final RaftServer server;
     private final TermDurability durability;
-    private final ConfigurationDurability configurations = new ConfigurationDurability();
+    private final LogConsumer consumer;
     private final EntryPause pause;
     private final RaftCallGuard guard;
     private final Replicators replicators;
     private final RaftRpc rpc;
     private final PeerTraffic traffic;
 
-    /** One thread serves both: the watchdog acts only on a leader, the election timer only on a follower. */
-    private final Scheduler timers = new ThreadScheduler("raft-timers");
+    /** Null unless the log is open. */
+    private volatile @Nullable Opened opened;
 
-    private volatile @Nullable ElectionTimer timer;
+    private boolean closed;
+
+    /**
+     * What ends with a division.
+     *
+     * @param timers one thread serves both: the watchdog acts only on a leader, the election timer only on a follower
+     */
+    private record Opened(RatisLog.Running running, ElectionTimer timer, Scheduler timers) {}
 
     RatisServer(
             Options options, Connections connections, long clusterId, Configuration members, TermDurability durability)
@@ -107,10 +120,10 @@ public final class RatisServer implements AutoCloseable {
         this.log = connections.log();
         this.durability = durability;
         this.pause = new EntryPause(connections.paused());
-        LogConsumer consumer = connections.consumer();
+        this.consumer = connections.consumer();
         CandidateOrder order = new CandidateOrder(log::term, options.electionTimeout());
-        InstallReplies install = new InstallReplies(consumer);
-        LogFileDurability logFiles = new LogFileDurability(durability.sync());
+        InstallRequests install = new InstallRequests(consumer, this::install);
+        GrantedVotes votes = new GrantedVotes();
         traffic = new PeerTraffic(options.id());
         guard = new RaftCallGuard(log::division, durability, install, order, () -> pause.isPaused(options.id()));
         replicators = new Replicators(pause, connections.pipelining(), Clock.SYSTEM);
@@ -122,7 +135,7 @@ public final class RatisServer implements AutoCloseable {
                         connections.handler(),
                         new DeadLeader(new Followed(), options.electionTimeout()),
                         traffic),
-                new VoteRequests(durability, order, consumer),
+                new VoteRequests(durability, order, votes),
                 replicators,
                 traffic);
         RaftServer.Builder builder = RaftServer.newBuilder()
@@ -130,8 +143,7 @@ public final class RatisServer implements AutoCloseable {
                 .setProperties(RaftSettings.properties(options))
                 .setParameters(RaftRpcType.parameters(rpc))
                 .setOption(RaftStorage.StartupOption.RECOVER)
-                .setStateMachineRegistry(gid ->
-                        new RatisStateMachine(consumer, log::term, durability, configurations, logFiles, install));
+                .setStateMachineRegistry(gid -> new RatisStateMachine(consumer, log, durability, votes, install));
         if (clusterId != 0) {
             durability.watch(RatisLog.directory(options.directory(), clusterId));
             builder.setGroup(RaftGroups.group(clusterId, members));
@@ -159,17 +171,20 @@ public final class RatisServer implements AutoCloseable {
     public void start(long clusterId) throws IOException {
         server.start();
         if (clusterId != 0) {
-            openLog(clusterId);
+            openLog(RaftIds.groupId(clusterId));
         }
     }
 
     /** Creates the log for this peer's new cluster. Blocks. Raft calls are rejected until {@link #acceptRaftCalls}. */
     public void createLog(long clusterId, Configuration members) throws IOException {
         durability.watch(RatisLog.directory(options.directory(), clusterId));
-        GroupManagementRequest add = GroupManagementRequest.newAdd(
-                ClientId.randomId(), server.getId(), 1, RaftGroups.group(clusterId, members), false);
-        await(server.groupManagementAsync(add));
-        openLog(clusterId);
+        addGroup(RaftGroups.group(clusterId, members));
+    }
+
+    private void addGroup(RaftGroup group) throws IOException {
+        await(server.groupManagementAsync(
+                GroupManagementRequest.newAdd(ClientId.randomId(), server.getId(), 1, group, false)));
+        openLog(group.getGroupId());
     }
 
     /** Starts accepting Raft calls. Everything written so far must already be crash-safe. */
@@ -183,17 +198,68 @@ public final class RatisServer implements AutoCloseable {
     }
 
     /** Adds the repairs that need a running division, and opens the log to the rest of the peer. */
-    private void openLog(long clusterId) throws IOException {
-        Division division = server.getDivision(RaftIds.groupId(clusterId));
+    private void openLog(RaftGroupId group) throws IOException {
+        Division division = server.getDivision(group);
         Duration timeout = options.electionTimeout();
-        configurations.known(division.getRaftConf().getLogEntryIndex());
         ApplySignal.install(division);
+        VoterRole.start(division);
         FollowerMonitor followers = new FollowerMonitor(division, pause, successor -> log.transfer(successor, timeout));
-        log.open(new RatisLog.Running(division, replicators, followers, configurations));
+        RatisLog.Running running = new RatisLog.Running(division, replicators, followers, new CompletableFuture<>());
+        log.open(running);
+        division.getRaftLog().updateCommitIndex(machine(division).storedCommit() - 1, log.term(), false);
+        Scheduler timers = new ThreadScheduler("raft-timers");
         new QuorumWatchdog(followers, timeout, Clock.SYSTEM).start(timers);
-        ElectionTimer started = new ElectionTimer(division, timeout, Clock.SYSTEM);
-        started.start(timers);
-        timer = started;
+        ElectionTimer timer = new ElectionTimer(division, guard::betweenAppends, timeout, Clock.SYSTEM);
+        timer.start(timers);
+        opened = new Opened(running, timer, timers);
+    }
+
+    private static RatisStateMachine machine(Division division) {
+        return (RatisStateMachine) division.getStateMachine();
+    }
+
+    /**
+     * Takes on a fetched snapshot the way a start does: with Ratis closed, so that it reads log and configuration afresh.
+     * The peer port stays open, but no Raft message passes meanwhile.
+     */
+    private synchronized void install() throws IOException {
+        if (closed) {
+            throw new IOException("this peer is stopping");
+        }
+        Division division = Objects.requireNonNull(log.division());
+
+        durability.close();
+        try {
+            removeGroup(division);
+            consumer.install();
+            // The store has a configuration by now, which takes the place of the initial one.
+            addGroup(RaftGroup.valueOf(division.getMemberId().getGroupId()));
+        } catch (IOException | RuntimeException | Error e) {
+            consumer.failed("the install of a snapshot", e);
+            throw e;
+        }
+        durability.open();
+    }
+
+    private void removeGroup(Division division) throws IOException {
+        machine(division).closing();
+        stopRepairs();
+        await(server.groupManagementAsync(GroupManagementRequest.newRemove(
+                ClientId.randomId(), server.getId(), 1, division.getMemberId().getGroupId(), false, false)));
+        // Ratis closes without its monitor, under which a heartbeat may still be writing a new term.
+        synchronized (division) {
+            LOG.debug("closed the log in term {}", division.getInfo().getCurrentTerm());
+        }
+    }
+
+    private void stopRepairs() {
+        Opened last = opened;
+        opened = null;
+        if (last != null) {
+            last.timers().close();
+            last.running().closed().complete(null);
+            CacheEviction.stop(last.running().division());
+        }
     }
 
     private final class Followed implements DeadLeader.Followed {
@@ -209,8 +275,8 @@ public final class RatisServer implements AutoCloseable {
 
         @Override
         public boolean died(RaftPeerId leader) {
-            ElectionTimer current = timer;
-            return current == null || current.leaderDied(leader);
+            Opened current = opened;
+            return current == null || current.timer().leaderDied(leader);
         }
     }
 
@@ -220,7 +286,7 @@ public final class RatisServer implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new IOException(e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException("the log was not created within " + START_TIMEOUT);
+            throw new IOException("Ratis did not open or close the log within " + START_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted");
@@ -229,12 +295,9 @@ public final class RatisServer implements AutoCloseable {
 
     /** Closes the log once all committed entries are applied. Blocks. */
     @Override
-    public void close() throws IOException {
-        timers.close();
-        Division division = log.division();
-        if (division != null) {
-            CacheEviction.stop(division);
-        }
+    public synchronized void close() throws IOException {
+        closed = true;
+        stopRepairs();
         try {
             server.close();
         } finally {

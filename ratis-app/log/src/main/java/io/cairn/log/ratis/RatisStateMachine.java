@@ -1,22 +1,30 @@
 package io.cairn.log.ratis;
 
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.log.raft.LogConsumer;
+import io.cairn.log.raft.LogState;
 import io.cairn.log.raft.RefusedException;
+import io.cairn.log.ratis.convert.RaftGroups;
 import io.cairn.log.ratis.convert.RaftIds;
-import io.cairn.log.ratis.repair.InstallReplies;
-import io.cairn.log.ratis.storage.ConfigurationDurability;
+import io.cairn.log.ratis.repair.GrantedVotes;
+import io.cairn.log.ratis.repair.InstallRequests;
+import io.cairn.log.ratis.storage.CommitIndexFile;
 import io.cairn.log.ratis.storage.LogFileDurability;
 import io.cairn.log.ratis.storage.TermDurability;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
+import io.cairn.statemachine.command.AuthCommand;
+import io.cairn.statemachine.command.Batch;
+import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Entry;
 import io.cairn.statemachine.command.EntryCodec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -24,10 +32,10 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -35,7 +43,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,25 +54,30 @@ final class RatisStateMachine extends BaseStateMachine {
     private static final CompletableFuture<Void> FLUSHED = CompletableFuture.completedFuture(null);
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
+    /** Bounds how far a power loss can set a peer back, for as long as it finds no majority. */
+    private static final Duration COMMIT_SYNC_INTERVAL = Duration.ofSeconds(1);
+
     private final LogConsumer consumer;
-    private final LongSupplier currentTerm;
+    private final LogState log;
     private final TermDurability durability;
-    private final ConfigurationDurability configurations;
+    private final GrantedVotes votes;
     private final LogFileDurability logFiles;
-    private final InstallReplies install;
+    private final InstallRequests install;
+    private final Scheduler commitSync = new ThreadScheduler("commit-sync");
+    private volatile @Nullable CommitIndexFile commitIndex;
+    private volatile boolean closing;
 
     RatisStateMachine(
             LogConsumer consumer,
-            LongSupplier currentTerm,
+            LogState log,
             TermDurability durability,
-            ConfigurationDurability configurations,
-            LogFileDurability logFiles,
-            InstallReplies install) {
+            GrantedVotes votes,
+            InstallRequests install) {
         this.consumer = consumer;
-        this.currentTerm = currentTerm;
+        this.log = log;
         this.durability = durability;
-        this.configurations = configurations;
-        this.logFiles = logFiles;
+        this.votes = votes;
+        this.logFiles = new LogFileDurability(durability.sync());
         this.install = install;
     }
 
@@ -85,9 +98,48 @@ final class RatisStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
         Path current = storage.getStorageDir().getCurrentDir().toPath();
-        configurations.watch(current);
+        commitIndex = CommitIndexFile.open(current);
+        commitSync.every(COMMIT_SYNC_INTERVAL, this::syncCommitIndex);
         logFiles.watch(current);
         getLifeCycle().startAndTransition(() -> {});
+    }
+
+    /** The last index that this peer has recorded as committed, in this run or an earlier one. */
+    long storedCommit() {
+        return commitIndex().index();
+    }
+
+    private CommitIndexFile commitIndex() {
+        return Objects.requireNonNull(commitIndex, "the log has not been opened");
+    }
+
+    private void syncCommitIndex() {
+        try {
+            commitIndex().sync();
+        } catch (IOException e) {
+            consumer.failed("write of the commit index", e);
+        }
+    }
+
+    /** Records the commit index before anyone can see an entry's effect. One write covers all that is committed by now. */
+    private Position committed(long term, long raftIndex) throws IOException {
+        Position position = RaftIds.position(term, raftIndex);
+        if (position.index() > storedCommit()) {
+            commitIndex().raise(Math.max(position.index(), log.commit()));
+        }
+        return position;
+    }
+
+    /** Access that this peer has withdrawn must not return, even after a power loss. */
+    private static boolean changesAccess(Entry entry) {
+        for (Batch batch : entry.batches()) {
+            for (Command command : batch.commands()) {
+                if (command instanceof AuthCommand) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Called by Ratis' log thread before it fsyncs and acknowledges its writes. */
@@ -137,8 +189,7 @@ final class RatisStateMachine extends BaseStateMachine {
     /** Runs under the server's monitor, so the current term is the term that the entry gets. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
-        if (transaction.getStateMachineContext() instanceof Proposal proposal
-                && proposal.term() != currentTerm.getAsLong()) {
+        if (transaction.getStateMachineContext() instanceof Proposal proposal && proposal.term() != log.term()) {
             throw new StateMachineException(
                     "made for term " + proposal.term(),
                     new RefusedException(RefusedException.Reason.WRONG_TERM),
@@ -155,27 +206,21 @@ final class RatisStateMachine extends BaseStateMachine {
             Entry contents = transaction.getStateMachineContext() instanceof Proposal proposal
                     ? proposal.entry()
                     : EntryCodec.decode(data.asReadOnlyByteBuffer());
-            consumer.apply(RaftIds.position(entry.getTerm(), entry.getIndex()), contents, data.size());
+            Position position = committed(entry.getTerm(), entry.getIndex());
+            if (changesAccess(contents)) {
+                commitIndex().sync();
+            }
+            consumer.apply(position, contents, data.size());
             return DONE;
         } catch (Throwable unexpected) {
             throw fatal("apply of entry " + entry.getIndex(), unexpected);
         }
     }
 
-    /**
-     * Ratis also calls this from within an install request, with a configuration that may never be applied. All other
-     * calls correspond to log entries.
-     */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        configurations.written();
-        if (install.isInRequest()) {
-            LOG.debug("an install request carries configuration {}", index + 1);
-            return;
-        }
         try {
-            configurations.applied(index);
-            consumer.configuration(RaftIds.position(term, index), RaftIds.configuration(configuration));
+            consumer.configuration(committed(term, index), RaftIds.configuration(configuration));
         } catch (Throwable unexpected) {
             throw fatal("apply of configuration " + index, unexpected);
         }
@@ -196,43 +241,23 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public void pause() {
-        consumer.pause();
-        getLifeCycle().transition(LifeCycle.State.PAUSING);
-        getLifeCycle().transition(LifeCycle.State.PAUSED);
-    }
-
-    @Override
-    public void reinitialize() throws IOException {
-        try {
-            consumer.reinitialize();
-        } catch (IOException | RuntimeException | Error unexpected) {
-            throw fatal("opening the installed snapshot", unexpected);
-        }
-        getLifeCycle().startAndTransition(() -> {});
-    }
-
-    @Override
-    public CompletableFuture<@Nullable TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex first) {
-        RaftPeerId leader = RaftPeerId.valueOf(
-                role.getFollowerInfo().getLeaderInfo().getId().getId());
-        return install.begin(leader, currentTerm.getAsLong(), first);
-    }
-
-    @Override
-    public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
-        if (result != InstallSnapshotResult.SUCCESS) {
-            install.consumed();
-        }
-    }
-
-    @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         if (member.getPeerId().equals(leader)) {
-            durability.ensureOwn(currentTerm.getAsLong());
+            requireElected(member);
+            durability.ensureOwn(log.term());
         }
-        install.leaderChanged(leader, currentTerm.getAsLong());
+        install.leaderChanged(log.term());
         consumer.leadershipChanged();
+    }
+
+    /** Ratis has not sent anything as the leader yet, and will not if this throws. */
+    private void requireElected(RaftGroupMemberId self) {
+        // Not through the log: an only voter may be elected before that has been opened.
+        Division division = JavaUtils.callAsUnchecked(() -> getServer().join().getDivision(self.getGroupId()));
+        long term = division.getInfo().getCurrentTerm();
+        if (!votes.elect(RaftIds.id(self.getPeerId()), term, RaftGroups.configuration(division.getRaftConf()))) {
+            throw fatal("the election", new IllegalStateException("about to lead term " + term + " without its votes"));
+        }
     }
 
     @Override
@@ -250,8 +275,20 @@ final class RatisStateMachine extends BaseStateMachine {
         consumer.failed("the Raft server was shut down", new IOException(all ? "server closed" : "election failed"));
     }
 
+    /** Announces that the division is about to be closed on purpose. */
+    void closing() {
+        closing = true;
+    }
+
     @Override
-    public void close() {
-        consumer.failed("the Raft server closed", new IOException("division closed"));
+    public void close() throws IOException {
+        if (!closing) {
+            consumer.failed("the Raft server closed", new IOException("division closed"));
+        }
+        commitSync.close();
+        CommitIndexFile file = commitIndex;
+        if (file != null) {
+            file.close();
+        }
     }
 }

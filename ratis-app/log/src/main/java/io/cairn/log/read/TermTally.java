@@ -42,21 +42,11 @@ final class TermTally {
     }
 
     boolean won() {
-        return majority(configuration.current()) && (configuration.isStable() || majority(configuration.previous()));
+        return configuration.isMajority(confirmed);
     }
 
     /** Whether every voter has responded or failed to. */
     boolean complete(long self) {
         return responded.containsAll(others(self));
-    }
-
-    private boolean majority(List<Participant> participants) {
-        int lead = 0;
-        for (Participant participant : participants) {
-            if (participant.voter()) {
-                lead += confirmed.contains(participant.id()) ? 1 : -1;
-            }
-        }
-        return lead > 0;
     }
 }

@@ -1,12 +1,10 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.log.integrity.Provenance;
 import io.cairn.log.peer.HelloClient;
 import io.cairn.log.proto.HelloResponse;
 import io.cairn.log.snapshot.SpaceCheck.NoSpaceException;
-import io.cairn.statemachine.FaultException;
-import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.SnapshotStore;
 import io.cairn.statemachine.store.Inspection;
 import java.io.IOException;
@@ -32,6 +30,7 @@ public final class SnapshotDownload {
 
     private final HelloClient hello;
     private final List<String> addresses;
+    private final Provenance provenance;
     private final SpaceCheck space;
     private final Clock clock;
 
@@ -40,7 +39,9 @@ public final class SnapshotDownload {
      * @param addresses host:port of the other peers
      * @param freeBytes disk bytes currently available for a transfer
      */
-    public SnapshotDownload(HelloClient hello, List<String> addresses, LongSupplier freeBytes, Clock clock) {
+    public SnapshotDownload(
+            HelloClient hello, List<String> addresses, Provenance provenance, LongSupplier freeBytes, Clock clock) {
+        this.provenance = provenance;
         this.space = new SpaceCheck(freeBytes, clock);
         this.clock = clock;
         this.hello = hello;
@@ -57,7 +58,8 @@ public final class SnapshotDownload {
         if (addresses.isEmpty()) {
             throw new IOException("this peer knows of no other");
         }
-        SnapshotReceiver receiver = new SnapshotReceiver(directory, hello.self().getName(), local, () -> 0, clock);
+        SnapshotReceiver receiver = new SnapshotReceiver(
+                directory, hello.self().getName(), local, provenance, Inspection::verify, () -> 0, clock);
         long start = clock.nanoTime();
         long nextLog = start;
         while (clock.nanoTime() - start < SEARCH_TIMEOUT.toNanos()) {
@@ -90,24 +92,11 @@ public final class SnapshotDownload {
             SnapshotReceiver.Sender sender =
                     request -> hello.calls().callAt(address, id, request, TransferLimits.CHUNK_TIMEOUT);
             // During startup, fails instead of waiting for disk space.
-            return receiver.fetch(id, sender, minIndex, receiving -> space.require(receiving.missing())) != null
-                    && isIntact(directory);
+            return receiver.fetch(id, sender, minIndex, receiving -> space.require(receiving.missing())) != null;
         } catch (NoSpaceException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
             LOG.warn("no snapshot from {}: {}", peer.getMe().getName(), e.toString());
-            return false;
-        }
-    }
-
-    /** The sender may have a bad block too, and a manifest that was made from it. */
-    private static boolean isIntact(Path directory) throws IOException {
-        try {
-            Inspection.verify(directory.resolve(Snapshot.FILES));
-            return true;
-        } catch (FaultException damage) {
-            LOG.warn("discarding the fetched snapshot: {}", damage.getMessage());
-            DurableFiles.delete(directory);
             return false;
         }
     }

@@ -4,7 +4,6 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.log.TransferStatus;
 import io.cairn.log.apply.Applier.Installs;
-import io.cairn.log.apply.Applier.Installs.Fetched;
 import io.cairn.log.apply.ApplyProgress;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerCalls.PeerRefusalException;
@@ -12,12 +11,11 @@ import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.raft.LogState;
 import io.cairn.log.snapshot.SpaceCheck.NoSpaceException;
+import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -34,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotFetcher implements Installs, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetcher.class);
 
-    private final Path directory;
     private final PeerCalls calls;
     private final Snapshotter snapshotter;
     private final ApplyProgress progress;
@@ -43,16 +40,11 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     private final AtomicInteger transfers = new AtomicInteger();
     private final SnapshotReceiver receiver;
     private final SnapshotSources sources;
-    private final LeaderHold hold;
+    private final Receiver self;
     private final SpaceCheck space;
 
     /** The log position when the last transfer failed; null if it did not fail. */
     private volatile @Nullable Position failedAt;
-
-    private volatile @Nullable Fetched fetched;
-
-    /** Completes when the install no longer needs the files in the incoming directory. */
-    private volatile CompletableFuture<?> installed = CompletableFuture.completedFuture(null);
 
     /**
      * The local, receiving peer.
@@ -60,7 +52,13 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
      * @param directory a dedicated directory on the store's file system
      * @param freeBytes disk bytes currently available for a transfer
      */
-    record Receiver(long id, String name, LogState log, Path directory, LongSupplier freeBytes) {}
+    record Receiver(
+            long id,
+            String name,
+            LogState log,
+            Path directory,
+            LongSupplier freeBytes,
+            SnapshotReceiver.BlockCheck blocks) {}
 
     /** @param scheduler runs the transfers, which block */
     SnapshotFetcher(
@@ -70,25 +68,31 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
             Snapshotter snapshotter,
             Clock clock,
             Scheduler scheduler) {
-        this.directory = self.directory();
+        this.self = self;
         this.progress = state.progress();
         this.calls = calls;
         this.snapshotter = snapshotter;
         this.clock = clock;
         this.scheduler = scheduler;
-        this.receiver = new SnapshotReceiver(directory, self.name(), state.snapshots(), self.log()::term, clock);
-        this.sources = new SnapshotSources(self.id(), self.log());
-        this.hold = new LeaderHold(calls, self.name());
+        this.receiver = new SnapshotReceiver(
+                self.directory(),
+                self.name(),
+                state.snapshots(),
+                state.provenance(),
+                self.blocks(),
+                self.log()::term,
+                clock);
+        this.sources = new SnapshotSources(self.id());
         this.space = new SpaceCheck(self.freeBytes(), clock);
     }
 
     @Override
-    public CompletableFuture<@Nullable Position> fetch(long leader, Position first) {
+    public CompletableFuture<@Nullable Position> fetch(long leader, Position first, Configuration members) {
         CompletableFuture<@Nullable Position> done = new CompletableFuture<>();
         transfers.incrementAndGet();
         scheduler.execute(() -> {
             try {
-                Position lastIncluded = fetchNow(new Request(leader, first.index() - 1, done));
+                Position lastIncluded = fetchNow(new Request(leader, members, first.index() - 1, done));
                 failedAt = null;
                 done.complete(lastIncluded);
             } catch (IOException | RuntimeException e) {
@@ -107,7 +111,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     }
 
     /** @param result completed early if the fetch is cancelled */
-    private record Request(long leader, long minIndex, CompletableFuture<?> result) {
+    private record Request(long leader, Configuration members, long minIndex, CompletableFuture<?> result) {
         void checkCancelled() throws CancelledException {
             if (result.isDone()) {
                 throw new CancelledException();
@@ -124,31 +128,21 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         return transfers.get() > 0 || (failed != null && failed.equals(progress.delivered()));
     }
 
-    /**
-     * Ratis opens a fetched snapshot on its apply thread, some time after acknowledging it to the leader. A leader
-     * that has purged more of its log meanwhile requests the next install immediately.
-     */
-    private void awaitInstalled() throws IOException {
-        Blocking.get(installed, TransferLimits.INSTALL_TIMEOUT, "the previous snapshot is not installed yet");
-    }
-
     private @Nullable Position fetchNow(Request request) throws IOException {
         request.checkCancelled();
-        awaitInstalled();
+
         space.await();
         Position lastIncluded = fetchFromAny(request);
         if (lastIncluded == null) {
             LOG.info("the leader has no snapshot to send; its log begins at {}", request.minIndex + 1);
-            return null;
         }
-        fetched = new Fetched(lastIncluded, directory.resolve(Snapshot.FILES));
         return lastIncluded;
     }
 
     /** Null if the leader has no snapshot and no other peer had a usable one. */
     private @Nullable Position fetchFromAny(Request request) throws IOException {
         Exception failure = null;
-        for (long source : sources.inOrder(request.leader)) {
+        for (long source : sources.inOrder(request.leader, request.members)) {
             request.checkCancelled();
             try {
                 Position lastIncluded = fetchFrom(source, request);
@@ -177,7 +171,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         while (true) {
             try {
                 return receiver.fetch(source, attempt, request.minIndex, attempt);
-            } catch (NoSpaceException | CancelledException e) {
+            } catch (NoSpaceException | CancelledException | SnapshotReceiver.BadBlockException e) {
                 throw e;
             } catch (IOException e) {
                 request.checkCancelled();
@@ -194,6 +188,8 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     private final class Attempt implements SnapshotReceiver.Sender, SnapshotReceiver.Guard {
         private final long source;
         private final Request request;
+        private final PeerCalls members;
+        private final LeaderHold hold;
         private long bytesBefore = receiver.fetchedBytes();
 
         /** When the source last sent data; undefined until it has. */
@@ -207,13 +203,15 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         Attempt(long source, Request request) {
             this.source = source;
             this.request = request;
+            this.members = calls.among(request.members);
+            this.hold = new LeaderHold(members, self.name());
         }
 
         @Override
         public CompletableFuture<PeerResponse> call(PeerRequest.Builder request) {
             recordProgress();
             Duration timeout = request.hasChunk() ? TransferLimits.CHUNK_TIMEOUT : TransferLimits.OFFER_TIMEOUT;
-            return calls.call(source, request, timeout);
+            return members.call(source, request, timeout);
         }
 
         private void recordProgress() {
@@ -275,23 +273,9 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     }
 
     @Override
-    public Fetched fetched() {
-        return Objects.requireNonNull(fetched, "nothing was fetched");
-    }
-
-    @Override
-    public void finished() {
-        snapshotter.adopt(directory).thenRun(() -> {
-            sources.complete();
-            installed.complete(null);
-        });
-    }
-
-    @Override
-    public void abandonSnapshots() {
-        // A result that was not consumed stays available in case it is requested again.
-        installed = new CompletableFuture<>();
-        snapshotter.abandon();
+    public void install() throws IOException {
+        snapshotter.install();
+        scheduler.execute(sources::complete);
     }
 
     @Override
@@ -299,7 +283,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         scheduler.close();
     }
 
-    /** The fetch was cancelled: the leader changed, or its log starts earlier than reported. */
+    /** The fetch was cancelled: the leader has changed, or no longer asks for it. */
     static final class CancelledException extends IOException {
         private static final long serialVersionUID = 1L;
 

@@ -1,7 +1,9 @@
 package io.cairn.log.snapshot;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.log.TransferStatus;
+import io.cairn.log.integrity.Provenance;
 import io.cairn.log.peer.PeerCalls.PeerRefusalException;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.proto.ChunkResponse;
@@ -10,14 +12,23 @@ import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.proto.SnapshotRequest;
 import io.cairn.log.proto.SnapshotResponse;
+import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.IncomingSnapshot;
 import io.cairn.statemachine.snapshot.Manifest;
+import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.SnapshotStore;
+import io.cairn.statemachine.store.Inspection;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,11 +44,31 @@ final class SnapshotReceiver {
     private final Path directory;
     private final String name;
     private final SnapshotStore local;
+    private final Provenance provenance;
+    private final BlockCheck blocks;
     private final Clock clock;
     private final LongSupplier raftTerm;
     private final AtomicLong fetchedBytes = new AtomicLong();
     private final AtomicLong reusedBytes = new AtomicLong();
     private volatile @Nullable IncomingTransfer receiving;
+
+    /** The last snapshot of each sender that had a bad block, so that it is not fetched over and over. */
+    private final Map<Long, Manifest> rejected = new HashMap<>();
+
+    /** The sender's snapshot matches its manifest, but was taken of a table that was already damaged. */
+    static final class BadBlockException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        BadBlockException(String sender, @Nullable String detail) {
+            super("the data of " + sender + " is damaged (" + detail + "); `cairn check` finds and repairs that");
+        }
+    }
+
+    /** Reads every block of a snapshot's tables; see {@link Inspection#verify(Path, LongConsumer)}. */
+    @FunctionalInterface
+    interface BlockCheck {
+        void verify(Path files, LongConsumer progress) throws IOException;
+    }
 
     /** Sends a call to the peer that has the snapshot. */
     @FunctionalInterface
@@ -60,10 +91,19 @@ final class SnapshotReceiver {
      * @param local snapshots whose files need not be fetched
      * @param raftTerm the local term; nothing from a later term is received, unless this is 0
      */
-    SnapshotReceiver(Path directory, String name, SnapshotStore local, LongSupplier raftTerm, Clock clock) {
+    SnapshotReceiver(
+            Path directory,
+            String name,
+            SnapshotStore local,
+            Provenance provenance,
+            BlockCheck blocks,
+            LongSupplier raftTerm,
+            Clock clock) {
         this.directory = directory;
         this.name = name;
         this.local = local;
+        this.blocks = blocks;
+        this.provenance = provenance;
         this.clock = clock;
         this.raftTerm = raftTerm;
     }
@@ -91,20 +131,46 @@ final class SnapshotReceiver {
         if (!lastIncluded.equals(new Position(offer.getTerm(), offer.getIndex())) || lastIncluded.index() < minIndex) {
             throw new IOException("the offered snapshot " + lastIncluded + " does not match the request");
         }
+        if (manifest.equals(rejected.get(peer))) {
+            throw new BadBlockException(offer.getName(), "it offers the same snapshot again");
+        }
         guard.offered(new IncomingTransfer(
                 peer, offer.getName(), lastIncluded, manifest.bytes(), 0, new Progress(clock.nanoTime(), 0)));
+        // A sender of an earlier build names no sources.
+        provenance.copying(lastIncluded.index(), offer.getSourcesCount() == 0 ? List.of(peer) : offer.getSourcesList());
         try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, manifest)) {
             IncomingTransfer begun = begin(peer, offer.getName(), lastIncluded, incoming);
             guard.progressed(begun);
             receiving = begun;
             receive(begun, sender, incoming, guard);
             incoming.finish();
+            verifyBlocks(begun, manifest, guard);
             guard.progressed(begun);
         } finally {
             receiving = null;
         }
         LOG.info("fetched and verified the snapshot {}", lastIncluded);
         return lastIncluded;
+    }
+
+    private void verifyBlocks(IncomingTransfer from, Manifest manifest, Guard guard) throws IOException {
+        try {
+            blocks.verify(directory.resolve(Snapshot.FILES), table -> {
+                try {
+                    guard.progressed(from);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException stopped) {
+            throw Objects.requireNonNull(stopped.getCause());
+        } catch (FaultException damage) {
+            DurableFiles.delete(directory);
+            rejected.put(from.peer(), manifest);
+            BadBlockException bad = new BadBlockException(from.peerName(), damage.getMessage());
+            LOG.error("discarding the fetched snapshot: {}", bad.getMessage());
+            throw bad;
+        }
     }
 
     private SnapshotRequest wanted(long minIndex) throws IOException {

@@ -28,8 +28,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends this peer's newest snapshot to peers that need it. Its scheduler reads files and owns the pins. */
@@ -58,8 +60,16 @@ final class SnapshotService implements AutoCloseable {
      *
      * @param term its Raft term
      * @param bytesPerSecond rate limit across all receivers; 0 for unlimited
+     * @param sources see {@link Provenance#sources}
+     * @param withheld whether its data must not be copied at present
      */
-    record Source(String name, SnapshotStore snapshots, LongSupplier term, long bytesPerSecond) {}
+    record Source(
+            String name,
+            SnapshotStore snapshots,
+            LongSupplier term,
+            long bytesPerSecond,
+            Supplier<Set<Long>> sources,
+            BooleanSupplier withheld) {}
 
     /** Notified of snapshots that cannot be sent. */
     interface Listener {
@@ -100,6 +110,9 @@ final class SnapshotService implements AutoCloseable {
     }
 
     private PeerResponse.Builder manifest(PeerRequest request) {
+        if (source.withheld().getAsBoolean()) {
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "only the leader sends disputed data");
+        }
         SnapshotRequest wanted = request.getSnapshot();
         Snapshot offered = offered(wanted);
         if (offered == null || offered.lastIncluded().index() < wanted.getMinIndex()) {
@@ -118,6 +131,7 @@ final class SnapshotService implements AutoCloseable {
                         .setTerm(offered.lastIncluded().term())
                         .setIndex(offered.lastIncluded().index())
                         .setName(source.name())
+                        .addAllSources(source.sources().get())
                         .setManifest(ByteString.copyFrom(offered.manifest().encode())));
     }
 

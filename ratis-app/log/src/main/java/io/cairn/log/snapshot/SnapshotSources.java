@@ -1,6 +1,6 @@
 package io.cairn.log.snapshot;
 
-import io.cairn.log.raft.LogState;
+import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,14 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** Chooses snapshot sources, preferring followers to keep load off the leader. Not thread-safe. */
 final class SnapshotSources {
     private final long ownId;
-    private final LogState log;
 
     /** The sender of the partial or not yet installed snapshot, or null. */
     private @Nullable Long partialFrom;
 
-    SnapshotSources(long ownId, LogState log) {
+    SnapshotSources(long ownId) {
         this.ownId = ownId;
-        this.log = log;
     }
 
     /** Records the peer as the current sender. */
@@ -31,9 +29,9 @@ final class SnapshotSources {
     }
 
     /** The sources in order. The sender of a partial transfer comes first, since other peers' files rarely match. */
-    List<Long> inOrder(long leader) {
+    List<Long> inOrder(long leader, Configuration members) {
         List<Long> order = new ArrayList<>();
-        for (Participant p : log.configuration().current()) {
+        for (Participant p : members.current()) {
             if (p.voter() && p.id() != ownId && p.id() != leader) {
                 order.add(p.id());
             }

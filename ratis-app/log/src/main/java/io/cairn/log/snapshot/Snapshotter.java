@@ -16,7 +16,6 @@ import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -215,15 +214,18 @@ final class Snapshotter implements SnapshotService.Listener {
         });
     }
 
-    /** Adopts an installed snapshot from another peer. Completes when the directory can be reused. */
-    CompletableFuture<?> adopt(Path directory) {
-        return run("could not keep the installed snapshot", () -> {
-            Snapshot adopted = state.snapshots().adopt(directory);
-            CrashPoint.INSTALL_ADOPTED.reached();
-            schedule.adopted(
-                    new ApplyPoint(adopted.lastIncluded(), state.applied().bytes()));
-            state.snapshots().retire();
-        });
+    /** Takes on the snapshot that was received from another peer. The log must be closed. Blocks. */
+    void install() throws IOException {
+        abandon();
+        Blocking.get(submit(this::installReceived), TransferLimits.INSTALL_TIMEOUT, "cannot install the snapshot");
+    }
+
+    private Position installReceived() throws IOException {
+        Position from = state.received().install();
+        state.progress().installed(from);
+        schedule.adopted(new ApplyPoint(from, state.applied().bytes()));
+        run("could not delete old snapshots", state.snapshots()::retire);
+        return from;
     }
 
     /** Abandons any snapshot in progress, because an install replaces its state. */

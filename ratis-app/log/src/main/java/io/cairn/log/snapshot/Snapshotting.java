@@ -12,7 +12,9 @@ import io.cairn.log.metrics.LogMetrics;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.ratis.RatisLog;
+import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.store.Inspection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,10 +55,14 @@ public final class Snapshotting implements AutoCloseable {
                 options.name(),
                 state.snapshots(),
                 log::term,
-                options.snapshots().transferMaxRate());
+                options.snapshots().transferMaxRate(),
+                state.provenance()::sources,
+                // During a dispute, the operator chooses whose data is copied by choosing the leader.
+                () -> !log.leads() && state.store().alarms().contains(CheckStatus.DISPUTE));
         sender = new SnapshotService(source, outgoing, snapshotter, clock, new ThreadScheduler("snapshot-sender"));
         TransferSpace space = TransferSpace.of(options.disk(), options.dataDir());
-        var receiver = new SnapshotFetcher.Receiver(network.ownId(), options.name(), log, incoming, space::bytes);
+        var receiver = new SnapshotFetcher.Receiver(
+                network.ownId(), options.name(), log, incoming, space::bytes, Inspection::verify);
         fetcher = new SnapshotFetcher(
                 receiver, state, network.calls(), snapshotter, clock, new ThreadScheduler("snapshot-fetcher"));
 

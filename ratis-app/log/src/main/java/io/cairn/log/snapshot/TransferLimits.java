@@ -37,8 +37,8 @@ final class TransferLimits {
     /** A snapshot is unpinned after this long without a chunk request. */
     static final Duration PIN_IDLE_MAX = Duration.ofSeconds(60);
 
-    /** Time for the apply thread to open a fetched snapshot: one entry's apply plus some file system work. */
-    static final Duration INSTALL_TIMEOUT = Duration.ofSeconds(30);
+    /** An install may wait for a snapshot in progress, and take one itself. Beyond this time the disk hangs. */
+    static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
 
     /** How often progress is logged. */
     static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);

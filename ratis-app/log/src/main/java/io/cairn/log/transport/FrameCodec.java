@@ -2,7 +2,6 @@ package io.cairn.log.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -44,7 +43,12 @@ final class FrameCodec extends ByteToMessageDecoder {
                 .writeByte(frame.type())
                 .writeInt(frame.id())
                 .writeBytes(frame.body());
-        connection.writeAndFlush(bytes).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+        connection.writeAndFlush(bytes).addListener(write -> {
+            // A closed connection has reported why, and has no handlers left: Netty would log each pending write.
+            if (!write.isSuccess() && connection.isActive()) {
+                connection.pipeline().fireExceptionCaught(write.cause());
+            }
+        });
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.ReplicatedLog;
 import io.cairn.log.apply.Applier.Installs;
-import io.cairn.log.apply.Applier.Installs.Fetched;
 import io.cairn.log.apply.Applier.OwnBatches;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
@@ -21,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,12 @@ public final class AppliedEntries implements OwnBatches, Installs, ReplicatedLog
 
     public final List<String> told = new ArrayList<>();
     public final List<String> stops = new ArrayList<>();
-    public volatile @Nullable Fetched fetched;
+
+    /** What an install takes on, and the entry after which the log then continues. */
+    public volatile @Nullable Path fetchedFiles;
+
+    public volatile Position fetchedPosition = Position.START;
+
     /** Last index that the log says is committed. */
     public volatile long committed;
 
@@ -124,24 +129,15 @@ public final class AppliedEntries implements OwnBatches, Installs, ReplicatedLog
     }
 
     @Override
-    public CompletableFuture<@Nullable Position> fetch(long leader, Position first) {
+    public CompletableFuture<@Nullable Position> fetch(long leader, Position first, Configuration members) {
         told.add("fetch from " + leader + " for " + first);
         return CompletableFuture.completedFuture(null);
     }
 
     @Override
-    public Fetched fetched() {
-        return java.util.Objects.requireNonNull(fetched);
-    }
-
-    @Override
-    public void finished() {
-        told.add("finished");
-    }
-
-    @Override
-    public void abandonSnapshots() {
-        told.add("abandon");
+    public void install() throws IOException {
+        store.install(Objects.requireNonNull(fetchedFiles));
+        progress.installed(fetchedPosition);
     }
 
     @Override

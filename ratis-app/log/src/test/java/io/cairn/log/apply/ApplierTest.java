@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.log.apply.Applier.Installs.Fetched;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.FaultException;
@@ -66,7 +65,7 @@ class ApplierTest {
         assertEquals(200, entries.progress().meter().bytes());
     }
 
-    /** An out-of-order Raft callback is never a log entry (an install reports configurations ahead of the log). */
+    /** An out-of-order Raft callback is never a log entry . */
     @Test
     void shouldStopAtAGap() {
         assertThrows(FaultException.class, () -> applier.apply(at(3), new Entry(0, List.of(own(7, 99, 1))), 1));
@@ -90,17 +89,6 @@ class ApplierTest {
     }
 
     @Test
-    void shouldDropWhatComesWhileAnInstallIsUnderWay() {
-        applier.pause();
-        assertTrue(entries.told.contains("abandon"));
-        applier.apply(at(2), new Entry(0, List.of(own(7, 99, 1))), 1);
-        applier.configuration(at(700), new Configuration(TWO, List.of()));
-        applier.advance(at(800));
-        assertEquals(at(1), applier.delivered());
-        assertEquals(at(1), entries.store().position());
-    }
-
-    @Test
     void shouldTellTheProposerOfItsOwnBatchesAndWakeFollowersForOthers() {
         entries.told.clear();
         applier.apply(entries.next(), new Entry(0, List.of(own(7, 99, 1))), 1);
@@ -117,6 +105,20 @@ class ApplierTest {
                 FaultException.class,
                 () -> applier.apply(entries.next(), new Entry(0, List.of(own(8, 99, 1))), 1),
                 "a later start");
+        assertTrue(entries.stops.get(0).contains("set back to an earlier copy"), entries.stops::toString);
+    }
+
+    @Test
+    void shouldStopWhenASnapshotShowsALaterStartOfItsOwn() throws IOException {
+        entries.fetchedFiles = directory.resolve("files");
+        entries.fetchedPosition = at(2);
+        try (AppliedEntries other = new AppliedEntries(directory.resolve("other"))) {
+            other.configuration(TWO);
+            other.store().apply(at(2), own(8, 99, 1));
+            other.store().writeCheckpoint(entries.fetchedFiles);
+        }
+        assertThrows(FaultException.class, applier::install);
+        assertTrue(entries.stops.get(0).contains("cairn member reset"), entries.stops::toString);
     }
 
     @Test
@@ -162,17 +164,16 @@ class ApplierTest {
 
     @Test
     void shouldGoOnFromAnInstalledSnapshot() throws IOException {
-        Path files = install(9);
-        entries.fetched = new Fetched(at(8), files);
-        applier.pause();
+        entries.fetchedFiles = install(9);
+        entries.fetchedPosition = at(8);
         entries.told.clear();
-        applier.reinitialize();
+        applier.install();
         assertEquals(at(8), applier.delivered(), "the log goes on after the claim");
         assertEquals(at(8), applier.reported());
         assertEquals(at(8), entries.progress().lastIncluded());
         assertEquals(9, entries.progress().appliedIndex().get(), "the files hold more");
         assertEquals(9, entries.progress().lastChange());
-        assertEquals(List.of("finished", "installed"), entries.told);
+        assertEquals(List.of("installed"), entries.told);
         applier.apply(at(9), new Entry(0, List.of(own(7, 99, 1))), 1);
         assertEquals(at(9), entries.progress().lastIncluded());
     }
@@ -183,9 +184,9 @@ class ApplierTest {
         for (int i = 0; i < 9; i++) {
             entries.put();
         }
-        entries.fetched = new Fetched(at(8), install(9));
-        applier.pause();
-        applier.reinitialize();
+        entries.fetchedFiles = install(9);
+        entries.fetchedPosition = at(8);
+        applier.install();
         assertEquals(at(10), entries.store().position());
         assertEquals(10, entries.progress().appliedIndex().get());
         assertEquals(at(8), applier.delivered());

@@ -11,6 +11,8 @@ import io.cairn.common.DurableFiles;
 import io.cairn.log.StartRefusedException;
 import io.cairn.log.apply.AppliedEntries;
 import io.cairn.log.bootstrap.StoreRepair.RemoteSnapshots;
+import io.cairn.log.ratis.RatisLog;
+import io.cairn.log.ratis.storage.LogFiles;
 import io.cairn.log.ratis.storage.WrittenLog;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
@@ -425,6 +427,37 @@ class OpenedStateTest {
 
         assertFalse(Files.exists(raft().resolve("log_inprogress_0")));
         opensAt(15, 15);
+    }
+
+    /** Its log has entries beyond the snapshot's name, but the store shows that they were never committed. */
+    @Test
+    void shouldDiscardALogThatContradictsTheLaterEntriesInASnapshot() throws Exception {
+        storeAt(5, 5);
+        try (Store store = Store.open(directory.store(), StoreOptions.DEFAULTS)) {
+            store.applyConfiguration(new Position(2, 9), new Configuration(TWO, List.of()));
+        }
+        logFrom(1, 2);
+        opensAt(9, 9);
+        assertFalse(Files.exists(raft().resolve("log_inprogress_0")));
+    }
+
+    @Test
+    void shouldStartRatisWithTheMembersAndTheCommitIndexOfTheStore() throws Exception {
+        storeAt(9, 5);
+        logFrom(1, 1);
+        LogFiles files = RatisLog.files(directory.raft(), CLUSTER);
+        files.startFrom(new Configuration(List.of(new Participant(3, "3", true)), List.of()), 1);
+        opensAt(9, 5);
+        assertEquals(List.of("1", "2"), files.addresses());
+        assertEquals(9, files.commitIndex());
+    }
+
+    @Test
+    void shouldRejectALogThatEndsBeforeItsCommitIndex() throws Exception {
+        storeAt(9, 5);
+        log(1, 12, 1);
+        RatisLog.files(directory.raft(), CLUSTER).startFrom(new Configuration(TWO, List.of()), 13);
+        refuses("entry 13 was committed here");
     }
 
     @Test

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.SimulatedTime;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 class StartBarrierTest {
@@ -26,7 +28,7 @@ class StartBarrierTest {
                 () -> YES,
                 applied::incrementAndGet,
                 time);
-        assertTrue(barrier.await());
+        assertTrue(barrier.await(0));
         assertEquals(100, applied.get());
     }
 
@@ -44,7 +46,7 @@ class StartBarrierTest {
                 },
                 time);
 
-        assertTrue(barrier.await());
+        assertTrue(barrier.await(0));
     }
 
     @Test
@@ -59,7 +61,7 @@ class StartBarrierTest {
                 () -> YES,
                 () -> 5,
                 time);
-        assertTrue(barrier.await());
+        assertTrue(barrier.await(0));
         assertEquals(1, requests.get());
     }
 
@@ -78,12 +80,20 @@ class StartBarrierTest {
                 },
                 () -> 5,
                 time);
-        assertTrue(barrier.await());
+        assertTrue(barrier.await(0));
     }
 
     @Test
     void shouldGiveUpWhenNoMajorityCanBeReached() throws Exception {
         StartBarrier barrier = new StartBarrier(() -> NO_LEADER, () -> NO, () -> 5, time);
-        assertFalse(barrier.await());
+        assertFalse(barrier.await(0));
+    }
+
+    @Test
+    void shouldReplayItsOwnCommitsEvenWithoutAMajority() throws Exception {
+        long began = time.nanoTime();
+        LongSupplier applied = () -> Duration.ofNanos(time.nanoTime() - began).toSeconds();
+        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, applied, time).await(60));
+        assertTrue(applied.getAsLong() >= 60);
     }
 }

@@ -62,6 +62,7 @@ class DivergenceCheckTest {
         final long id;
         final Store store;
         final PeerService service;
+        final Provenance provenance;
         final CompletableFuture<Throwable> stopped = new CompletableFuture<>();
         boolean silent;
         int lag;
@@ -72,9 +73,12 @@ class DivergenceCheckTest {
             store.applyConfiguration(new Position(1, 1), new Configuration(members, List.of()));
             service = new PeerService(id, () -> 1);
             PeerCalls peers = new PeerCalls(DivergenceCheckTest.this::send, id, () -> 1, String::valueOf);
+            PeerNetwork network = new PeerNetwork(id, () -> new Configuration(members, List.of()), peers, service);
+            provenance = new Provenance(directory.resolve("provenance" + id), id);
             new DivergenceCheck(
                             store,
-                            new PeerNetwork(id, () -> new Configuration(members, List.of()), peers, service),
+                            network,
+                            new Witnesses(provenance, network),
                             (command, requester) -> propose(node -> command),
                             () -> machineIsDisputed,
                             (what, cause) -> stopped.complete(cause),
@@ -237,7 +241,57 @@ class DivergenceCheckTest {
         assertEquals(List.of(), alarms());
     }
 
-    /** The third voter comes back with the wrong data, as after a snapshot from the peer that has diverged. */
+    @Test
+    void shouldRaiseTheAlarmInsteadOfLettingACopyAndItsSourceOutvoteAPeer() throws IOException {
+        cluster(3, 0);
+        node(3).provenance.copying(1, Set.of(2L));
+        diverge(1L);
+        time.advance(LONG);
+        assertEquals(List.of(CheckStatus.DISPUTE), alarms());
+
+        propose(node -> new ClusterCommand.SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, false), false));
+        time.advance(LONG);
+        assertEquals(List.of(CheckStatus.DISPUTE), alarms(), "disarming does not make a copy a witness");
+        assertRunning(1, 2, 3);
+    }
+
+    @Test
+    void shouldCountACopyWhoseSourceIsOutvoted() throws IOException {
+        cluster(3, 0);
+        node(3).provenance.copying(1, Set.of(1L));
+        diverge(1L);
+        time.advance(PROMISED);
+        assertEquals(Set.of(2L, 3L), node(1).outvotedBy());
+    }
+
+    @Test
+    void shouldWaitForFurtherWitnessesIfTheFirstMajorityHasACopy() throws IOException {
+        cluster(5, 0);
+        node(3).provenance.copying(1, Set.of(2L));
+        diverge(1L);
+        time.advance(PROMISED);
+        assertEquals(Set.of(2L, 3L, 4L, 5L), node(1).outvotedBy());
+        assertEquals(List.of(), alarms());
+    }
+
+    /** For some rounds after the check, the entries that are compared are still those before it. */
+    @Test
+    void shouldLeaveTheAlarmClearedAfterACompleteCheck() throws IOException {
+        cluster(3, 0);
+        diverge(1L, 2L);
+        time.advance(LONG);
+
+        propose(node -> new ClusterCommand.BeginCheck());
+        long check = node(1).store.checks().index();
+        for (Node member : nodes) {
+            propose(node -> new ClusterCommand.ReportCheck(check, new CheckStatus.Report(member.id, false, 7, "")));
+        }
+        assertEquals(List.of(), alarms());
+        time.advance(PROMISED);
+        assertEquals(List.of(), alarms());
+    }
+
+    /** The third voter comes back with the same wrong data. */
     @Test
     void shouldStopNobodyAfterADisputeUntilTheAlarmIsDisarmed() throws IOException {
         cluster(3, 0);

@@ -77,17 +77,12 @@ public class Delivered implements LogConsumer {
     }
 
     @Override
-    public void pause() {
+    public void install() throws IOException {
         throw new AssertionError("nobody installs anything here");
     }
 
     @Override
-    public void reinitialize() {
-        throw new AssertionError("nobody installs anything here");
-    }
-
-    @Override
-    public CompletableFuture<@Nullable Position> install(long leader, Position first) {
+    public CompletableFuture<@Nullable Position> fetch(long leader, Position first, Configuration members) {
         return CompletableFuture.completedFuture(null);
     }
 
@@ -95,9 +90,6 @@ public class Delivered implements LogConsumer {
     public void leadershipChanged() {
         // Nobody waits for it.
     }
-
-    @Override
-    public void removed() {}
 
     @Override
     public void failed(String what, Throwable cause) {

@@ -1,13 +1,13 @@
 package io.cairn.log.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;
 import io.cairn.testkit.Ports;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,19 +44,14 @@ class InstallTest {
         final BlockingQueue<Position> installed = new LinkedBlockingQueue<>();
 
         @Override
-        public CompletableFuture<@Nullable Position> install(long leader, Position first) {
+        public CompletableFuture<@Nullable Position> fetch(long leader, Position first, Configuration members) {
             Wanted now = new Wanted(leader, first, new CompletableFuture<>());
             wanted.add(now);
             return now.fetched();
         }
 
         @Override
-        public void pause() {
-            // Nothing is applied here.
-        }
-
-        @Override
-        public void reinitialize() {
+        public void install() {
             last = CLAIM;
             installed.add(CLAIM);
         }
@@ -110,7 +105,7 @@ class InstallTest {
         assertEquals(InstallSnapshotResult.IN_PROGRESS, ask(2, 5, 500));
         Wanted first = wanted();
         assertEquals(2, first.leader());
-        assertFalse(follows(2, 5), "Ratis takes entries during an install now");
+
         return first;
     }
 
@@ -168,10 +163,17 @@ class InstallTest {
     }
 
     @Test
-    void shouldFetchForTheSameLeaderWhoseLogBeginsEarlierAfterAll() throws Exception {
-        Wanted first = begin();
-        assertEquals(InstallSnapshotResult.IN_PROGRESS, ask(2, 5, 300));
-        assertTrue(first.fetched().isCompletedExceptionally());
-        assertEquals(new Position(1, 300), wanted().first());
+    void shouldFetchAgainAfterAFailure() throws Exception {
+        begin().fetched().completeExceptionally(new IOException("cut"));
+        assertEquals(InstallSnapshotResult.IN_PROGRESS, ask(2, 5, 510));
+        assertEquals(new Position(1, 510), wanted().first());
+    }
+
+    @Test
+    void shouldNotFetchWhatItHasInstalled() throws Exception {
+        begin().fetched().complete(CLAIM);
+        assertEquals(InstallSnapshotResult.SNAPSHOT_INSTALLED, ask(2, 5, 500));
+        assertEquals(InstallSnapshotResult.ALREADY_INSTALLED, ask(2, 5, CLAIM.index() + 1));
+        assertEquals(InstallSnapshotResult.IN_PROGRESS, ask(2, 5, CLAIM.index() + 2));
     }
 }

@@ -25,7 +25,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -240,12 +239,6 @@ class RaftCallGuardTest {
         assertTrue(sendConfigurations(2, configuration(0, OWN, LEADER), configuration(1, OWN, LEADER, 3)));
         sendConfigurations(1, configuration(0, OWN, LEADER));
         assertEquals(3, server.log().configuration().current().size(), "after a late append");
-        InstallSnapshotRequestProto install = new ForgedInstall(CLUSTER, TERM, LEADER, OWN, 10)
-                .request().toBuilder()
-                        .setLastRaftConfigurationLogEntryProto(configuration(0, OWN, LEADER))
-                        .build();
-        assertThrows(RemoteFailureException.class, () -> ScriptedPeer.send(port, RpcMethod.INSTALL_SNAPSHOT, install));
-        assertEquals(3, server.log().configuration().current().size(), "after a late install");
     }
 
     @Test

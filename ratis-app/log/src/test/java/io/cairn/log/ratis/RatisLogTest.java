@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.log.raft.RefusedException;
-import io.cairn.log.ratis.storage.ConfigurationDurability;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.command.Batch;
@@ -26,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -145,53 +143,6 @@ class RatisLogTest {
     void shouldKnowOfAllCommitsWhenItIsAlone() throws Exception {
         append(1);
         assertEquals(server.log().commit(), server.log().clusterCommit());
-    }
-
-    /**
-     * Ratis swallows it when it cannot write who takes part. A purge would then take the only entry that says so, and
-     * the next start would go by whom the log began with.
-     */
-    @Test
-    void shouldNotPurgeUnlessTheConfigurationIsInItsFile() throws Exception {
-        append(1);
-        server.log().purge(WITHIN).get(60, TimeUnit.SECONDS);
-        assertTrue(delivered.reports.get() > 0, "Ratis asked how far it may purge");
-
-        Path file = server.log().files().directory().resolve("raft-meta.conf");
-        byte[] whole = Files.readAllBytes(file);
-        Files.delete(file);
-        assertPurgeRefused("raft-meta.conf");
-        LogEntryProto applied = LogEntryProto.parseFrom(whole);
-        Files.write(
-                file,
-                applied.toBuilder().setIndex(applied.getIndex() - 1).build().toByteArray());
-        assertPurgeRefused("holds the configuration of entry " + applied.getIndex() + ", not that of");
-
-        Files.write(file, whole);
-        server.log().purge(WITHIN).get(60, TimeUnit.SECONDS);
-    }
-
-    /** After a restart the entry may be covered by a snapshot, and so never be applied again. */
-    @Test
-    void shouldNotPurgeUnlessTheConfigurationThatItBeganWithIsInItsFile(@TempDir Path other) throws IOException {
-        ConfigurationDurability configurations = new ConfigurationDurability();
-        configurations.ensureWritten(other);
-        configurations.known(7);
-        assertThrows(IOException.class, () -> configurations.ensureWritten(other));
-        Path file = other.resolve("raft-meta.conf");
-        Files.write(file, LogEntryProto.newBuilder().setIndex(7).build().toByteArray());
-        configurations.ensureWritten(other);
-        configurations.applied(9);
-        configurations.known(7);
-        assertThrows(IOException.class, () -> configurations.ensureWritten(other));
-    }
-
-    private void assertPurgeRefused(String why) {
-        int before = delivered.reports.get();
-        ExecutionException refused = assertThrows(
-                ExecutionException.class, () -> server.log().purge(WITHIN).get(60, TimeUnit.SECONDS));
-        assertTrue(refused.getMessage().contains(why), refused::getMessage);
-        assertEquals(before, delivered.reports.get(), "Ratis was asked to purge");
     }
 
     /** With either of the flushes that answer first Ratis has a thread more, which flushes meanwhile. */

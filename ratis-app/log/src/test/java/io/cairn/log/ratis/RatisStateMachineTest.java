@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.log.raft.LogConsumer;
-import io.cairn.log.ratis.repair.InstallReplies;
-import io.cairn.log.ratis.storage.ConfigurationDurability;
-import io.cairn.log.ratis.storage.LogFileDurability;
+import io.cairn.log.ratis.repair.GrantedVotes;
+import io.cairn.log.ratis.repair.InstallRequests;
 import io.cairn.log.ratis.storage.TermDurability;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.FaultException;
@@ -14,8 +13,6 @@ import io.cairn.statemachine.Position;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -24,36 +21,16 @@ import org.junit.jupiter.api.Test;
 /** What Ratis calls, without Ratis. */
 class RatisStateMachineTest {
     private final Delivered delivered = new Delivered();
-    private final InstallReplies install = new InstallReplies(delivered);
+
     private final RatisStateMachine machine = machine(delivered);
 
     private RatisStateMachine machine(LogConsumer consumer) {
         return new RatisStateMachine(
                 consumer,
-                () -> 5,
+                new RatisLog(),
                 new TermDurability((what, cause) -> {}),
-                new ConfigurationDurability(),
-                new LogFileDurability(directory -> {}),
-                install);
-    }
-
-    /** An install request carries a configuration that is not applied, and may never be, with an index far ahead. */
-    @Test
-    void shouldApplyEveryConfigurationExceptThatOfAnInstallRequest() throws Exception {
-        RaftConfigurationProto empty = RaftConfigurationProto.getDefaultInstance();
-
-        install.handle(InstallSnapshotRequestProto.getDefaultInstance(), () -> {
-            machine.notifyConfigurationChanged(0, 500, empty);
-            assertEquals(Position.START, delivered.last);
-            // The apply thread goes on meanwhile, whatever its name.
-            return CompletableFuture.runAsync(() -> machine.notifyConfigurationChanged(5, 6, empty))
-                    .join();
-        });
-        assertEquals(new Position(5, 7), delivered.last);
-
-        machine.notifyConfigurationChanged(5, 7, empty);
-        assertEquals(new Position(5, 8), delivered.last);
-        assertEquals(List.of(), List.copyOf(delivered.failures));
+                new GrantedVotes(),
+                new InstallRequests(consumer, () -> {}));
     }
 
     @Test
@@ -85,7 +62,7 @@ class RatisStateMachineTest {
 
             @Override
             public void failed(String what, Throwable cause) {
-                reported.add(what + ": " + cause.getMessage());
+                reported.add(what);
             }
         };
         RatisStateMachine failing = machine(broken);
@@ -93,6 +70,6 @@ class RatisStateMachineTest {
         assertThrows(
                 FaultException.class,
                 () -> failing.notifyConfigurationChanged(5, 8, RaftConfigurationProto.getDefaultInstance()));
-        assertEquals(List.of("apply of entry 7: a bug", "apply of configuration 8: a bug"), reported);
+        assertEquals(List.of("apply of entry 7", "apply of configuration 8"), reported);
     }
 }

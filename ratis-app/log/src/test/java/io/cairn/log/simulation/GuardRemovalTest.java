@@ -85,11 +85,7 @@ class GuardRemovalTest {
                 "log.ratis.rpc.FollowerProgress",
                 "Math.max(match, commit) + 1",
                 "reply.getMatchIndex() + 1"),
-        ABANDON_INSTALL_OF_FORMER_LEADER(
-                Invariant.CLUSTER_RECOVERS,
-                "log.ratis.repair.InstallReplies",
-                "install == null || install.isFrom(leader.toByteString(), term)",
-                "true"),
+
         HOLD_LOG_DURING_TRANSFER(
                 Invariant.HELD_LOG_IS_KEPT,
                 "log.snapshot.SnapshotSchedule",

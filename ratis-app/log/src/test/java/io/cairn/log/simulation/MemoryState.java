@@ -14,7 +14,6 @@ import io.cairn.statemachine.store.DedupEntry;
 import io.cairn.statemachine.store.DedupTable;
 import io.cairn.statemachine.store.ReplicatedState;
 import io.cairn.statemachine.store.View;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -108,14 +107,11 @@ final class MemoryState implements ReplicatedState {
         throw new UnsupportedOperationException("every entry holds batches or a configuration");
     }
 
-    @Override
-    public boolean install(Path files) {
-        Contents incoming = peer.disk.incoming.contents();
-        if (covers(incoming.position())) {
-            return false;
+    /** Like the store, never goes back. */
+    void install(Contents incoming) {
+        if (!covers(incoming.position())) {
+            contents = incoming;
         }
-        contents = incoming;
-        return true;
     }
 
     @Override

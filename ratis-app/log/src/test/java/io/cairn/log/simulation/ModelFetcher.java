@@ -4,9 +4,9 @@ import io.cairn.log.apply.Applier;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.proto.HoldRequest;
 import io.cairn.log.proto.PeerRequest;
+import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Position;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -17,7 +17,6 @@ final class ModelFetcher implements Applier.Installs {
 
     private final SimulatedPeer peer;
     private CompletableFuture<Position> fetching = CompletableFuture.completedFuture(null);
-    private boolean installing;
 
     ModelFetcher(SimulatedPeer peer) {
         this.peer = peer;
@@ -28,10 +27,7 @@ final class ModelFetcher implements Applier.Installs {
     }
 
     @Override
-    public CompletableFuture<Position> fetch(long leader, Position first) {
-        if (installing) {
-            return CompletableFuture.failedFuture(new IOException("the previous snapshot is not installed yet"));
-        }
+    public CompletableFuture<Position> fetch(long leader, Position first, Configuration members) {
         int other = peer.world.anyPeer();
         int source = other == peer.id ? (int) leader : other;
         long term = peer.raft.term();
@@ -100,19 +96,7 @@ final class ModelFetcher implements Applier.Installs {
     }
 
     @Override
-    public Fetched fetched() {
-        return new Fetched(peer.disk.incoming.lastIncluded(), Path.of("incoming"));
-    }
-
-    @Override
-    public void abandonSnapshots() {
-        installing = true;
-        peer.snapshots.installBegins();
-    }
-
-    @Override
-    public void finished() {
-        installing = false;
-        peer.snapshots.installEnds();
+    public void install() {
+        peer.snapshots.install();
     }
 }

@@ -1,7 +1,7 @@
 package io.cairn.log.simulation;
 
 import io.cairn.log.ratis.convert.RaftIds;
-import io.cairn.log.ratis.repair.InstallReplies;
+import io.cairn.log.ratis.repair.InstallRequests;
 import io.cairn.log.ratis.repair.SimulatedLogWrites;
 import io.cairn.log.ratis.rpc.PendingAppends;
 import io.cairn.statemachine.Position;
@@ -13,7 +13,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -22,7 +21,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Models how Ratis 3.3.0 handles a leader's requests, including the quirks that Cairn guards against. The guards in
- * front of it, {@link PendingAppends}, LogWrites and {@link InstallReplies}, are real. Indices count from 0.
+ * front of it, {@link PendingAppends}, LogWrites and {@link InstallRequests}, are real. Indices count from 0.
  */
 final class ModelFollower {
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
@@ -36,23 +35,18 @@ final class ModelFollower {
     private final ModelLog log;
     private final SimulatedLogWrites writes = new SimulatedLogWrites();
     private final PendingAppends pending;
-    private final InstallReplies installReplies;
-
-    /** The install in progress; null if there is none. */
-    private CompletableFuture<TermIndex> installing;
-
-    private Position installed = Position.START;
+    private final InstallRequests installs;
 
     ModelFollower(SimulatedPeer peer) {
         this.peer = peer;
         this.raft = peer.raft;
         this.log = peer.disk.log;
         this.pending = new PendingAppends(this::write, task -> peer.later(THREAD_SWITCH_MICROS, task));
-        this.installReplies = new InstallReplies(peer.applier);
+        this.installs = new InstallRequests(peer.applier, raft::install);
     }
 
-    void leaderChanged(int leader, long term) {
-        installReplies.leaderChanged(RaftIds.peerId(leader), term);
+    void leaderChanged(long term) {
+        installs.leaderChanged(term);
     }
 
     CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) {
@@ -111,9 +105,7 @@ final class ModelFollower {
 
     /** The index that the leader should continue from, or {@link #NONE} if the request is acceptable. */
     private long inconsistency(AppendEntriesRequestProto request) {
-        if (isInstalling()) {
-            return log.next();
-        }
+
         if (request.getEntriesCount() > 0 && request.getEntries(0).getIndex() <= raft.commitIndex()) {
             return raft.commitIndex() + 1;
         }
@@ -125,9 +117,7 @@ final class ModelFollower {
 
     private boolean contains(TermIndex entry) {
         Position position = RaftIds.position(entry);
-        return entry.equals(log.termIndex(entry.getIndex()))
-                || position.equals(installed)
-                || position.equals(peer.applier.reported());
+        return entry.equals(log.termIndex(entry.getIndex())) || position.equals(peer.applier.reported());
     }
 
     /** Returns whether anything was written. Entries that the log has already are not waited for, synced or not. */
@@ -167,10 +157,6 @@ final class ModelFollower {
                 .build();
     }
 
-    private boolean isInstalling() {
-        return installing != null && !installing.isCompletedExceptionally();
-    }
-
     CompletableFuture<InstallSnapshotReplyProto> install(int leader, InstallSnapshotRequestProto request)
             throws IOException {
         if (request.getLeaderTerm() < raft.term()) {
@@ -178,34 +164,10 @@ final class ModelFollower {
         }
         writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
         try {
-            return CompletableFuture.completedFuture(installReplies
-                    .handle(request, () -> handle(leader, request))
-                    .build());
+            raft.follow(leader, request.getLeaderTerm());
+            return CompletableFuture.completedFuture(installs.handle(request));
         } finally {
             writes.end();
         }
-    }
-
-    private InstallSnapshotReplyProto.Builder handle(int leader, InstallSnapshotRequestProto request) {
-        raft.follow(leader, request.getLeaderTerm());
-        InstallSnapshotReplyProto.Builder reply =
-                InstallSnapshotReplyProto.newBuilder().setTerm(raft.term());
-        if (!isInstalling()) {
-            TermIndex first = TermIndex.valueOf(request.getNotification().getFirstAvailableTermIndex());
-            long snapshot = Math.max(installed.index(), peer.applier.reported().index()) - 1;
-            if (snapshot != NONE && snapshot + 1 >= first.getIndex()) {
-                return reply.setResult(InstallSnapshotResult.ALREADY_INSTALLED).setSnapshotIndex(snapshot);
-            }
-            installing = installReplies.begin(RaftIds.peerId(leader), raft.term(), first);
-        }
-        if (!isInstalling() || !installing.isDone()) {
-            return reply.setResult(InstallSnapshotResult.IN_PROGRESS);
-        }
-        installed = RaftIds.position(installing.join());
-        installing = null;
-        peer.record(Event.INSTALL, installed::toString);
-        raft.reload(installed.index() - 1);
-        installReplies.consumed();
-        return reply.setResult(InstallSnapshotResult.SNAPSHOT_INSTALLED).setSnapshotIndex(installed.index() - 1);
     }
 }

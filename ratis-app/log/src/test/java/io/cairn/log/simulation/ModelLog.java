@@ -75,15 +75,11 @@ final class ModelLog {
         synced = Math.max(synced, start - 1);
     }
 
-    /** Continues after a snapshot. Like Ratis, keeps a segment that extends beyond it, whether or not it matches. */
+    /** Drops all entries, and continues after a snapshot. */
     void skipTo(long index) {
-        if (next() - 1 > index) {
-            purge(index);
-        } else {
-            entries.clear();
-            segments.clear();
-            start = index + 1;
-            synced = index;
-        }
+        entries.clear();
+        segments.clear();
+        start = index + 1;
+        synced = index;
     }
 }

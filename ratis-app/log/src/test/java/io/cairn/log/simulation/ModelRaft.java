@@ -42,7 +42,6 @@ final class ModelRaft implements LogState, EntryLog {
     private long commit;
     private long syncsEndMicros;
     private boolean applying;
-    private boolean reloading;
 
     /** Null unless this peer leads. */
     private ModelLeader leading;
@@ -240,7 +239,7 @@ final class ModelRaft implements LogState, EntryLog {
         postponeElection();
         if (leader != newLeader) {
             leader = newLeader;
-            peer.follower.leaderChanged(newLeader, term);
+            peer.follower.leaderChanged(term);
             peer.applier.leadershipChanged();
         }
     }
@@ -278,25 +277,20 @@ final class ModelRaft implements LogState, EntryLog {
         }
     }
 
-    /** Skips to a snapshot that was fetched. The apply thread opens it later. */
-    void reload(long index) {
-        peer.applier.pause();
-        reloading = true;
-        log.skipTo(index);
-        commit = Math.max(commit, index);
-        peer.checker.reached(peer.id, index);
+    /** Closes the log, takes on the snapshot that was fetched, and opens the log again. */
+    void install() throws IOException {
+        peer.applier.install();
+        peer.record(Event.INSTALL, peer.applier.reported()::toString);
+        commit = Math.max(commit, peer.state.position().index() - 1);
+        peer.checker.reached(peer.id, commit);
         wakeApplyThread();
     }
 
     /** Purges on the apply thread, up to what the applier reports by then. */
     void purge(Runnable then) {
         peer.later(APPLY_MICROS, () -> {
-            if (reloading) {
-                purge(then);
-            } else {
-                log.purge(peer.applier.report().index() - 1);
-                then.run();
-            }
+            log.purge(peer.applier.report().index() - 1);
+            then.run();
         });
     }
 
@@ -310,13 +304,10 @@ final class ModelRaft implements LogState, EntryLog {
     private void applyNext() {
         applying = false;
         try {
-            if (reloading) {
-                reloading = false;
-                peer.applier.reinitialize();
-            } else {
+            if (peer.applier.delivered().index() <= commit) {
                 apply(log.get(peer.applier.delivered().index()));
             }
-        } catch (IOException | MalformedBatchException e) {
+        } catch (MalformedBatchException e) {
             peer.fail("apply", e);
         }
         if (peer.applier.delivered().index() <= commit) {

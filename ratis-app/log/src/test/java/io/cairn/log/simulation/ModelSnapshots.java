@@ -3,6 +3,7 @@ package io.cairn.log.simulation;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.ChunkRequest;
 import io.cairn.log.proto.PeerRequest.CallCase;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.snapshot.OutgoingTransfers;
 import io.cairn.log.snapshot.SimulatedLogHolds;
 import io.cairn.log.snapshot.SnapshotPolicy;
@@ -170,15 +171,20 @@ final class ModelSnapshots {
         promises.put(receiver, new Promise(index, world.micros()));
     }
 
-    /** Abandons the snapshot in progress. From here on, a restart would begin with the installed one. */
-    void installBegins() {
+    /** Models SnapshotInstall, which abandons the snapshot in progress. */
+    void install() {
         installs++;
         keep(disk.incoming);
-    }
-
-    void installEnds() {
+        peer.state.install(disk.incoming.contents());
+        Position stored = peer.state.position();
+        boolean purged = stored.index() <= disk.log.start();
+        if (!purged && !RaftIds.termIndex(stored).equals(disk.log.termIndex(stored.index() - 1))) {
+            disk.log.skipTo(stored.index() - 1);
+            keep(new Disk.Snapshot(stored, peer.state.contents()));
+        }
+        peer.progress.installed(disk.snapshot.lastIncluded());
         schedule.adopted(new SnapshotSchedule.ApplyPoint(
-                disk.incoming.lastIncluded(), applied().bytes()));
+                disk.snapshot.lastIncluded(), applied().bytes()));
     }
 
     long snapshotBytes() {

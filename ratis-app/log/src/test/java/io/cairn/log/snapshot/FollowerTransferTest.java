@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -75,7 +76,7 @@ class FollowerTransferTest {
             calls = new PeerService(id, () -> 9);
             outgoing = new OutgoingTransfers(snapshots::newestIndex, member -> 0, () -> id == 2, time);
             service = new SnapshotService(
-                    new SnapshotService.Source("n" + id, snapshots, () -> term, 0),
+                    new SnapshotService.Source("n" + id, snapshots, () -> term, 0, () -> Set.of(id), () -> false),
                     outgoing,
                     new Unsent(snapshots),
                     time,
@@ -123,7 +124,9 @@ class FollowerTransferTest {
         senders.put(3L, new Sender(3, 40));
         receiver = new AppliedEntries(directory.resolve("receiver"));
         peer = new ReceivingPeer(directory.resolve("receiver"), receiver, (what, cause) -> {}, time);
-        var self = new SnapshotFetcher.Receiver(1, "n1", log, directory.resolve("receiver/incoming"), () -> freeBytes);
+        // The files of these snapshots are no tables, so they have no blocks to check.
+        var self = new SnapshotFetcher.Receiver(
+                1, "n1", log, directory.resolve("receiver/incoming"), () -> freeBytes, (files, progress) -> {});
         // Everything runs on this one thread, which is also the only one to move the time.
         fetcher = peer.fetcher(self, this::carry, new ThreadScheduler("fetcher"));
     }
@@ -154,7 +157,7 @@ class FollowerTransferTest {
     }
 
     private Position fetchFor(long leader, long first) throws Exception {
-        return fetcher.fetch(leader, new Position(5, first)).get(60, TimeUnit.SECONDS);
+        return fetcher.fetch(leader, new Position(5, first), log.configuration).get(60, TimeUnit.SECONDS);
     }
 
     private List<Long> sentChunks() {
@@ -167,7 +170,7 @@ class FollowerTransferTest {
     private void assertFilesOf(long sender) throws IOException {
         byte[] table = new byte[CHUNKS * TransferLimits.CHUNK_BYTES];
         Arrays.fill(table, (byte) sender);
-        assertArrayEquals(table, Files.readAllBytes(fetcher.fetched().files().resolve("000001.sst")));
+        assertArrayEquals(table, Files.readAllBytes(peer.fetchedFiles().resolve("000001.sst")));
     }
 
     @Test
@@ -263,7 +266,7 @@ class FollowerTransferTest {
             }
             return third;
         };
-        pending.complete(fetcher.fetch(2, new Position(5, 31)));
+        pending.complete(fetcher.fetch(2, new Position(5, 31), log.configuration));
         assertEquals(new Position(5, 40), fetchFor(3, 31));
         assertEquals(List.of(3L, 3L, 3L, 3L, 3L), sentChunks(), "the third one twice");
         assertFilesOf(3);
@@ -354,8 +357,7 @@ class FollowerTransferTest {
     @Test
     void shouldCountAsOutrunWhenTheLogWasPurgedDuringTheTransfer() throws Exception {
         fetch(31);
-        fetcher.abandonSnapshots();
-        fetcher.finished();
+        fetcher.install();
         senders.get(3L).snapshot(3, 55);
         logStart = 46;
         assertEquals(new Position(5, 55), fetch(46));

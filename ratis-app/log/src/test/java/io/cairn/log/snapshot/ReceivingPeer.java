@@ -5,8 +5,10 @@ import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.FailStop;
 import io.cairn.log.SnapshotControl;
 import io.cairn.log.apply.AppliedEntries;
+import io.cairn.log.integrity.Provenance;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.ratis.RatisLog;
+import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +19,8 @@ import java.util.List;
 final class ReceivingPeer implements AutoCloseable {
     final SnapshotStore snapshots;
     final SnapshotControl control;
+    final Path incoming;
+    final Provenance provenance;
     private final LocalState state;
     private final Snapshotter snapshotter;
     private final SimulatedTime time;
@@ -24,7 +28,15 @@ final class ReceivingPeer implements AutoCloseable {
     ReceivingPeer(Path directory, AppliedEntries entries, FailStop failStop, SimulatedTime time) throws IOException {
         this.time = time;
         snapshots = SnapshotStore.open(directory.resolve("checkpoints"), 2);
-        state = new LocalState(entries.store(), entries.progress(), snapshots, () -> 9);
+        incoming = directory.resolve("incoming");
+        provenance = new Provenance(directory.resolve("provenance"), 1);
+        state = new LocalState(
+                entries.store(),
+                entries.progress(),
+                snapshots,
+                () -> 9,
+                provenance,
+                () -> snapshots.adopt(incoming).lastIncluded());
         NoLog log = NoLog.in(directory.resolve("log"));
         var policy = new SnapshotPolicy(
                 1 << 30, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, 1 << 20, 1 << 20, Duration.ofDays(1));
@@ -37,6 +49,10 @@ final class ReceivingPeer implements AutoCloseable {
     SnapshotFetcher fetcher(SnapshotFetcher.Receiver self, PeerCalls.Transport transport, Scheduler scheduler) {
         return new SnapshotFetcher(
                 self, state, new PeerCalls(transport, 1, () -> 9, Long::toString), snapshotter, time, scheduler);
+    }
+
+    Path fetchedFiles() {
+        return incoming.resolve(Snapshot.FILES);
     }
 
     @Override

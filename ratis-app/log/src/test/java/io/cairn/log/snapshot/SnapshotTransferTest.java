@@ -23,6 +23,7 @@ import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerRequest.CallCase;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.raft.ScriptedLog;
+import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.snapshot.Manifest.FileSum;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +60,7 @@ class SnapshotTransferTest {
     private final List<String> stops = new ArrayList<>();
     private int failAfter = Integer.MAX_VALUE;
     private boolean corrupt;
+    private boolean withheld;
     private Runnable watch = () -> {};
     private AppliedEntries leader;
     private AppliedEntries follower;
@@ -82,7 +85,7 @@ class SnapshotTransferTest {
         outgoing = new OutgoingTransfers(leaderSnapshots::newestIndex, id -> followerCommit, () -> true, time);
         unsent = new Unsent(leaderSnapshots);
         sender = new SnapshotService(
-                new SnapshotService.Source("n2", leaderSnapshots, () -> 1, 0),
+                new SnapshotService.Source("n2", leaderSnapshots, () -> 1, 0, () -> Set.of(2L, 7L), () -> withheld),
                 outgoing,
                 unsent,
                 time,
@@ -91,7 +94,12 @@ class SnapshotTransferTest {
         follower = new AppliedEntries(directory.resolve("follower"));
         peer = new ReceivingPeer(directory.resolve("follower"), follower, (what, cause) -> stops.add(what), time);
         var self = new SnapshotFetcher.Receiver(
-                1, "n1", new ScriptedLog(), directory.resolve("follower/incoming"), () -> Long.MAX_VALUE);
+                1,
+                "n1",
+                new ScriptedLog(),
+                directory.resolve("follower/incoming"),
+                () -> Long.MAX_VALUE,
+                Inspection::verify);
         fetcher = peer.fetcher(self, this::carry, new InlineScheduler(time));
     }
 
@@ -144,21 +152,17 @@ class SnapshotTransferTest {
     }
 
     private Position fetch(long first) throws Exception {
-        return fetcher.fetch(2, new Position(1, first)).get(60, TimeUnit.SECONDS);
+        return fetcher.fetch(2, new Position(1, first), new Configuration(TWO, List.of()))
+                .get(60, TimeUnit.SECONDS);
     }
 
     @Test
     void shouldFetchVerifiedFilesThatTheStoreCanOpen() throws Exception {
         assertEquals(new Position(1, 4), fetch(3));
-        assertEquals(new Position(1, 4), fetcher.fetched().lastIncluded());
-        assertEquals(
-                4, Inspection.of(fetcher.fetched().files()).state().position().index());
-        follower.fetched = fetcher.fetched();
-        follower.applier().pause();
-        follower.applier().reinitialize();
-        assertEquals(new Position(1, 4), follower.store().position());
-        fetcher.abandonSnapshots();
-        fetcher.finished();
+
+        assertEquals(4, Inspection.of(peer.fetchedFiles()).state().position().index());
+
+        fetcher.install();
         assertEquals(new Position(1, 4), adopted().lastIncluded());
     }
 
@@ -198,7 +202,7 @@ class SnapshotTransferTest {
     void shouldResumeAnInterruptedTransfer() throws Exception {
         failAfter = 4;
         assertThrows(ExecutionException.class, () -> fetch(3));
-        assertThrows(NullPointerException.class, fetcher::fetched, "half a snapshot is none");
+        assertNull(peer.snapshots.adoptIfFinished(peer.incoming), "half a snapshot is none");
         List<PeerRequest> before = requests.stream()
                 .filter(PeerRequest::hasChunk)
                 .limit(failAfter - 1)
@@ -232,7 +236,7 @@ class SnapshotTransferTest {
     void shouldRejectAndRefetchCorruptChunks() throws Exception {
         corrupt = true;
         assertThrows(ExecutionException.class, () -> fetch(3));
-        assertThrows(NullPointerException.class, fetcher::fetched);
+        assertNull(peer.snapshots.adoptIfFinished(peer.incoming));
         corrupt = false;
         assertEquals(new Position(1, 4), fetch(3));
     }
@@ -281,8 +285,7 @@ class SnapshotTransferTest {
     @Test
     void shouldReuseTablesOfALocalSnapshot() throws Exception {
         assertEquals(new Position(1, 4), fetch(3));
-        fetcher.abandonSnapshots();
-        fetcher.finished();
+        fetcher.install();
         Snapshot own = adopted();
         assertEquals(0, fetcher.reusedBytes());
         List<String> tables = own.manifest().files().stream()
@@ -299,7 +302,7 @@ class SnapshotTransferTest {
         assertTrue(
                 requests.stream().noneMatch(r -> tables.contains(r.getChunk().getFile())), "a table was fetched twice");
         for (String table : tables) {
-            Path linked = fetcher.fetched().files().resolve(table);
+            Path linked = peer.fetchedFiles().resolve(table);
             assertTrue(Files.isSameFile(linked, own.files().resolve(table)), table);
         }
     }
@@ -348,6 +351,33 @@ class SnapshotTransferTest {
     }
 
     @Test
+    void shouldNotInstallASnapshotThatWasTakenOfADamagedTable() throws Exception {
+        leader.put();
+        leaderSnapshots.create(
+                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9), this::writeDamaged, () -> false);
+        String refusal = assertThrows(ExecutionException.class, () -> fetch(3)).getMessage();
+        assertTrue(refusal.contains("the data of n2 is damaged"), refusal);
+        assertNull(peer.snapshots.adoptIfFinished(peer.incoming));
+
+        long fetchedOnce = fetcher.fetchedBytes();
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        assertEquals(fetchedOnce, fetcher.fetchedBytes(), "the same snapshot is not fetched again");
+    }
+
+    @Test
+    void shouldRecordWhoseDataItCopies() throws Exception {
+        fetch(3);
+        assertEquals(Set.of(1L, 2L, 7L), peer.provenance.sources());
+    }
+
+    @Test
+    void shouldNotSendDataThatIsWithheld() {
+        withheld = true;
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        assertEquals(0, fetcher.fetchedBytes());
+    }
+
+    @Test
     void shouldNotRepairFromASnapshotThatWasTakenOfADamagedTable() throws IOException {
         leader.put();
         leaderSnapshots.create(
@@ -365,10 +395,11 @@ class SnapshotTransferTest {
         SnapshotStore local = SnapshotStore.open(directory.resolve("repaired"), 1);
         Path incoming = directory.resolve("incoming");
 
-        SnapshotDownload alone = new SnapshotDownload(hello, List.of(), () -> Long.MAX_VALUE, time);
+        SnapshotDownload alone = new SnapshotDownload(hello, List.of(), peer.provenance, () -> Long.MAX_VALUE, time);
         IOException refusal = assertThrows(IOException.class, () -> alone.fetch(1, id -> true, local, incoming));
         assertEquals("this peer knows of no other", refusal.getMessage());
-        new SnapshotDownload(hello, List.of("2"), () -> Long.MAX_VALUE, time).fetch(1, id -> true, local, incoming);
+        new SnapshotDownload(hello, List.of("2"), peer.provenance, () -> Long.MAX_VALUE, time)
+                .fetch(1, id -> true, local, incoming);
 
         assertEquals(leader.last(), local.adopt(incoming).lastIncluded().index());
     }

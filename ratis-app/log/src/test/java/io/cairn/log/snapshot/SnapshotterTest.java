@@ -76,7 +76,7 @@ class SnapshotterTest {
         SnapshotPolicy policy =
                 new SnapshotPolicy(LOG_MAX, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, everyBytes, everyEntries, every);
         schedule = new SnapshotSchedule(policy, entries.progress().lastIncluded(), turns, () -> holds, time);
-        LocalState state = new LocalState(entries.store(), entries.progress(), snapshots, this::clusterId);
+        LocalState state = new LocalState(entries.store(), entries.progress(), snapshots, this::clusterId, null, null);
         snapshotter = new Snapshotter(
                 state,
                 log,

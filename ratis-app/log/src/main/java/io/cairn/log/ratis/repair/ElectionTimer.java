@@ -3,6 +3,7 @@ package io.cairn.log.ratis.repair;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
@@ -47,8 +48,12 @@ public final class ElectionTimer {
         void campaign();
     }
 
-    public ElectionTimer(Division division, Duration electionTimeout, Clock clock) {
-        this(new RatisFollower(division, RatisInternals.get()), electionTimeout, clock);
+    /** @param betweenAppends runs a task on the calling thread, while no entries are entering the log */
+    public ElectionTimer(Division division, Executor betweenAppends, Duration electionTimeout, Clock clock) {
+        this(
+                new RatisFollower(division, betweenAppends, electionTimeout, RatisInternals.get()),
+                electionTimeout,
+                clock);
     }
 
     ElectionTimer(Follower follower, Duration electionTimeout, Clock clock) {
@@ -105,7 +110,8 @@ public final class ElectionTimer {
         }
     }
 
-    private record RatisFollower(Division division, RatisInternals internals) implements Follower {
+    private record RatisFollower(Division division, Executor betweenAppends, Duration timeout, RatisInternals internals)
+            implements Follower {
         @Override
         public long silentMillis() {
             if (!isFollower()) {
@@ -132,12 +138,15 @@ public final class ElectionTimer {
         /** Starts with a pre-vote, so nothing changes if the other peers still hear from the leader. */
         @Override
         public void campaign() {
-            // Ratis changes roles under this monitor.
-            synchronized (division) {
-                if (isFollower()) {
-                    internals.startPreVote(division);
+            betweenAppends.execute(() -> {
+                // Ratis changes roles under this monitor.
+                synchronized (division) {
+                    // An append may have arrived since the timer looked.
+                    if (silentMillis() >= timeout.toMillis()) {
+                        internals.startPreVote(division);
+                    }
                 }
-            }
+            });
         }
 
         private boolean isFollower() {

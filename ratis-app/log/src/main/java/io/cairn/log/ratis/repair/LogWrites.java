@@ -5,9 +5,8 @@ import java.io.IOException;
 /**
  * Admits appends and install requests one at a time, in the order in which the leader sent them. Thread-safe.
  *
- * <p>Ratis 3.3.0 acknowledges a resent entry while its first copy still waits for fsync, and an install drops queued
- * writes without completing them. It also adopts the configuration in a request that the network has delayed, and
- * forgets all later ones.
+ * <p>Ratis 3.3.0 acknowledges a resent entry while its first copy still waits for fsync. It also adopts the configuration
+ * in a request that the network has delayed, and forgets all later ones.
  */
 final class LogWrites {
     private boolean writing;

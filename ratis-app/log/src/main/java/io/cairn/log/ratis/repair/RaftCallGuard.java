@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -19,8 +20,8 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,14 +35,15 @@ public final class RaftCallGuard {
 
     private final Supplier<@Nullable Division> division;
     private final TermDurability durability;
-    private final InstallReplies install;
+    private final InstallRequests install;
     private final CandidateOrder order;
     private final BooleanSupplier paused;
-    private final ListenerPromotion promotion;
+
     private final LogWrites writes = new LogWrites();
     /**
-     * Held while a vote is decided, and while entries enter the log. Ratis adds them after it has released its own lock,
-     * so it could vote for a candidate that lacks them, and then acknowledge them to the old leader.
+     * Held while entries enter the log, and while anything depends on its last entry: a vote, the start of a campaign, an
+     * install. Ratis adds entries after it has released its own lock. So it could vote for a candidate that lacks them, or be
+     * elected without them, and then acknowledge them to the old leader.
      */
     private final Object lastEntry = new Object();
 
@@ -51,7 +53,7 @@ public final class RaftCallGuard {
     public RaftCallGuard(
             Supplier<@Nullable Division> division,
             TermDurability durability,
-            InstallReplies install,
+            InstallRequests install,
             CandidateOrder order,
             BooleanSupplier paused) {
         this.division = division;
@@ -59,7 +61,6 @@ public final class RaftCallGuard {
         this.install = install;
         this.order = order;
         this.paused = paused;
-        this.promotion = new ListenerPromotion(division);
     }
 
     /** Rejects requests from these peers, by Raft id. For tests of programs that embed a cluster. */
@@ -83,11 +84,7 @@ public final class RaftCallGuard {
     }
 
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        RaftServer server = admit(request.getServerRequest()).getRaftServer();
-        RequestVoteReplyProto reply;
-        synchronized (lastEntry) {
-            reply = server.requestVote(request);
-        }
+        RequestVoteReplyProto reply = vote(request);
         if (!reply.getServerReply().getSuccess()) {
             durability.ensure(reply.getTerm());
             return reply;
@@ -100,26 +97,56 @@ public final class RaftCallGuard {
         return reply;
     }
 
-    public StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {
-        return admit(request.getServerRequest()).getRaftServer().startLeaderElection(request);
+    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        synchronized (lastEntry) {
+            Division current = admit(request.getServerRequest());
+            OutsideVote outside = new OutsideVote(current, request);
+            return outside.applies()
+                    ? outside.decide()
+                    : current.getRaftServer().requestVote(request);
+        }
     }
 
-    /** Rejects a leader of an older term, whose configuration Ratis would adopt. */
+    public StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {
+        synchronized (lastEntry) {
+            return admit(request.getServerRequest()).getRaftServer().startLeaderElection(request);
+        }
+    }
+
+    /** Runs a task, such as the start of a campaign, while no entries are entering the log. */
+    public void betweenAppends(Runnable task) {
+        synchronized (lastEntry) {
+            task.run();
+        }
+    }
+
+    /** Blocks while a snapshot that has been fetched is installed. */
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         Division current = admit(request.getServerRequest());
-        long term = current.getInfo().getCurrentTerm();
-        if (request.getLeaderTerm() < term) {
-            throw new IOException("install by a leader of term " + request.getLeaderTerm() + " in term " + term);
-        }
         writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
         try {
-            InstallSnapshotReplyProto reply =
-                    install.handle(request, () -> current.getRaftServer().installSnapshot(request));
-            durability.ensure(reply.getTerm());
-            return reply;
+            synchronized (lastEntry) {
+                recognizeLeader(current, request);
+                return install.handle(request);
+            }
         } finally {
             writes.end();
         }
+    }
+
+    /** A heartbeat in the sender's name makes Ratis follow it. */
+    private void recognizeLeader(Division current, InstallSnapshotRequestProto request) throws IOException {
+        AppendEntriesRequestProto heartbeat = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(request.getServerRequest())
+                .setLeaderTerm(request.getLeaderTerm())
+                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                .build();
+        AppendEntriesReplyProto reply = current.getRaftServer().appendEntries(heartbeat);
+        if (reply.getResult() == AppendResult.NOT_LEADER) {
+            throw new IOException(
+                    "install by a leader of term " + request.getLeaderTerm() + " in term " + reply.getTerm());
+        }
+        durability.ensure(request.getLeaderTerm());
     }
 
     /** Whether the request changes neither term, role, leader nor configuration, so that it does not wait for the disk. */
@@ -149,8 +176,8 @@ public final class RaftCallGuard {
     /** Rejects the request while an earlier one is in progress, even if it has no entries. */
     public CompletableFuture<AppendEntriesReplyProto> appendEntries(AppendEntriesRequestProto request)
             throws IOException {
-        return append(admit(request.getServerRequest()).getRaftServer(), request)
-                .thenApply(this::durable);
+        admit(request.getServerRequest());
+        return append(request).thenApply(this::durable);
     }
 
     private AppendEntriesReplyProto durable(AppendEntriesReplyProto reply) {
@@ -158,27 +185,24 @@ public final class RaftCallGuard {
         return reply;
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> append(RaftServer server, AppendEntriesRequestProto request)
-            throws IOException {
+    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() > 0 && paused.getAsBoolean()) {
             throw new IOException("not enough disk space for entries");
         }
-        if (!promotion.isReadyFor(request)) {
-            throw new IOException("not ready to become a voter");
-        }
+
         writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
         try {
-            return submit(server, request).whenComplete((reply, failure) -> writes.end());
+            return submit(request).whenComplete((reply, failure) -> writes.end());
         } catch (IOException | RuntimeException e) {
             writes.end();
             throw e;
         }
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> submit(RaftServer server, AppendEntriesRequestProto request)
-            throws IOException {
+    private CompletableFuture<AppendEntriesReplyProto> submit(AppendEntriesRequestProto request) throws IOException {
         synchronized (lastEntry) {
-            return server.appendEntriesAsync(request);
+            // An install may have replaced the division since the request was admitted.
+            return VoterRole.append(admit(request.getServerRequest()), request);
         }
     }
 }

@@ -11,6 +11,9 @@ import java.net.URLConnection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.AwaitForSignal;
@@ -38,6 +41,10 @@ public final class RatisInternals {
     private final Method changeToCandidate;
     private final Method getRole;
     private final Method getFollowerState;
+    private final Method transitionRole;
+    private final Method startAsPeer;
+    private final Method changeToFollower;
+    private final Method grantVote;
     private final Field lastRpcTime;
     private final Method catchUp;
     private final Method getState;
@@ -53,6 +60,17 @@ public final class RatisInternals {
             changeToCandidate = method(loader, "RaftServerImpl", "changeToCandidate", boolean.class);
             getRole = method(loader, "RaftServerImpl", "getRole");
             getFollowerState = method(loader, "RoleInfo", "getFollowerState");
+            transitionRole =
+                    method(loader, "RoleInfo", "transitionRole", loader.loadClass(RaftPeerRole.class.getName()));
+            startAsPeer = method(loader, "RaftServerImpl", "startAsPeer", transitionRole.getParameterTypes());
+            changeToFollower = method(
+                    loader,
+                    "RaftServerImpl",
+                    "changeToFollowerAndPersistMetadata",
+                    long.class,
+                    boolean.class,
+                    Object.class);
+            grantVote = method(loader, "ServerState", "grantVote", loader.loadClass(RaftPeerId.class.getName()));
             lastRpcTime = field(loader, IMPL + "FollowerState", "lastRpcTime");
             catchUp = method(loader, "FollowerInfoImpl", "catchUp");
             getState = method(loader, "RaftServerImpl", "getState");
@@ -134,6 +152,39 @@ public final class RatisInternals {
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** When a {@link #followerThread} last heard from its leader. */
+    Timestamp lastContact(Thread followerThread) {
+        try {
+            return (Timestamp) lastRpcTime.get(followerThread);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Switches between follower and listener, which differ in nothing but the role. */
+    void setRole(Division division, RaftPeerRole role) {
+        call(transitionRole, call(getRole, division), role);
+    }
+
+    /** Completes the start of a division that did not find itself in its configuration. */
+    void startAs(Division division, RaftPeerRole role) {
+        call(startAsPeer, division, role);
+    }
+
+    /**
+     * Raises the term, and ends a candidacy or leadership.
+     *
+     * @return completes when the threads of the old role have ended; do not wait for it under the division's monitor
+     */
+    CompletableFuture<?> follow(Division division, long term) {
+        return (CompletableFuture<?>) call(changeToFollower, division, term, true, "a vote");
+    }
+
+    /** Records a vote in memory. */
+    void grantVote(Division division, RaftPeerId candidate) {
+        call(grantVote, call(getState, division), candidate);
     }
 
     void markCaughtUp(FollowerInfo follower) {

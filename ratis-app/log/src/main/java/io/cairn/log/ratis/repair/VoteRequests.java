@@ -1,6 +1,6 @@
 package io.cairn.log.ratis.repair;
 
-import io.cairn.log.raft.LogConsumer;
+import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.storage.TermDurability;
 import io.cairn.log.transport.RemoteFailureException;
 import io.cairn.statemachine.CrashPoint;
@@ -9,6 +9,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Sends vote requests only after the candidate's own vote is durable, and retries voters that are not yet reachable.
@@ -27,12 +28,12 @@ public final class VoteRequests {
 
     private final TermDurability durability;
     private final CandidateOrder order;
-    private final LogConsumer consumer;
+    private final GrantedVotes granted;
 
-    public VoteRequests(TermDurability durability, CandidateOrder order, LogConsumer consumer) {
+    public VoteRequests(TermDurability durability, CandidateOrder order, GrantedVotes granted) {
         this.durability = durability;
         this.order = order;
-        this.consumer = consumer;
+        this.granted = granted;
     }
 
     /** Blocks until the reply may be counted. */
@@ -45,18 +46,32 @@ public final class VoteRequests {
                 CrashPoint.CAMPAIGN_READY.reached();
             }
             RequestVoteReplyProto reply = sendWithRetries(request, attempt, deadline);
-            if (reply.getShouldShutdown()) {
-                // A leader sends this to a peer outside its committed configuration. Ratis would close silently.
-                consumer.removed();
+            if (reply.getServerReply().getSuccess()) {
+                granted(request);
             }
-            if (request.getPreVote() && reply.getServerReply().getSuccess()) {
-                order.awaitTurn(request);
-            }
-            return reply;
+            return asCounted(reply);
         } catch (InterruptedException decidedByOthers) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the election is over");
         }
+    }
+
+    private void granted(RequestVoteRequestProto request) throws InterruptedException {
+        if (request.getPreVote()) {
+            order.awaitTurn(request);
+        } else {
+            granted.add(
+                    request.getCandidateTerm(),
+                    RaftIds.id(RaftPeerId.valueOf(request.getServerRequest().getReplyId())));
+        }
+    }
+
+    /**
+     * Ratis ignores the vote of a peer whose log is empty, for fear of a lost disk; here such a peer has another id. And a
+     * leader tells a candidate to shut down if it is no voter, although it may be a learner whose promotion was abandoned.
+     */
+    private static RequestVoteReplyProto asCounted(RequestVoteReplyProto reply) {
+        return reply.toBuilder().clearLastEntry().clearShouldShutdown().build();
     }
 
     /** Ratis may stand for election while the rest of this peer is still starting. */

@@ -36,7 +36,7 @@ final class FollowerProgress {
     /** The ids and the term, which are the same in every request. */
     private final AppendEntriesRequestProto template;
 
-    /** A follower that has begun an install rejects entries until it is asked for the result, needed or not. */
+    /** A follower that has begun to fetch a snapshot installs it only when it is asked again. */
     private @Nullable InstallSnapshotRequestProto unfinishedInstall;
 
     /** The highest index from {@link EarlyCommit}. */
@@ -102,11 +102,15 @@ final class FollowerProgress {
         return request(next, List.of(), offered);
     }
 
-    /** @throws IOException if the entries are unreadable or were purged just now */
-    AppendEntriesRequestProto entries(long next) throws IOException {
+    /**
+     * A request with entries from {@code next} on, and before {@code end}.
+     *
+     * @throws IOException if the entries are unreadable or were purged just now
+     */
+    AppendEntriesRequestProto entries(long next, long end) throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         long bytes = 0;
-        for (long index = next; index < log.getNextIndex(); index++) {
+        for (long index = next; index < end; index++) {
             LogEntryProto entry = log.get(index);
             if (entry == null) {
                 throw new IOException("the entries that it needs were purged");

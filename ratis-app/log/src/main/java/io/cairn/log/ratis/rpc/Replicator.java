@@ -57,7 +57,12 @@ public final class Replicator extends LogAppenderBase {
     static final long UNKNOWN = -1;
 
     /** @param pipelining whether all members accept requests that overlap */
-    record Shared(EntryPause pause, BooleanSupplier pipelining, EarlyCommit earlyCommit, Clock clock) {}
+    record Shared(
+            EntryPause pause,
+            BooleanSupplier pipelining,
+            EarlyCommit earlyCommit,
+            LeavingVoters leaving,
+            Clock clock) {}
 
     private final FollowerLink link;
     private final FollowerProgress progress;
@@ -210,15 +215,20 @@ public final class Replicator extends LogAppenderBase {
             return;
         }
         while (hasRoom() && hasUnsentEntries() && !shared.pause().isPaused(id)) {
-            delayedCommit.cancel(false);
             long next = nextToSend();
-            sendInOrder(progress.entries(next), next);
+            long end = shared.leaving().end(getServer(), getFollowerId());
+            if (next >= end) {
+                hold();
+                return;
+            }
+            delayedCommit.cancel(false);
+            sendInOrder(progress.entries(next, end), next);
         }
     }
 
     private void sendInstall(InstallSnapshotRequestProto request) {
         window.sent(nextToSend(), 0);
-        // The follower accepts nothing else meanwhile.
+        // The follower accepts nothing else while it installs.
         window.drain();
         send(link::install, request, RaftClient.REPLY_TIMEOUT)
                 .whenComplete((reply, failure) -> window.completed(0, false))

@@ -9,9 +9,11 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLog;
 
 /** The {@link Replicator}s of this peer while it leads, and what they share. Thread-safe. */
 public final class Replicators {
@@ -30,10 +32,18 @@ public final class Replicators {
 
     /** Replaces the follower's previous replicator, if any. */
     public Replicator add(Division division, LeaderState leader, FollowerInfo follower, FollowerLink link) {
-        Replicator.Shared shared = new Replicator.Shared(pause, pipelining, earlyCommit, clock);
+        Replicator.Shared shared =
+                new Replicator.Shared(pause, pipelining, earlyCommit, new LeavingVoters(this::matchIndex), clock);
         Replicator replicator = new Replicator(division, leader, follower, link, shared);
         byFollower.put(RaftIds.id(follower.getId()), replicator);
         return replicator;
+    }
+
+    private long matchIndex(RaftPeerId follower) {
+        Replicator replicator = byFollower.get(RaftIds.id(follower));
+        return replicator == null
+                ? RaftLog.INVALID_LOG_INDEX
+                : replicator.getFollower().getMatchIndex();
     }
 
     void clear() {

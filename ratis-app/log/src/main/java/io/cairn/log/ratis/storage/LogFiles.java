@@ -3,7 +3,6 @@ package io.cairn.log.ratis.storage;
 import io.cairn.common.DurableFiles;
 import io.cairn.log.SnapshotControl.LogExtent;
 import io.cairn.log.raft.EntryConsumer;
-import io.cairn.log.ratis.convert.RaftIds;
 import io.cairn.log.ratis.storage.HardStateFile.HardState;
 import io.cairn.log.ratis.storage.LogContents.LogDamage;
 import io.cairn.statemachine.Configuration;
@@ -148,8 +147,8 @@ public record LogFiles(Path directory) {
     }
 
     /**
-     * Deletes a log that does not lead to a snapshot, e.g. after a crash right after an install. Ratis would see a gap and
-     * permanently reject further entries. Durable on return. Ratis must not be running.
+     * Deletes a log that does not lead to a snapshot. After a gap Ratis would reject all further entries, and it would pass
+     * on those that the snapshot contradicts. Durable on return. Ratis must not be running.
      *
      * @param lastIncluded index of the snapshot, which covers all committed entries of the log
      */
@@ -158,7 +157,7 @@ public record LogFiles(Path directory) {
         if (segments.isEmpty()) {
             return;
         }
-        LOG.warn("deleting the log in {}: it does not lead to the snapshot at index {}", directory, lastIncluded);
+        LOG.info("deleting the log in {}: it does not lead to the snapshot at index {}", directory, lastIncluded);
         // Newest first, so that a crash leaves no log that begins after the snapshot.
         Collections.reverse(segments);
         for (Segment segment : segments) {
@@ -201,25 +200,39 @@ public record LogFiles(Path directory) {
     /** The addresses in the last configuration that was written; none if it cannot be read. They are not verified. */
     public List<String> addresses() {
         try {
-            return RaftIds.configuration(new ConfigurationFile(directory).read().getConfigurationEntry())
-                    .current()
-                    .stream()
-                    .map(Participant::address)
-                    .toList();
+            return new ConfigurationFile(directory)
+                    .read().current().stream().map(Participant::address).toList();
         } catch (IOException | RuntimeException unreadable) {
             return List.of();
         }
     }
 
+    /** The last index that this peer has recorded as committed; 0 if there is none. */
+    public long commitIndex() throws IOException {
+        return CommitIndexFile.read(directory);
+    }
+
     /**
-     * Like {@link #repairHardState}, for the configuration.
+     * Makes Ratis start with the store's configuration, and count the store's entries as committed. It then accepts no
+     * append that could bring back an older configuration. Ratis must not be running.
      *
-     * @param applied the store's configuration; empty if the store has none for this peer to start from
-     * @param index index of the last entry in the store
+     * @param index of the last entry in the store
      */
-    public void repairConfiguration(Configuration applied, long index) throws IOException {
-        if (exists()) {
-            new ConfigurationFile(directory).repair(applied, index);
+    public void startFrom(Configuration applied, long index) throws IOException {
+        new ConfigurationFile(directory).replace(applied, index);
+        try (CommitIndexFile commit = CommitIndexFile.open(directory)) {
+            commit.raise(index);
         }
+    }
+
+    /**
+     * Makes all files durable. Ratis counts whatever it finds as synced, and would acknowledge entries that a killed process
+     * has left in the page cache. Ratis must not be running.
+     */
+    public void sync() throws IOException {
+        for (Segment segment : segments(0)) {
+            DurableFiles.sync(file(segment));
+        }
+        DurableFiles.sync(directory);
     }
 }

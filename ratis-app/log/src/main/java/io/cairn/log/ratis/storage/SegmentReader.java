@@ -39,8 +39,7 @@ public final class SegmentReader implements CommittedLog {
     private volatile Cursor last = new Cursor(0, 0, 0);
 
     /**
-     * @param purged the last index that a purge or an installed snapshot covers. A file may still have such entries, and
-     *     after an install they may be ones that were never committed.
+     * @param purged the last index that a purge or an installed snapshot covers. A file may still have such entries.
      * @param applied the last index that the log has delivered
      */
     public SegmentReader(Supplier<LogFiles> files, LongSupplier purged, LongSupplier applied) {

@@ -64,6 +64,11 @@ public final class TermDurability {
         open = true;
     }
 
+    /** Holds Raft messages back until the next {@link #open}. */
+    public void close() {
+        open = false;
+    }
+
     public boolean isOpen() {
         return open;
     }
@@ -124,7 +129,8 @@ public final class TermDurability {
         try {
             HardStateFile files = new HardStateFile(current);
             HardState written = files.written();
-            for (int polls = 1; written.term() < term; polls++) {
+            // An election that has been stopped can still write its older term. The copy must never go back to that.
+            for (int polls = 1; written.term() < Math.max(term, durable); polls++) {
                 if (polls > POLLS_MAX) {
                     throw new IOException("term " + term + " was not written within " + POLLS_MAX + " ms");
                 }

@@ -110,7 +110,7 @@ class ElectionTimerTest {
     void shouldMakeAFollowerOfRatisACandidate(@TempDir Path directory) throws Exception {
         try (IdleFollower follower = new IdleFollower(directory);
                 Scheduler thread = new ThreadScheduler("test")) {
-            new ElectionTimer(follower.division(), Duration.ofMillis(200), Clock.SYSTEM).start(thread);
+            new ElectionTimer(follower.division(), Runnable::run, Duration.ofMillis(200), Clock.SYSTEM).start(thread);
 
             Await.until("a candidate", follower.division().getInfo()::isCandidate);
         }

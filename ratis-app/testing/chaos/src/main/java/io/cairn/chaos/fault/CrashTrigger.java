@@ -51,7 +51,6 @@ public enum CrashTrigger {
                     RETIRE_RENAMED,
                     RETIRED,
                     PURGE_ALLOWED,
-                    PURGE_ASKED,
                     PURGED -> SNAPSHOT;
             case INSTALL_BEGUN,
                     INSTALL_PART_WRITTEN,
@@ -61,6 +60,8 @@ public enum CrashTrigger {
                     INSTALL_CLONED,
                     INSTALL_OPENED,
                     INSTALL_IN_CHARGE,
+                    INSTALL_STORED,
+                    INSTALL_LOG_CUT,
                     INSTALL_CONTINUES,
                     INSTALL_ADOPTED -> INSTALL;
             case BACKUP_PINNED, BACKUP_PART_SENT -> BACKUP;
