@@ -60,4 +60,12 @@ class CheckScheduleTest {
         schedule.begun(9);
         assertFalse(schedule.isDue(incomplete(0), 9, later, true));
     }
+
+    @Test
+    void shouldCheckOnceAfterThisPeerHasCopiedASnapshot() {
+        assertFalse(daily.isDueForCopy(incomplete(0), 7));
+        time.advance(CheckSchedule.COPY_DELAY);
+        assertTrue(daily.isDueForCopy(incomplete(0), 7));
+        assertFalse(daily.isDueForCopy(incomplete(0).begin(8, BEGUN), 7), "the leader repeats an incomplete one");
+    }
 }

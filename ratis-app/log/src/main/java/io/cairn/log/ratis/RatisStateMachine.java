@@ -117,7 +117,10 @@ final class RatisStateMachine extends BaseStateMachine {
         try {
             commitIndex().sync();
         } catch (IOException e) {
-            consumer.failed("write of the commit index", e);
+            // Closing interrupts a sync.
+            if (!closing) {
+                consumer.failed("write of the commit index", e);
+            }
         }
     }
 

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.log.ratis.repair.RaftCallGuard;
+import io.cairn.log.ratis.storage.WrittenLog;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,8 +20,10 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +87,43 @@ class LateVoterTest {
             server.acceptRaftCalls();
             assertNotNull(asked.poll(60, TimeUnit.SECONDS));
         });
+    }
+
+    /** The voter went down before the cluster's first entry reached it. */
+    @Test
+    void shouldCountTheVoteOfAPeerWithAnEmptyLog() throws Exception {
+        assertElectedDespite(
+                reply -> reply.setLastEntry(TermIndex.valueOf(0, -1).toProto()));
+    }
+
+    /** A leader sends this to a learner that campaigns because it has a promotion which was never committed. */
+    @Test
+    void shouldNotShutDownBecauseAReplySaysSo() throws Exception {
+        assertElectedDespite(reply -> reply.setShouldShutdown(true));
+    }
+
+    private void assertElectedDespite(UnaryOperator<RequestVoteReplyProto.Builder> change) throws Exception {
+        ScriptedPeer voter = new ScriptedPeer() {
+            @Override
+            RequestVoteReplyProto vote(RequestVoteRequestProto request) throws Exception {
+                return change.apply(super.vote(request).toBuilder()).build();
+            }
+        };
+        int port = Ports.free();
+        Configuration both = new Configuration(
+                List.of(new Participant(1, "127.0.0.1:" + port, true), new Participant(2, voter.listen(), true)),
+                List.of());
+        new WrittenLog(directory, CLUSTER)
+                .term(1)
+                .configuration(1, both.current())
+                .open(0);
+        RatisLog.files(directory, CLUSTER).startFrom(both, 1);
+        try (voter;
+                RatisServer server = log(port, both, Duration.ofMillis(200))) {
+            server.start(CLUSTER);
+            server.acceptRaftCalls();
+            Await.until("it is elected", server.log()::leads);
+        }
     }
 
     private interface Trial {

@@ -208,7 +208,7 @@ class RaftCallGuardTest {
             append = sendAsync(RpcMethod.APPEND_ENTRIES, TERM);
             Await.until("the append has passed its check", () -> server.log().term() == TERM);
             CompletableFuture<byte[]> asked = sendAsync(RpcMethod.REQUEST_VOTE, TERM + 1);
-            Await.until("the vote is decided or waits", () -> asked.isDone() || isVoteWaiting());
+            Await.until("the vote is decided or waits", () -> asked.isDone() || isWaitingForTheAppend());
             vote = asked;
         }
 
@@ -220,13 +220,32 @@ class RaftCallGuardTest {
                 "voted for a candidate whose log lacks the entry");
     }
 
+    /** Elected without the entry, it would commit another in its place, and then acknowledge this one. */
+    @Test
+    void shouldNotCampaignWithoutAnEntryThatItIsAboutToAcknowledge() throws Exception {
+        server.acceptRaftCalls();
+        CompletableFuture<byte[]> append;
+        CompletableFuture<byte[]> transfer;
+        AutoCloseableLock log = ((RaftLogBase) server.log().division().getRaftLog()).writeLock();
+        try (log) {
+            append = sendAsync(RpcMethod.APPEND_ENTRIES, TERM);
+            Await.until("the append has passed its check", () -> server.log().term() == TERM);
+            CompletableFuture<byte[]> asked = sendAsync(RpcMethod.START_ELECTION, TERM);
+            Await.until("the request is decided or waits", () -> asked.isDone() || isWaitingForTheAppend());
+            assertFalse(asked.isDone(), "decided by a log that lacks the entry");
+            transfer = asked;
+        }
+        append.join();
+        transfer.join();
+    }
+
     private CompletableFuture<byte[]> sendAsync(RpcMethod method, long term) {
         return CompletableFuture.supplyAsync(
                 () -> assertDoesNotThrow(() -> ScriptedPeer.send(port, method, request(method, OWN, term))),
                 task -> DaemonThreads.start("caller", task));
     }
 
-    private static boolean isVoteWaiting() {
+    private static boolean isWaitingForTheAppend() {
         return Thread.getAllStackTraces().entrySet().stream()
                 .filter(thread -> thread.getKey().getState() == Thread.State.BLOCKED && thread.getValue().length > 0)
                 .anyMatch(thread -> thread.getValue()[0].getClassName().equals(RaftCallGuard.class.getName()));

@@ -1,6 +1,7 @@
 package io.cairn.log.transport;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -48,5 +49,13 @@ class FrameCodecTest {
         ByteBuf header =
                 Unpooled.buffer().writeLong(FrameCodec.PREFACE).writeInt(length).writeZero(5);
         assertThrows(CorruptedFrameException.class, () -> receiver.writeInbound(header));
+    }
+
+    /** Its handlers are gone, so Netty would log a stack trace for each write. */
+    @Test
+    void shouldNotReportTheWritesThatFailOnAClosedConnection() {
+        sender.close();
+        FrameCodec.write(sender, new Frame(2, 1, new byte[0]));
+        assertDoesNotThrow(sender::checkException);
     }
 }

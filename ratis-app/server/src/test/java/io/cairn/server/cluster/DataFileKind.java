@@ -22,10 +22,11 @@ enum DataFileKind {
             "store/.*/(LOCK|LOG.*|IDENTITY|OPTIONS-\\d+)",
             "checkpoints/.*/(CURRENT|MANIFEST-\\d+|OPTIONS-\\d+|IDENTITY)"),
     IDENTITY("identity"),
+    PROVENANCE("provenance"),
     HARD_STATE("raft/.*/raft-meta"),
     HARD_STATE_COPY("raft/.*/raft-meta\\.copy"),
     CONFIGURATION("raft/.*/raft-meta\\.conf"),
-    CONFIGURATION_SUM("raft/.*/raft-meta\\.conf\\.sum"),
+    COMMIT_INDEX("raft/.*/commit-index"),
     CLOSED_LOG("raft/.*/log_\\d+-\\d+"),
     OPEN_LOG("raft/.*/log_inprogress_\\d+"),
     /** Linked into all snapshots that have it. */

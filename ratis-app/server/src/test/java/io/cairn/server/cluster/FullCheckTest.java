@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.etcd.MoveLeaderRequest;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.FullCheck;
@@ -17,6 +18,7 @@ import io.cairn.server.config.PeerConfigReader;
 import io.cairn.statemachine.store.Inspection;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Directories;
+import io.cairn.testkit.EtcdClient;
 import io.cairn.testkit.ServerAddress;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -114,6 +116,68 @@ class FullCheckTest {
         waitsForAMemberThatIsDown();
         raisesTheAlarmWithoutAMajority();
         outvotesOnceTheAlarmIsCleared();
+    }
+
+    @Test
+    void shouldNotLetACopyOfWrongDataOutvoteTheOnlyGoodMember() throws Exception {
+        startAll();
+        client.kv().put("key", "value");
+        restartWith(1, 'x');
+        lead(0);
+        client.kv().put("other", "value");
+        Stream.of(0, 1).forEach(i -> client.snapshots().create(addresses.get(i).clientUrl(), Await.LONG));
+        wipe(2);
+        assertEquals("valux", valueAt(2), "it has copied the follower");
+
+        check();
+        Await.until(
+                "the alarm is raised",
+                () -> !client.maintenance().alarms().alarms().isEmpty());
+        assertEquals(List.of(), List.copyOf(stops));
+
+        // What docs/operations.md advises: the member with the right data leads, and the others are reset.
+        wipe(1);
+        wipe(2);
+        assertEquals(
+                List.of("value", "value", "value"),
+                Stream.of(0, 1, 2).map(this::valueAt).toList());
+        assertTrue(check().complete());
+        assertEquals(List.of(), client.maintenance().alarms().alarms());
+        Await.until("the copies count as witnesses", () -> Files.notExists(data(2).resolve("provenance")));
+    }
+
+    private void lead(int i) {
+        Await.until("n" + i + " leads", () -> {
+            for (int other = 0; other < size; other++) {
+                if (other != i && peers[other].leadingTerm() != 0) {
+                    try (EtcdClient leader = new EtcdClient(addresses.get(other))) {
+                        leader.maintenance()
+                                .moveLeader(MoveLeaderRequest.newBuilder()
+                                        .setTargetID(peers[i].info().memberId())
+                                        .build());
+                    }
+                }
+            }
+            return peers[i].leadingTerm() != 0;
+        });
+    }
+
+    private void wipe(int i) throws Exception {
+        peers[i].close();
+        DurableFiles.delete(data(i));
+        start(i);
+        awaitReady(i);
+        Await.until(
+                "it has published its name",
+                () -> client.members().list().members().stream()
+                        .noneMatch(member -> member.name().isEmpty()));
+    }
+
+    private String valueAt(int i) {
+        try (EtcdClient one = new EtcdClient(addresses.get(i))) {
+            one.awaitConnected();
+            return one.get("key").getValue().toStringUtf8();
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -21,8 +22,10 @@ import org.apache.ratis.util.Timestamp;
 record OutsideVote(Division division, RequestVoteRequestProto request) {
     /** A leader leaves it to Ratis to refuse: the candidate has been removed, or this leader is about to step down. */
     boolean applies() {
+        RaftConfiguration configuration = division.getRaftConf();
         return !division.getInfo().isLeader()
-                && !(VoterRole.isVoter(division, division.getId()) && VoterRole.isVoter(division, candidate()));
+                && !(VoterRole.isVoter(configuration, division.getId())
+                        && VoterRole.isVoter(configuration, candidate()));
     }
 
     /** Blocks for the disk. A granted vote is in Ratis' file on return. */

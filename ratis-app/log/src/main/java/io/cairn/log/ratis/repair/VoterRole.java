@@ -69,12 +69,12 @@ public final class VoterRole {
     }
 
     private static RaftPeerRole configured(Division division) {
-        return isVoter(division, division.getId()) ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER;
+        return isVoter(division.getRaftConf(), division.getId()) ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER;
     }
 
-    /** Whether the peer is among the new voters of the division's latest configuration. */
-    public static boolean isVoter(Division division, RaftPeerId peer) {
-        return division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
+    /** Whether the peer is among the new voters of a configuration. */
+    public static boolean isVoter(RaftConfiguration configuration, RaftPeerId peer) {
+        return configuration.getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
                 .anyMatch(voter -> voter.getId().equals(peer));
     }
 }

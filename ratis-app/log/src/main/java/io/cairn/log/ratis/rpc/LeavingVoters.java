@@ -6,7 +6,6 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
-import org.apache.ratis.server.RaftServer.Division;
 
 /**
  * Keeps a voter that is being removed from getting the longest log. Ratis does not let it campaign during joint
@@ -16,18 +15,20 @@ import org.apache.ratis.server.RaftServer.Division;
  * @param matchIndex of a follower of this leader
  */
 record LeavingVoters(ToLongFunction<RaftPeerId> matchIndex) {
-    /** The index after the last entry that the follower may be sent. */
-    long end(Division leader, RaftPeerId follower) {
-        long end = leader.getRaftLog().getNextIndex();
-        RaftConfiguration configuration = leader.getRaftConf();
+    /**
+     * The index after the last entry that the follower may be sent.
+     *
+     * @param end the index after the leader's last entry
+     */
+    long end(RaftConfiguration configuration, RaftPeerId leader, long end, RaftPeerId follower) {
         boolean wasVoter = configuration.getPreviousPeers(RaftPeerRole.FOLLOWER).stream()
                 .anyMatch(voter -> voter.getId().equals(follower));
-        if (!wasVoter || VoterRole.isVoter(leader, follower)) {
+        if (!wasVoter || VoterRole.isVoter(configuration, follower)) {
             return end;
         }
         long[] ends = configuration.getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
                 .map(RaftPeer::getId)
-                .mapToLong(voter -> voter.equals(leader.getId()) ? end : matchIndex.applyAsLong(voter) + 1)
+                .mapToLong(voter -> voter.equals(leader) ? end : matchIndex.applyAsLong(voter) + 1)
                 .sorted()
                 .toArray();
         return Math.min(end, ends[(ends.length - 1) / 2]);

@@ -216,7 +216,7 @@ public final class Replicator extends LogAppenderBase {
         }
         while (hasRoom() && hasUnsentEntries() && !shared.pause().isPaused(id)) {
             long next = nextToSend();
-            long end = shared.leaving().end(getServer(), getFollowerId());
+            long end = endOfSendable();
             if (next >= end) {
                 hold();
                 return;
@@ -224,6 +224,12 @@ public final class Replicator extends LogAppenderBase {
             delayedCommit.cancel(false);
             sendInOrder(progress.entries(next, end), next);
         }
+    }
+
+    private long endOfSendable() {
+        long end = getRaftLog().getNextIndex();
+        Division leader = getServer();
+        return shared.leaving().end(leader.getRaftConf(), leader.getMemberId().getPeerId(), end, getFollowerId());
     }
 
     private void sendInstall(InstallSnapshotRequestProto request) {

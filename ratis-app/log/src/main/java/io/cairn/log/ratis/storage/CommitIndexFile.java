@@ -1,5 +1,6 @@
 package io.cairn.log.ratis.storage;
 
+import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -17,22 +18,24 @@ public final class CommitIndexFile implements AutoCloseable {
     static final String NAME = "commit-index";
     private static final int BYTES = 2 * Long.BYTES;
 
-    /** Not a channel, which an interrupt of any of its users would close. */
+    private final Path path;
+
+    /** Not a channel, which an interrupt would close. */
     private final RandomAccessFile file;
 
     private final ByteBuffer buffer = ByteBuffer.allocate(BYTES);
     private volatile long written;
     private volatile long synced;
 
-    private CommitIndexFile(RandomAccessFile file, long written) {
-        this.file = file;
+    private CommitIndexFile(Path path, long written) throws IOException {
+        this.path = path;
+        this.file = new RandomAccessFile(path.toFile(), "rw");
         this.written = written;
     }
 
     /** @param directory Ratis' "current" directory of the group, where the file is created if it is missing */
     public static CommitIndexFile open(Path directory) throws IOException {
-        long index = read(directory);
-        return new CommitIndexFile(new RandomAccessFile(directory.resolve(NAME).toFile(), "rw"), index);
+        return new CommitIndexFile(directory.resolve(NAME), read(directory));
     }
 
     /** 0 if the file is missing or damaged. */
@@ -58,14 +61,14 @@ public final class CommitIndexFile implements AutoCloseable {
     /** Blocks until what has been written is durable. */
     public synchronized void sync() throws IOException {
         long index = written;
-        if (index > synced && file.getFD().valid()) {
-            file.getFD().sync();
+        if (index > synced) {
+            DurableFiles.sync(path);
             synced = index;
         }
     }
 
     @Override
-    public synchronized void close() throws IOException {
+    public void close() throws IOException {
         file.close();
     }
 }
