@@ -58,7 +58,8 @@ final class CheckSchedule {
     }
 
     /**
-     * Whether this peer should begin a check because none has begun since it copied a snapshot.
+     * Whether this peer should begin a check because none has confirmed the snapshot that it copied. A later one that is
+     * incomplete is left to the leader to repeat.
      *
      * @param index the last one in that snapshot; 0 if there is no such copy
      */
@@ -68,9 +69,13 @@ final class CheckSchedule {
             copiedAt = clock.nanoTime();
         }
         return index > 0
-                && status.index() <= index
+                && (status.index() <= index || status.isComplete())
                 && !settings.interval().isZero()
                 && clock.nanoTime() - copiedAt >= COPY_DELAY.toNanos();
+    }
+
+    void begunForCopy() {
+        copiedAt = clock.nanoTime();
     }
 
     private static Duration retryDelay(CheckStatus status) {

@@ -19,6 +19,7 @@ import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.store.View;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -158,11 +159,16 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     /** A copy is no witness until a check has compared it with all other members, so it asks for one. */
     private void confirmCopy(Tally tally) throws IOException {
         Provenance provenance = replica.witnesses().own();
-        if (tally.status().isComplete()) {
-            provenance.confirmed(tally.status().index());
+        CheckStatus status = tally.status();
+        // The check may have been completed before this peer had its present store, or before it was a member.
+        if (status.isComplete()
+                && worker.standsBy(status)
+                && Set.copyOf(status.hashes().values()).size() == 1) {
+            provenance.confirmed(status.index());
         }
-        if (schedule.isDueForCopy(tally.status(), provenance.copiedIndex()) && isSupported() && hasEnded(tally)) {
+        if (schedule.isDueForCopy(status, provenance.copiedIndex()) && isSupported() && hasEnded(tally)) {
             begin(Requester.CLUSTER).join();
+            schedule.begunForCopy();
         }
     }
 

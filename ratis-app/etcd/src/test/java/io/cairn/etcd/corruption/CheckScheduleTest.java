@@ -67,5 +67,7 @@ class CheckScheduleTest {
         time.advance(CheckSchedule.COPY_DELAY);
         assertTrue(daily.isDueForCopy(incomplete(0), 7));
         assertFalse(daily.isDueForCopy(incomplete(0).begin(8, BEGUN), 7), "the leader repeats an incomplete one");
+        daily.begunForCopy();
+        assertFalse(daily.isDueForCopy(incomplete(0), 7));
     }
 }
