@@ -37,6 +37,7 @@
     <module>bom</module>
     <module>testing/testkit</module>
     <module>testing/chaos</module>
+    <module>testing/explorer</module>
     <module>testing/conformance</module>
   </modules>
 

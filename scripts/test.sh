@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Runs the tests: test.sh [--quick | --all]
 # Without an argument, what CI runs for each push: static checks, build, unit and cluster tests, then the scripts, the README
-# and a minute of chaos. Installs Cairn's artifacts in the local Maven repository. CONTRIBUTING.md has a table.
+# and a minute each of scenarios and of chaos. Installs Cairn's artifacts in the local Maven repository. CONTRIBUTING.md has a table.
 #   --quick   only static checks, build and unit tests: needs a JDK and Maven, but neither root nor the ports of a cluster
 #   --all     also the tests tagged "slow", a coverage report, the release artifacts, the container image, the chart on
-#             Kubernetes, other programs' class paths, backups in S3, migration from and to etcd, and a long chaos campaign (CHAOS_MINUTES, 45 by default)
+#             Kubernetes, other programs' class paths, backups in S3, migration from and to etcd, all enumerated scenarios,
+#             and a long chaos campaign (CHAOS_MINUTES, 45 by default)
 # CAIRN_ETCD_BIN, a directory with etcd and etcdctl, adds the tests that compare with etcd.
 # OLDER_ETCD, the directory that dev/test/older-etcd.sh prints, repeats those of migration with etcd 3.4 to 3.6.
 set -euo pipefail
@@ -67,6 +68,7 @@ group_minutes=20
 case $tier in
   push)
     maven+=(install -Dtest.excluded.tags=slow)
+    scenarios=(--minutes 1)
     chaos=(--minutes 1)
     scripts_beside=(readme secure disk)
     scripts_after=(debian page)
@@ -77,6 +79,7 @@ case $tier in
     test_minutes=90
     group_minutes=180
     rm -f "$CAIRN_HOME/target/jacoco.exec"
+    scenarios=(--all)
     chaos=(--minutes "${CHAOS_MINUTES:-45}")
     scripts_beside=(readme logs state-machines secure disk host-names etcd-snapshot from-etcd image)
     scripts_after=(debian page outage backup continuous-backup undo memory)
@@ -126,6 +129,8 @@ if [[ $tier != --quick ]]; then
     section "the chart on Kubernetes"
     "$DEV/test/kubernetes.sh"
   fi
+  section "scenarios"
+  "$DEV/explore.sh" "${scenarios[@]}"
   section "chaos"
   # Fresh seeds each time. However slow the machine is, every response must be correct.
   "$DEV/chaos.sh" --rate 30 "${chaos[@]}"

@@ -35,7 +35,7 @@ awk -v tour="$TOUR" '
 
 tar -xzf "${archives[-1]}" -C "$dir"
 cd "$dir"/cairn-*/
-! find . -name '*-tests.jar' -o -name 'cairn-testkit*' -o -name 'cairn-chaos*' -o -name 'junit*' -o -path ./scripts/dev | grep . \
+! find . -name '*-tests.jar' -o -name 'cairn-testkit*' -o -name 'cairn-chaos*' -o -name 'cairn-explorer*' -o -name 'junit*' -o -path ./scripts/dev | grep . \
   || die "the distribution contains test tooling"
 bash -euxo pipefail "$dir/tour.sh"
 say "passed: every command of the tour"

@@ -42,7 +42,7 @@ for artifact in cairn-client cairn-embedded; do
 done
 
 step "test tooling is not published"
-! find repository "$unpacked/lib" | grep -E -- '-tests\.jar|cairn-(testkit|chaos|conformance)' || die "these are test tooling"
+! find repository "$unpacked/lib" | grep -E -- '-tests\.jar|cairn-(testkit|chaos|explorer|conformance)' || die "these are test tooling"
 
 step "both packages carry the SBOM and the notices"
 dpkg-deb --extract cairn_*.deb "$work/deb"

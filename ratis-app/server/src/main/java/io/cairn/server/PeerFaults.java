@@ -2,6 +2,7 @@ package io.cairn.server;
 
 import io.cairn.etcd.EtcdServer;
 import io.cairn.etcd.port.ClientConnections;
+import io.cairn.log.ReplicatedLog;
 import io.cairn.log.node.RaftNode;
 import java.time.Duration;
 import java.util.function.LongPredicate;
@@ -14,6 +15,16 @@ public final class PeerFaults {
     PeerFaults(RaftNode log, EtcdServer etcd) {
         this.log = log;
         this.etcd = etcd;
+    }
+
+    /** The peer's log, for tests that drive it without a client port. */
+    public ReplicatedLog log() {
+        return log;
+    }
+
+    /** Whether the peer responds to clients, or would if it had a client port. */
+    public boolean serves() {
+        return etcd.serves();
     }
 
     /** Rejects messages from these peers, by member id. The predicate runs on network threads for each message. */

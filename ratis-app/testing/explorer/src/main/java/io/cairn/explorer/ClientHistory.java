@@ -1,0 +1,61 @@
+package io.cairn.explorer;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Checks that reads and writes are linearizable. Each write puts a new key, and each read returns all keys. So the revisions
+ * give the only possible order, and no search is needed. Thread-safe.
+ */
+final class ClientHistory {
+    /** Of a store without keys. */
+    private static final long FIRST_REVISION = 1;
+
+    private final Observations observations;
+    private final Map<Long, String> keys = new HashMap<>();
+    private long latest = FIRST_REVISION;
+
+    ClientHistory(Observations observations) {
+        this.observations = observations;
+    }
+
+    /** The highest revision that any client has seen. A request that begins now must take effect after it. */
+    synchronized long latest() {
+        return latest;
+    }
+
+    /** @param before {@link #latest} when the write began */
+    synchronized void written(String peer, long before, String key, long revision) {
+        observations.count("writes acknowledged");
+        if (revision <= before) {
+            observations.violation("lost write: " + peer + " wrote at revision " + revision + ", after " + before);
+        }
+        saw(peer, key, revision);
+        latest = Math.max(latest, revision);
+    }
+
+    /**
+     * @param before {@link #latest} when the read began
+     * @param found the keys by the revision that wrote them
+     */
+    synchronized void read(String peer, long before, long revision, Map<Long, String> found) {
+        observations.count("linearizable reads");
+        if (revision < before) {
+            observations.violation("stale read: " + peer + " returned revision " + revision + ", after " + before);
+        }
+        if (found.size() != revision - FIRST_REVISION) {
+            observations.violation(
+                    "lost or repeated write: " + peer + " has " + found.size() + " keys at revision " + revision);
+        }
+        found.forEach((written, key) -> saw(peer, key, written));
+        latest = Math.max(latest, revision);
+    }
+
+    private void saw(String peer, String key, long revision) {
+        String other = keys.putIfAbsent(revision, key);
+        if (other != null && !other.equals(key)) {
+            observations.violation(
+                    "two histories: revision " + revision + " wrote " + other + ", but " + key + " on " + peer);
+        }
+    }
+}

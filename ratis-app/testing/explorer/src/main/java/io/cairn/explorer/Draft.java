@@ -1,0 +1,188 @@
+package io.cairn.explorer;
+
+import io.cairn.explorer.Step.Verb;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * A scenario that is being written, and the cluster as it will be if no step is refused. The model only spares scenarios that
+ * would do nothing: {@link Interpreter} decides from the real cluster what a step may do and must achieve.
+ */
+final class Draft {
+    /** Fewer tolerate no fault at all. */
+    private static final int VOTERS_MIN = 2;
+
+    private final int founders;
+    private final IntUnaryOperator choice;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<String> voters = new ArrayList<>();
+    private final List<String> learners = new ArrayList<>();
+    /** The step that brings each one back, in the order in which they left. */
+    private final Map<String, Verb> absent = new LinkedHashMap<>();
+
+    private final Set<String> affected = new LinkedHashSet<>();
+    private int peers;
+    private boolean possible = true;
+
+    /** @param choice picks a position below the given number of candidates */
+    Draft(int founders, IntUnaryOperator choice) {
+        this.founders = founders;
+        this.choice = choice;
+        while (peers < founders) {
+            voters.add("n" + ++peers);
+        }
+        step(Verb.LEAD, "n1");
+    }
+
+    Draft step(Verb verb, String... names) {
+        steps.add(new Step(verb, List.of(names)));
+        return this;
+    }
+
+    void require(boolean condition) {
+        possible &= condition;
+    }
+
+    void requireMajority() {
+        require(2 * presentVoters().size() > voters.size());
+    }
+
+    boolean isPossible() {
+        return possible;
+    }
+
+    boolean isVoter(String peer) {
+        return voters.contains(peer);
+    }
+
+    List<String> present() {
+        return members().filter(peer -> !absent.containsKey(peer)).toList();
+    }
+
+    String presentMember() {
+        return pick(present());
+    }
+
+    String presentVoter() {
+        return pick(presentVoters());
+    }
+
+    String presentVoterBut(String other) {
+        return pick(presentVoters().stream().filter(peer -> !peer.equals(other)).toList());
+    }
+
+    String absentMember() {
+        return pick(members().filter(absent::containsKey).toList());
+    }
+
+    /** Adds one if there is none. It may be absent: a leader promotes a learner that has only just left. */
+    String learner() {
+        if (learners.isEmpty()) {
+            addLearner();
+        }
+        return pick(learners);
+    }
+
+    private Stream<String> members() {
+        return Stream.concat(voters.stream(), learners.stream());
+    }
+
+    private List<String> presentVoters() {
+        return voters.stream().filter(peer -> !absent.containsKey(peer)).toList();
+    }
+
+    private String pick(List<String> candidates) {
+        require(!candidates.isEmpty());
+        return candidates.isEmpty() ? "nobody" : candidates.get(choice.applyAsInt(candidates.size()));
+    }
+
+    void leave(String peer, Verb how, Verb back) {
+        step(how, peer).absent(peer, back);
+    }
+
+    void absent(String peer, Verb back) {
+        absent.put(peer, back);
+        affected.add(peer);
+    }
+
+    void crashWhileCut(String peer) {
+        leave(peer, Verb.CRASH, Verb.START);
+        step(Verb.HEAL, peer);
+    }
+
+    /** The peer that has been away longest returns, and leads before the next one does, so that it has to catch that one up. */
+    void bringBack() {
+        require(!absent.isEmpty());
+        absent.keySet().stream().findFirst().ifPresent(peer -> {
+            step(Objects.requireNonNull(absent.remove(peer)), peer);
+            if (isVoter(peer) && 2 * presentVoters().size() > voters.size()) {
+                step(Verb.LEAD, peer);
+            }
+        });
+    }
+
+    void addVoter() {
+        add(Verb.ADD, voters);
+        // Cairn refuses a voter unless the others alone are a majority afterwards.
+        require(2 * (presentVoters().size() - 1) > voters.size());
+    }
+
+    void addLearner() {
+        add(Verb.ADD_LEARNER, learners);
+    }
+
+    private void add(Verb verb, List<String> kind) {
+        String peer = "n" + ++peers;
+        require(peers <= PortBlock.PEERS_MAX);
+        kind.add(peer);
+        affected.add(peer);
+        step(verb, peer);
+    }
+
+    void promote(String learner) {
+        learners.remove(learner);
+        voters.add(learner);
+        step(Verb.PROMOTE, learner).requireMajority();
+    }
+
+    void remove(String member) {
+        voters.remove(member);
+        learners.remove(member);
+        require(voters.size() >= VOTERS_MIN);
+        step(Verb.REMOVE, member).requireMajority();
+    }
+
+    void replace(String voter, String learner) {
+        require(voters.remove(voter));
+        learners.remove(learner);
+        voters.add(learner);
+        step(Verb.REPLACE, voter, learner).requireMajority();
+    }
+
+    /**
+     * Ends the scenario: everyone returns, each affected peer leads, and the last leader crashes.
+     *
+     * @param leaderCrashesFirst whether the absent peers return to an election, in which they vote with what they knew
+     */
+    Scenario end(String name, boolean leaderCrashesFirst) {
+        if (leaderCrashesFirst) {
+            requireMajority();
+            require(!absent.isEmpty());
+            step(Verb.CRASH_LEADER);
+        }
+        while (!absent.isEmpty()) {
+            bringBack();
+        }
+        step(Verb.SETTLE);
+        affected.stream().filter(this::isVoter).forEach(peer -> step(Verb.LEAD, peer));
+        step(Verb.CRASH_LEADER);
+        return new Scenario(name, founders, steps);
+    }
+}

@@ -1,0 +1,177 @@
+package io.cairn.explorer;
+
+import io.cairn.explorer.ExploredPeer.Harm;
+import io.cairn.log.Replica;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The peers of one scenario and their network. For the scenario's thread. */
+final class ExploredCluster implements AutoCloseable {
+    private final Path directory;
+    private final PortBlock ports;
+    private final Observations observations;
+    private final Links links = new Links();
+    private final ObservedLog observed;
+    private final ProxyNetwork network;
+    private final Map<String, ExploredPeer> peers = new LinkedHashMap<>();
+    private final List<ExploredPeer> founders = new ArrayList<>();
+    /** Those whose removal was requested, whatever came of it. */
+    private final Set<ExploredPeer> leaving = new HashSet<>();
+
+    ExploredCluster(Path directory, PortBlock ports, Observations observations) {
+        this.directory = directory;
+        this.ports = ports;
+        this.observations = observations;
+        observed = new ObservedLog(observations);
+        network = new ProxyNetwork(ports, links, observed);
+    }
+
+    Links links() {
+        return links;
+    }
+
+    ObservedLog observed() {
+        return observed;
+    }
+
+    void found(int voters) throws IOException {
+        for (int i = 1; i <= voters; i++) {
+            founders.add(create("n" + i));
+        }
+        // The first one decides the list of founders, and would wait before it asked the others again.
+        for (int i = voters - 1; i >= 0; i--) {
+            start(founders.get(i));
+        }
+    }
+
+    ExploredPeer create(String name) {
+        return peers.computeIfAbsent(name, absent -> new ExploredPeer(name, directory, ports, network, observations));
+    }
+
+    /** Founders keep their first flags, unless those name a peer that is gone. */
+    void start(ExploredPeer peer) throws IOException {
+        boolean founds = founders.contains(peer) && founders.stream().noneMatch(leaving::contains);
+        String members = (founds ? founders : peers())
+                .stream().map(other -> other.name() + "=" + url(other.name())).collect(Collectors.joining(","));
+        peer.start(List.of(
+                "--initial-cluster=" + members, "--initial-cluster-state=" + (founds ? "new" : "existing")));
+    }
+
+    String url(String name) {
+        return ports.advertised(name).url();
+    }
+
+    Optional<ExploredPeer> peer(String name) {
+        return Optional.ofNullable(peers.get(name));
+    }
+
+    List<ExploredPeer> peers() {
+        return List.copyOf(peers.values());
+    }
+
+    List<ExploredPeer> running() {
+        return peers().stream().filter(ExploredPeer::isUp).toList();
+    }
+
+    boolean isPresent(ExploredPeer peer) {
+        return peer.isUp() && !links.isCut(peer.name());
+    }
+
+    void markLeaving(ExploredPeer peer) {
+        leaving.add(peer);
+    }
+
+    boolean isLeaving(ExploredPeer peer) {
+        return leaving.contains(peer);
+    }
+
+    /** Whether its removal is committed. A wiped peer is still there under its old id, at its address. */
+    boolean isRemoved(ExploredPeer peer) {
+        String address = ports.advertised(peer.name()).hostPort();
+        return isLeaving(peer) && groups().flatMap(List::stream).noneMatch(p -> p.address().equals(address));
+    }
+
+    /** Its place in the last committed configuration. */
+    Optional<Participant> member(ExploredPeer peer) {
+        return members().stream().filter(member -> member.id() == peer.id()).findFirst();
+    }
+
+    List<Participant> members() {
+        return groups().findFirst().orElse(List.of());
+    }
+
+    /** Whether no membership change is under way. */
+    boolean isStable() {
+        return groups().map(Set::copyOf).distinct().count() == 1
+                && observed.configurationsInForce().stream().allMatch(Configuration::isStable);
+    }
+
+    /** Each list of members of which a leader may need a majority. */
+    private Stream<List<Participant>> groups() {
+        return observed.configurationsInForce().stream()
+                .flatMap(configuration -> Stream.of(configuration.current(), configuration.previous()))
+                .filter(group -> !group.isEmpty());
+    }
+
+    /** Whether Raft promises progress. */
+    boolean hasLiveMajority() {
+        return hasLiveMajorityWithout(0);
+    }
+
+    boolean hasLiveMajorityWithout(long id) {
+        return groups().allMatch(group -> isLiveMajority(voters(group), id));
+    }
+
+    static List<Long> voters(List<Participant> group) {
+        return group.stream().filter(Participant::voter).map(Participant::id).toList();
+    }
+
+    /** A peer that was set back may yet stop, so it does not count until it has caught up. */
+    boolean isLiveMajority(Collection<Long> voters, long without) {
+        long live = peers().stream()
+                .filter(peer -> isPresent(peer) && peer.harm() != Harm.SET_BACK)
+                .filter(peer -> voters.contains(peer.id()) && peer.id() != without)
+                .count();
+        return 2 * live > voters.size();
+    }
+
+    Optional<ExploredPeer> leader() {
+        return peers().stream()
+                .filter(peer -> isPresent(peer) && peer.log().replica().raft().leadsReady())
+                .max(Comparator.comparingLong(peer -> peer.log().replica().raft().term()));
+    }
+
+    /** One line, for a failure. */
+    String describe() {
+        return peers().stream().map(this::describe).collect(Collectors.joining("; "));
+    }
+
+    private String describe(ExploredPeer peer) {
+        if (!isPresent(peer)) {
+            return peer.name() + (peer.isUp() ? " is cut off" : " is down");
+        }
+        Replica replica = peer.log().replica();
+        return peer.name() + " is " + Step.word(replica.role()) + " in term " + replica.raft().term() + " at commit "
+                + replica.raft().commit();
+    }
+
+    @Override
+    public void close() {
+        try (network) {
+            peers().forEach(ExploredPeer::crash);
+        }
+    }
+}

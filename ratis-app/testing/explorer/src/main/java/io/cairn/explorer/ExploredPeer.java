@@ -1,0 +1,170 @@
+package io.cairn.explorer;
+
+import io.cairn.log.ReplicatedLog;
+import io.cairn.log.StartRefusedException;
+import io.cairn.server.Peer;
+import io.cairn.server.config.ConfigException;
+import io.cairn.server.config.PeerConfig;
+import io.cairn.server.config.PeerConfigReader;
+import io.cairn.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One peer through all its runs, and what the scenario has done to it. For the scenario's thread. */
+final class ExploredPeer {
+    /** Short, yet long enough for peers that share two cores with other scenarios. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(300);
+
+    /** What the scenario has done to the disk, until the peer has recovered from it. */
+    enum Harm {
+        NONE,
+        EMPTY,
+        DAMAGED,
+        SET_BACK
+    }
+
+    /** Why a peer stopped itself, or refused to start. */
+    record Stop(String message, Throwable cause) {}
+
+    private final String name;
+    private final PeerDisk disk;
+    private final PortBlock ports;
+    private final ProxyNetwork network;
+    private final Observations observations;
+    private CompletableFuture<Stop> stop = new CompletableFuture<>();
+    private @Nullable Peer peer;
+    private Harm harm = Harm.EMPTY;
+    private long id;
+    private long appliedAtStop;
+
+    ExploredPeer(String name, Path directory, PortBlock ports, ProxyNetwork network, Observations observations) {
+        this.name = name;
+        this.disk = new PeerDisk(directory.resolve(name));
+        this.ports = ports;
+        this.network = network;
+        this.observations = observations;
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** The member id of its last run. */
+    long id() {
+        return id;
+    }
+
+    PeerDisk disk() {
+        return disk;
+    }
+
+    Harm harm() {
+        return harm;
+    }
+
+    void harm(Harm done) {
+        harm = done;
+        if (done != Harm.NONE) {
+            appliedAtStop = 0;
+        }
+    }
+
+    /** The index that it had applied when it last stopped; 0 if its disk was harmed since. */
+    long appliedAtStop() {
+        return appliedAtStop;
+    }
+
+    boolean isUp() {
+        return peer != null;
+    }
+
+    boolean serves() {
+        return peer != null && peer.faults().serves();
+    }
+
+    ReplicatedLog log() {
+        return Objects.requireNonNull(peer, name + " is down").faults().log();
+    }
+
+    /** Returns each stop once. */
+    Optional<Stop> takeStop() {
+        Stop found = stop.getNow(null);
+        if (found != null) {
+            stop = new CompletableFuture<>();
+        }
+        return Optional.ofNullable(found);
+    }
+
+    /** @param clusterFlags say whether it founds a cluster, and with whom */
+    void start(List<String> clusterFlags) throws IOException {
+        CompletableFuture<Stop> stopOfRun = new CompletableFuture<>();
+        stop = stopOfRun;
+        PeerConfig config = config(clusterFlags);
+        ScenarioLog.speakAs(name);
+        try {
+            peer = Peer.start(config, (what, cause) -> stopOfRun.complete(new Stop(what, cause)));
+            id = log().replica().memberId();
+            network.connect(name, id);
+            observations.count("peers started");
+        } catch (StartRefusedException refused) {
+            stopOfRun.complete(new Stop(String.valueOf(refused.getMessage()), refused));
+        } finally {
+            ScenarioLog.speakAs(ScenarioLog.EXPLORER);
+        }
+    }
+
+    private PeerConfig config(List<String> clusterFlags) {
+        Stream<String> own = Stream.of(
+                "--name=" + name,
+                "--data-dir=" + disk.directory(),
+                "--listen-peer-urls=" + ports.listening(name).url(),
+                "--initial-advertise-peer-urls=" + ports.advertised(name).url(),
+                "--election-timeout=" + ELECTION_TIMEOUT.toMillis(),
+                "--max-learners=" + PortBlock.PEERS_MAX,
+                "--memory-limit=256MiB",
+                "--disk-warn-bytes=0",
+                "--disk-purge-bytes=0",
+                "--disk-refuse-bytes=0",
+                "--disk-reserve-bytes=0");
+        try {
+            return PeerConfigReader.readEmbedded(
+                    Stream.concat(own, clusterFlags.stream()).toArray(String[]::new),
+                    warning -> {},
+                    directory -> Optional.empty());
+        } catch (ConfigException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    void stop() {
+        end(Peer::close);
+    }
+
+    void crash() {
+        end(Peer::halt);
+    }
+
+    private void end(Consumer<Peer> how) {
+        Peer running = peer;
+        if (running == null) {
+            return;
+        }
+        ReplicatedLog log = log();
+        appliedAtStop = Math.max(appliedAtStop, log.replica().appliedIndex().get());
+        peer = null;
+        try {
+            how.accept(running);
+        } finally {
+            network.disconnect(name);
+        }
+        Await.until(name + " has let go of its files", log.store()::isReleased);
+    }
+}

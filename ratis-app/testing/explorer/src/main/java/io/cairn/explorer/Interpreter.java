@@ -1,0 +1,265 @@
+package io.cairn.explorer;
+
+import io.cairn.explorer.ExploredPeer.Harm;
+import io.cairn.log.Replica;
+import io.cairn.log.raft.Pipelining;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.testkit.Await;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Carries out steps. Any step is allowed at any time: one that would go beyond the faults that Raft tolerates is
+ * {@link Refused}, and progress is demanded exactly while a majority is live. For the scenario's thread.
+ */
+final class Interpreter {
+    private final ExploredCluster cluster;
+    private final Observations observations;
+    private final ClientRequests clients;
+    private final PeerMonitor monitor;
+    private final MemberSteps members;
+    private int steps;
+
+    Interpreter(ExploredCluster cluster, Observations observations) {
+        this.cluster = cluster;
+        this.observations = observations;
+        clients = new ClientRequests(observations);
+        monitor = new PeerMonitor(cluster, clients, observations);
+        members = new MemberSteps(cluster, monitor, observations);
+    }
+
+    void begin(int voters) throws IOException {
+        cluster.found(voters);
+        monitor.await("the cluster is founded", () -> cluster.peers().stream().allMatch(members::hasJoined));
+        cluster.peers().forEach(peer -> peer.harm(Harm.NONE));
+    }
+
+    /** Each step races with a write, on another peer each time. After it, a live majority must commit. */
+    void run(Step step) throws IOException {
+        List<ExploredPeer> running = cluster.running();
+        if (!running.isEmpty()) {
+            write(running.get(steps++ % running.size()));
+        }
+        try {
+            perform(step);
+        } finally {
+            monitor.inspect();
+        }
+        commit();
+    }
+
+    private void perform(Step step) throws IOException {
+        Links links = cluster.links();
+        switch (step.verb()) {
+            case STOP -> up(step).stop();
+            case CRASH -> up(step).crash();
+            case CRASH_LEADER -> leader().crash();
+            case START -> start(peer(step, 0));
+            case SERVE -> serve(up(step));
+            case WIPE -> wipe(peer(step, 0));
+            case DAMAGE -> damage(up(step));
+            case SAVE_DISK -> saveDisk(up(step));
+            case OLD_DISK -> setBack(peer(step, 0));
+            case CUT -> links.cut(peer(step, 0).name());
+            case ISOLATE -> isolate(up(step));
+            case DELAY -> links.delay(peer(step, 0).name());
+            case HEAL -> links.heal(peer(step, 0).name(), false);
+            case HEAL_LATE -> links.heal(peer(step, 0).name(), true);
+            case LEAD -> lead(up(step));
+            case ELECT -> lead(successor());
+            case SNAPSHOT -> cluster.peers().stream().filter(cluster::isPresent).forEach(this::snapshot);
+            case ADD -> members.add(step.peers().get(0), false);
+            case ADD_LEARNER -> members.add(step.peers().get(0), true);
+            case PROMOTE -> members.promote(peer(step, 0));
+            case REMOVE -> members.remove(peer(step, 0));
+            case REPLACE -> members.replace(peer(step, 0), peer(step, 1));
+            case INTERRUPT_JOINT -> links.interrupt(true, up(step).name());
+            case INTERRUPT_FINAL -> links.interrupt(false, up(step).name());
+            case SETTLE -> settle();
+        }
+    }
+
+    private ExploredPeer peer(Step step, int position) {
+        return cluster.peer(step.peers().get(position)).orElseThrow(() -> new Refused("it was never added"));
+    }
+
+    private ExploredPeer up(Step step) {
+        ExploredPeer peer = peer(step, 0);
+        Refused.unless(peer.isUp(), "it is down");
+        return peer;
+    }
+
+    private CompletableFuture<?> write(ExploredPeer peer) {
+        return clients.write(peer.name(), peer.log());
+    }
+
+    /** Returns false if no majority is live. */
+    private boolean commit() {
+        return monitor.awaitSuccess(
+                "a live majority elects a leader and commits",
+                () -> cluster.leader().map(this::write));
+    }
+
+    private ExploredPeer leader() {
+        monitor.await("a live majority elects a leader", () -> cluster.leader().isPresent() || !cluster.hasLiveMajority());
+        Refused.unless(cluster.hasLiveMajority(), "no majority");
+        return cluster.leader().orElseGet(this::leader);
+    }
+
+    private ExploredPeer successor() {
+        ExploredPeer leader = leader();
+        return cluster.peers().stream()
+                .filter(peer -> peer != leader && cluster.isPresent(peer) && isVoter(peer) && !cluster.isLeaving(peer))
+                .findFirst()
+                .orElseThrow(() -> new Refused("no other voter"));
+    }
+
+    private boolean isVoter(ExploredPeer peer) {
+        return cluster.member(peer).filter(Participant::voter).isPresent();
+    }
+
+    private void lead(ExploredPeer peer) {
+        BooleanSupplier mayLead = () -> cluster.isPresent(peer) && cluster.hasLiveMajority() && !cluster.isRemoved(peer);
+        monitor.await(peer.name() + " catches up", () -> !mayLead.getAsBoolean() || hasCaughtUp(peer));
+        Refused.unless(mayLead.getAsBoolean(), "absent, removed or no majority");
+        Refused.unless(isVoter(peer), "no voter");
+        AtomicReference<CompletableFuture<?>> transfer = new AtomicReference<>(CompletableFuture.completedFuture(null));
+        monitor.await(peer.name() + " takes over as the leader", () -> {
+            Optional<ExploredPeer> other = cluster.leader().filter(leader -> leader != peer);
+            if (other.isPresent() && Objects.requireNonNull(transfer.get()).isDone()) {
+                transfer.set(other.get().log().leadership().transfer(peer.id()));
+            }
+            return !mayLead.getAsBoolean() || cluster.leader().equals(Optional.of(peer));
+        });
+    }
+
+    /** A peer with a new directory becomes a voter only after it serves, and its old id leaves in the same change. */
+    private boolean hasCaughtUp(ExploredPeer peer) {
+        return members.hasJoined(peer) && (peer.harm() == Harm.NONE || peer.harm() == Harm.DAMAGED);
+    }
+
+    private void start(ExploredPeer peer) throws IOException {
+        Refused.unless(!peer.isUp(), "it is up");
+        if (peer.harm() == Harm.EMPTY) {
+            Refused.unless(!cluster.isLeaving(peer), "it has no data, and may be no member");
+            Refused.unless(cluster.hasLiveMajority(), "it has no data, and no majority to join");
+        }
+        cluster.start(peer);
+    }
+
+    private void serve(ExploredPeer peer) {
+        Refused.unless(peer.harm() == Harm.NONE, "it has to catch up first");
+        monitor.await(peer.name() + " serves", () -> !peer.isUp() || peer.serves());
+        monitor.checkState(peer);
+    }
+
+    /** Raft forgives the loss of a disk only if a majority of the others has everything that it acknowledged. */
+    private void crashForGood(ExploredPeer peer) {
+        Refused.unless(cluster.isStable() && cluster.hasLiveMajorityWithout(peer.id()), "no majority without it");
+        peer.crash();
+        Refused.unless(commit(), "no majority without it");
+    }
+
+    private void wipe(ExploredPeer peer) {
+        crashForGood(peer);
+        peer.disk().wipe();
+        peer.harm(Harm.EMPTY);
+    }
+
+    private void saveDisk(ExploredPeer peer) throws IOException {
+        Refused.unless(peer.harm() == Harm.NONE, "it has not recovered");
+        peer.crash();
+        peer.disk().save();
+        cluster.start(peer);
+        monitor.await(peer.name() + " catches up", () -> peer.serves() || !cluster.hasLiveMajority());
+    }
+
+    private void setBack(ExploredPeer peer) throws IOException {
+        Refused.unless(peer.disk().isSaved(), "no disk was saved");
+        crashForGood(peer);
+        peer.disk().setBack();
+        peer.harm(Harm.SET_BACK);
+    }
+
+    private void damage(ExploredPeer peer) throws IOException {
+        Refused.unless(peer.harm() == Harm.NONE, "it has not recovered");
+        // Someone must keep a good copy of what it purges.
+        Refused.unless(cluster.hasLiveMajorityWithout(peer.id()), "no majority without it");
+        snapshot(peer);
+        peer.stop();
+        Refused.unless(peer.disk().damage(), "no shared table");
+        peer.harm(Harm.DAMAGED);
+    }
+
+    private void snapshot(ExploredPeer peer) {
+        if (peer.serves()) {
+            CompletableFuture<?> taken = peer.log().snapshots().create();
+            monitor.await(peer.name() + " takes a snapshot", () -> taken.isDone() || !peer.isUp());
+            observations.count(ClientRequests.succeeded(taken) ? "snapshots" : "snapshots that failed");
+        }
+    }
+
+    private void isolate(ExploredPeer peer) {
+        cluster.links().holdEntries(peer.name());
+        for (int i = 0; i < Pipelining.DEPTH_MAX; i++) {
+            write(peer);
+            // Writes that arrive together share an entry.
+            Await.pause();
+        }
+        cluster.links().cut(peer.name());
+        Replica replica = peer.log().replica();
+        observations.count(
+                "uncommitted entries isolated",
+                replica.status().log().lastIndex() - replica.raft().commit());
+    }
+
+    /** Heals and starts everything. Then every member must catch up, and every removed peer must stop. */
+    private void settle() throws IOException {
+        cluster.links().cancelInterruption();
+        cluster.peers().forEach(peer -> cluster.links().heal(peer.name(), true));
+        for (ExploredPeer peer : cluster.peers()) {
+            if (!peer.isUp() && peer.harm() != Harm.EMPTY && !monitor.hasStoppedAsRemoved(peer)) {
+                cluster.start(peer);
+            }
+        }
+        commit();
+        for (ExploredPeer peer : cluster.peers()) {
+            monitor.await(peer.name() + " catches up, or stops if it was removed", () -> hasSettled(peer));
+        }
+        for (ExploredPeer peer : cluster.running()) {
+            monitor.awaitSuccess(
+                    peer.name() + " serves a linearizable read",
+                    () -> Optional.of(clients.read(peer.name(), peer.log())));
+        }
+    }
+
+    private boolean hasSettled(ExploredPeer peer) throws IOException {
+        if (cluster.isRemoved(peer)) {
+            return !peer.isUp();
+        }
+        if (!peer.isUp() && !monitor.hasStoppedAsRemoved(peer) && (cluster.isStable() || !cluster.isLeaving(peer))) {
+            cluster.start(peer);
+        }
+        return hasCaughtUp(peer);
+    }
+
+    /** Settles, and compares the log files. They are crashed together, since a graceful stop would purge what is to be compared. */
+    void end() throws IOException {
+        settle();
+        List<ExploredPeer> running = cluster.running();
+        long clusterId = running.get(0).log().replica().clusterId();
+        running.forEach(monitor::checkState);
+        running.forEach(peer -> cluster.links().cut(peer.name()));
+        for (ExploredPeer peer : running) {
+            peer.crash();
+            monitor.checkRepair(peer);
+            long applied = peer.appliedAtStop();
+            cluster.observed().checkFiles(peer.name(), peer.disk().log(clusterId, applied), applied);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.cairn.explorer;
+
+import io.cairn.statemachine.Configuration;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a message between two peers arrives. A cut holds messages, as TCP does, until it is healed. Thread-safe. */
+final class Links {
+    /** Each way. At this distance a leader keeps as many entries in flight as it ever does. */
+    private static final Duration DELAY = Duration.ofMillis(16);
+
+    private record Held(String from, String to, CompletableFuture<Void> arrival) {}
+
+    /** The first configuration of this kind reaches only the receiver. Then its leader is cut off. */
+    private record Interruption(boolean joint, String receiver) {}
+
+    private final Set<String> cut = new HashSet<>();
+    private final Set<String> delayed = new HashSet<>();
+    private final Set<String> withoutEntries = new HashSet<>();
+    private final List<Held> held = new ArrayList<>();
+    private @Nullable Interruption interruption;
+    private boolean sawJoint;
+
+    synchronized void cut(String peer) {
+        cut.add(peer);
+    }
+
+    synchronized boolean isCut(String peer) {
+        return cut.contains(peer);
+    }
+
+    synchronized void delay(String peer) {
+        delayed.add(peer);
+    }
+
+    /** Holds this leader's entries. Its heartbeats pass, so that it goes on leading. */
+    synchronized void holdEntries(String leader) {
+        withoutEntries.add(leader);
+    }
+
+    synchronized void interrupt(boolean joint, String receiver) {
+        interruption = new Interruption(joint, receiver);
+        sawJoint = false;
+    }
+
+    synchronized boolean awaitsInterruption() {
+        return interruption != null;
+    }
+
+    synchronized void cancelInterruption() {
+        interruption = null;
+        List.copyOf(withoutEntries).stream().filter(peer -> !isCut(peer)).forEach(peer -> heal(peer, true));
+    }
+
+    /** @param deliver whether the held messages arrive now, or fail */
+    synchronized void heal(String peer, boolean deliver) {
+        cut.remove(peer);
+        delayed.remove(peer);
+        withoutEntries.remove(peer);
+        List<Held> released = held.stream()
+                .filter(message -> message.from().equals(peer) || message.to().equals(peer))
+                .filter(message -> !deliver || !isCut(message.from()) && !isCut(message.to()))
+                .toList();
+        held.removeAll(Set.copyOf(released));
+        for (Held message : released) {
+            if (deliver) {
+                message.arrival().complete(null);
+            } else {
+                message.arrival().completeExceptionally(new IOException("lost in a partition"));
+            }
+        }
+    }
+
+    /** Completes when the message arrives. Delays are timed on the given thread, which keeps their order. */
+    synchronized CompletableFuture<Void> carry(String from, String to, ScheduledExecutorService timer) {
+        if (isCut(from) || isCut(to)) {
+            return hold(from, to);
+        }
+        if (!delayed.contains(from) && !delayed.contains(to)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.runAsync(
+                () -> {}, task -> timer.schedule(task, DELAY.toNanos(), TimeUnit.NANOSECONDS));
+    }
+
+    /** Like {@link #carry}, for a request with entries. */
+    synchronized CompletableFuture<Void> carryEntries(
+            String from, String to, List<ObservedLog.Sent> entries, ScheduledExecutorService timer) {
+        Interruption planned = interruption;
+        if (planned != null && !isCut(from) && hasConfiguration(entries, planned.joint())) {
+            holdEntries(from);
+            if (to.equals(planned.receiver())) {
+                interruption = null;
+                cut(from);
+                return CompletableFuture.completedFuture(null);
+            }
+            return hold(from, to);
+        }
+        return planned == null && withoutEntries.contains(from) ? hold(from, to) : carry(from, to, timer);
+    }
+
+    /** Each new leader also writes a stable configuration, so only one that follows a joint one is final. */
+    private boolean hasConfiguration(List<ObservedLog.Sent> entries, boolean joint) {
+        for (ObservedLog.Sent entry : entries) {
+            Configuration configuration = entry.configuration();
+            if (configuration != null) {
+                sawJoint |= !configuration.isStable();
+                if (sawJoint && configuration.isStable() != joint) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private CompletableFuture<Void> hold(String from, String to) {
+        Held message = new Held(from, to, new CompletableFuture<>());
+        held.add(message);
+        return message.arrival();
+    }
+}

@@ -1,0 +1,38 @@
+package io.cairn.explorer;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** What one scenario has shown: the guarantees that were broken, and how often things happened. Thread-safe. */
+final class Observations {
+    /** One fault breaks a guarantee again with every message. The first few say it all. */
+    private static final int VIOLATIONS_MAX = 5;
+
+    private final Set<String> violations = new LinkedHashSet<>();
+    private final Map<String, Long> counts = new TreeMap<>();
+
+    synchronized void violation(String description) {
+        if (violations.size() < VIOLATIONS_MAX) {
+            violations.add(description);
+        }
+    }
+
+    synchronized List<String> violations() {
+        return List.copyOf(violations);
+    }
+
+    void count(String event) {
+        count(event, 1);
+    }
+
+    synchronized void count(String event, long times) {
+        counts.merge(event, times, Long::sum);
+    }
+
+    synchronized Map<String, Long> counts() {
+        return new TreeMap<>(counts);
+    }
+}

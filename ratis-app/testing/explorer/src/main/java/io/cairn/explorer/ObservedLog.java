@@ -1,0 +1,173 @@
+package io.cairn.explorer;
+
+import io.cairn.log.ratis.storage.LogContents;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Position;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one log that all peers must agree on, put together from their messages. It checks Raft's election safety, log matching,
+ * leader completeness and state machine safety. Indices are Cairn's, which begin at 1. Thread-safe.
+ */
+final class ObservedLog {
+    /**
+     * @param content a hash
+     * @param configuration null unless it is a configuration entry
+     */
+    record Sent(Position position, int content, @Nullable Configuration configuration) {}
+
+    /** An AppendEntries request, which follows {@link Position#START} if it begins the log. */
+    record Append(String leader, long term, Position previous, List<Sent> entries, long commit) {}
+
+    private record Linked(Position previous, int content) {}
+
+    /** @param knownInTerm a term by which it was committed; leaders of earlier terms need not have it */
+    private record Committed(long term, long knownInTerm) {}
+
+    private final Observations observations;
+    private final Map<Long, String> leaders = new HashMap<>();
+    private final Map<Position, Linked> entries = new HashMap<>();
+    private final Map<Position, Configuration> configurations = new HashMap<>();
+    private final TreeMap<Long, Committed> committed = new TreeMap<>();
+
+    ObservedLog(Observations observations) {
+        this.observations = observations;
+    }
+
+    synchronized void sent(Append append) {
+        String other = leaders.putIfAbsent(append.term(), append.leader());
+        if (other == null) {
+            observations.count("leaders elected");
+        } else if (!other.equals(append.leader())) {
+            observations.violation("two leaders: " + other + " and " + append.leader() + " in term " + append.term());
+        }
+        Position previous = append.previous();
+        for (Sent entry : append.entries()) {
+            record(append.leader(), previous, entry);
+            Committed known = committed.get(entry.position().index());
+            if (known != null && known.knownInTerm() <= append.term()) {
+                compare(append.leader() + " sends", entry.position(), known);
+            }
+            previous = entry.position();
+        }
+    }
+
+    private void record(String leader, Position previous, Sent entry) {
+        Linked linked = new Linked(previous, entry.content());
+        if (!entries.computeIfAbsent(entry.position(), first -> linked).equals(linked)) {
+            observations.violation(
+                    "logs differ: " + leader + " sends " + entry.position() + " with another content or predecessor");
+        }
+        if (entry.configuration() != null) {
+            configurations.put(entry.position(), entry.configuration());
+        }
+    }
+
+    /** A commit index counts only once a follower has accepted it, because that of an early commit is just an offer. */
+    synchronized void accepted(Append append) {
+        List<Sent> sent = append.entries();
+        Position at = sent.isEmpty() ? append.previous() : sent.get(sent.size() - 1).position();
+        while (at.index() > 0) {
+            if (at.index() <= append.commit()) {
+                Committed known = committed.putIfAbsent(at.index(), new Committed(at.term(), append.term()));
+                if (known != null) {
+                    compare(append.leader() + " commits", at, known);
+                    return;
+                }
+            }
+            Linked linked = entries.get(at);
+            at = linked == null ? Position.START : linked.previous();
+        }
+    }
+
+    /** Checks the log files of a stopped peer, including the entries that its snapshots cover. */
+    synchronized void checkFiles(String peer, LogContents files, long applied) {
+        if (files.damage() != null) {
+            observations.violation("logs differ: that of " + peer + " is unreadable: " + files.damage());
+        }
+        for (long index = files.first(); index <= Math.min(applied, files.last().index()); index++) {
+            Committed known = committed.get(index);
+            if (known != null) {
+                compare(peer + " keeps", new Position(files.term(index), index), known);
+                observations.count("entries compared on disk");
+            }
+        }
+    }
+
+    private void compare(String who, Position entry, Committed known) {
+        if (entry.term() != known.term()) {
+            observations.violation("logs differ: " + who + " " + entry + ", but "
+                    + new Position(known.term(), entry.index()) + " was committed");
+        }
+    }
+
+    /** Checks that the configuration that Raft works with is not one that the peer's store has left behind. */
+    synchronized void checkConfiguration(String peer, Configuration raft, Configuration stored, long applied) {
+        boolean earlier = configurations(at -> at.index() <= applied).anyMatch(old -> isSame(old, raft));
+        boolean current = Stream.concat(Stream.of(stored), configurations(at -> at.index() > applied))
+                .anyMatch(later -> isSame(later, raft) || follows(raft, later));
+        if (earlier && !current) {
+            observations.violation("old configuration: " + peer + " works with " + describe(raft) + ", but has applied " + describe(stored));
+        }
+    }
+
+    private static String describe(Configuration configuration) {
+        String current = describe(configuration.current());
+        return configuration.isStable() ? current : describe(configuration.previous()) + " -> " + current;
+    }
+
+    private static String describe(List<Participant> group) {
+        long voters = group.stream().filter(Participant::voter).count();
+        return voters + " voters of " + group.stream().map(Participant::address).sorted().toList();
+    }
+
+    private Stream<Configuration> configurations(Predicate<Position> where) {
+        return configurations.entrySet().stream()
+                .filter(entry -> where.test(entry.getKey()))
+                .map(Map.Entry::getValue);
+    }
+
+    private static boolean isSame(Configuration one, Configuration other) {
+        return isSame(one.current(), other.current()) && isSame(one.previous(), other.previous());
+    }
+
+    private static boolean isSame(List<Participant> one, List<Participant> other) {
+        return Set.copyOf(one).equals(Set.copyOf(other));
+    }
+
+    /** A leader works with its next configuration before it has sent it to anyone. */
+    private static boolean follows(Configuration next, Configuration before) {
+        return next.isStable() != before.isStable()
+                && isSame(next.isStable() ? next.current() : next.previous(), before.current());
+    }
+
+    /** The last committed configuration, and then those that may still be committed. Empty before the first commit. */
+    synchronized List<Configuration> configurationsInForce() {
+        Optional<Position> last =
+                configurations.keySet().stream().filter(this::isCommitted).max(Comparator.naturalOrder());
+        if (last.isEmpty()) {
+            return List.of();
+        }
+        Map.Entry<Long, Committed> end = committed.lastEntry();
+        return Stream.concat(
+                        configurations(last.get()::equals),
+                        configurations(at ->
+                                at.index() > end.getKey() && at.term() >= end.getValue().term()))
+                .toList();
+    }
+
+    private boolean isCommitted(Position position) {
+        Committed known = committed.get(position.index());
+        return known != null && known.term() == position.term();
+    }
+}

@@ -1,0 +1,167 @@
+package io.cairn.explorer;
+
+import io.cairn.explorer.ExploredPeer.Harm;
+import io.cairn.explorer.ExploredPeer.Stop;
+import io.cairn.log.FailStop.RepairableException;
+import io.cairn.log.ReplicatedLog;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.store.View;
+import io.cairn.testkit.Await;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after the peers whenever the scenario waits: keeps a read going on each, checks its state, and restarts it where
+ * Cairn or an operator would. For the scenario's thread.
+ */
+final class PeerMonitor {
+    /** Elections take less than a second. This allows for requests that time out after seven, on a busy machine. */
+    private static final Duration DEADLINE = Duration.ofSeconds(40);
+
+    /** Reads are what an idle cluster spends its CPU on. */
+    private static final Duration READ_INTERVAL = Duration.ofMillis(100);
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
+
+    /** Ends a scenario that has broken a guarantee. */
+    static final class Violated extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private record Read(ReplicatedLog run, long beganNanos, CompletableFuture<?> response) {}
+
+    private final ExploredCluster cluster;
+    private final ClientRequests clients;
+    private final Observations observations;
+    private final Map<ExploredPeer, Read> reads = new HashMap<>();
+    private final Set<ExploredPeer> stoppedAsRemoved = new HashSet<>();
+
+    PeerMonitor(ExploredCluster cluster, ClientRequests clients, Observations observations) {
+        this.cluster = cluster;
+        this.clients = clients;
+        this.observations = observations;
+    }
+
+    /** @param promise what must become true, which is a violation if it does not */
+    void await(String promise, Callable<Boolean> condition) {
+        try {
+            Await.until(promise, DEADLINE, () -> {
+                inspect();
+                return condition.call();
+            });
+        } catch (Await.Overdue overdue) {
+            observations.violation("no progress: " + overdue.getMessage() + " (" + cluster.describe() + ")");
+            throw new Violated();
+        }
+    }
+
+    /** Sends a request again and again until it succeeds. Returns false as soon as no majority is live. */
+    boolean awaitSuccess(String promise, Supplier<Optional<CompletableFuture<?>>> request) {
+        AtomicReference<Optional<CompletableFuture<?>>> last = new AtomicReference<>(Optional.empty());
+        BooleanSupplier succeeded = () -> Objects.requireNonNull(last.get()).filter(ClientRequests::succeeded).isPresent();
+        await(promise, () -> {
+            if (!cluster.hasLiveMajority()) {
+                return true;
+            }
+            last.updateAndGet(sent -> sent.filter(one -> !one.isCompletedExceptionally()).or(request));
+            return succeeded.getAsBoolean();
+        });
+        return succeeded.getAsBoolean();
+    }
+
+    boolean hasStoppedAsRemoved(ExploredPeer peer) {
+        return stoppedAsRemoved.contains(peer);
+    }
+
+    void inspect() throws IOException {
+        for (ExploredPeer peer : cluster.peers()) {
+            Optional<Stop> stop = peer.takeStop();
+            if (stop.isPresent()) {
+                onStop(peer, stop.get());
+            } else if (peer.isUp()) {
+                inspect(peer);
+            }
+        }
+        if (!observations.violations().isEmpty()) {
+            throw new Violated();
+        }
+    }
+
+    private void inspect(ExploredPeer peer) {
+        Read last = reads.get(peer);
+        long now = System.nanoTime();
+        boolean sameRun = last != null && last.run() == peer.log();
+        if (last != null && sameRun && now - last.beganNanos() < READ_INTERVAL.toNanos()) {
+            return;
+        }
+        checkRepair(peer);
+        checkState(peer);
+        if (last != null && sameRun && !last.response().isDone()) {
+            return;
+        }
+        if (last != null && sameRun && ClientRequests.succeeded(last.response()) && peer.harm() != Harm.DAMAGED) {
+            peer.harm(Harm.NONE);
+        }
+        reads.put(peer, new Read(peer.log(), now, clients.read(peer.name(), peer.log())));
+    }
+
+    void checkRepair(ExploredPeer peer) {
+        if (!peer.disk().takeRepairEvidence()) {
+            return;
+        }
+        if (peer.harm() != Harm.DAMAGED) {
+            observations.violation("needless repair: " + peer.name() + " was not damaged");
+        }
+        observations.count("repairs");
+        peer.harm(Harm.NONE);
+    }
+
+    void checkState(ExploredPeer peer) {
+        // In this order: each can only have advanced since the one before was read.
+        boolean serves = peer.serves();
+        try (View view = peer.log().local()) {
+            Configuration raft = peer.log().replica().raft().configuration();
+            long applied = view.position().index();
+            cluster.observed().checkConfiguration(peer.name(), raft, view.configuration(), applied);
+            if (serves && applied < peer.appliedAtStop()) {
+                observations.violation("state went back: " + peer.name() + " serves entry " + applied
+                        + ", but had applied " + peer.appliedAtStop());
+            }
+        }
+    }
+
+    private void onStop(ExploredPeer peer, Stop stop) throws IOException {
+        LOG.info("{} stopped: {}", peer.name(), stop.message(), stop.cause());
+        peer.crash();
+        if (cluster.isLeaving(peer) && stop.message().contains("removed")) {
+            observations.count("removed peers that stopped");
+            stoppedAsRemoved.add(peer);
+        } else if (cluster.isRemoved(peer)) {
+            observations.count("removed peers that stopped without saying so");
+            stoppedAsRemoved.add(peer);
+        } else if (peer.harm() == Harm.DAMAGED && stop.cause() instanceof RepairableException) {
+            cluster.start(peer);
+        } else if (peer.harm() == Harm.DAMAGED && stop.message().contains("Start any other peers")) {
+            observations.count("repairs that found no source yet");
+        } else if (peer.harm() == Harm.SET_BACK && stop.message().contains("cairn member reset")) {
+            observations.count("old disks that were reset");
+            peer.disk().wipe();
+            peer.harm(Harm.EMPTY);
+        } else {
+            observations.violation("needless stop: " + peer.name() + ": " + stop.message());
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.cairn.explorer;
+
+import io.cairn.common.HostPort;
+import io.cairn.log.transport.PeerPort;
+import io.cairn.log.transport.PeerTransport;
+import io.cairn.log.transport.RpcMethod;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/** Stands between the peers: a proxy on each one's advertised address passes messages through {@link Links}. Thread-safe. */
+final class ProxyNetwork implements AutoCloseable {
+    /** Longer than any caller waits, so that only the caller's own timeout counts. */
+    private static final Duration FORWARD_TIMEOUT = Duration.ofMinutes(3);
+
+    /** The sender of the few calls by which a new directory finds its id. They are cut only at the receiver. */
+    private static final String STRANGER = "stranger";
+
+    private final PortBlock ports;
+    private final Links links;
+    private final ObservedLog observed;
+    private final Map<Long, String> names = new ConcurrentHashMap<>();
+    private final Map<String, PeerPort> proxies = new ConcurrentHashMap<>();
+    /** By sender, so that a receiver sees the connections of a crashed peer close. */
+    private final Map<String, PeerTransport> transports = new ConcurrentHashMap<>();
+
+    ProxyNetwork(PortBlock ports, Links links, ObservedLog observed) {
+        this.ports = ports;
+        this.links = links;
+        this.observed = observed;
+    }
+
+    void connect(String peer, long id) throws IOException {
+        names.put(id, peer);
+        HostPort address = ports.advertised(peer);
+        proxies.put(
+                peer,
+                new PeerPort(
+                        new InetSocketAddress(address.host(), address.port()),
+                        null,
+                        () -> (method, request) -> forward(peer, method, request)));
+    }
+
+    /** From now on its address refuses connections, like that of a process that has ended. */
+    void disconnect(String peer) {
+        PeerPort proxy = proxies.remove(peer);
+        if (proxy != null) {
+            proxy.close();
+        }
+        PeerTransport transport = transports.get(peer);
+        if (transport != null && !links.isCut(peer)) {
+            transport.thread().execute(() -> transport.disconnect(new IOException(peer + " is down")));
+        }
+    }
+
+    private CompletableFuture<byte[]> forward(String to, RpcMethod method, byte[] request) throws IOException {
+        long sender = PeerMessages.sender(method, request);
+        String from = names.getOrDefault(sender, STRANGER);
+        PeerTransport transport = transports.computeIfAbsent(from, name -> new PeerTransport("proxy-" + name, null));
+        Function<Void, CompletableFuture<byte[]>> send =
+                arrived -> transport.send(ports.listening(to).hostPort(), method, request, FORWARD_TIMEOUT);
+        CompletableFuture<byte[]> response;
+        if (method == RpcMethod.APPEND_ENTRIES || method == RpcMethod.HEARTBEAT) {
+            // The id tells a wiped peer from its predecessor.
+            ObservedLog.Append append = PeerMessages.append(from + "/" + Long.toHexString(sender), request);
+            observed.sent(append);
+            CompletableFuture<Void> arrival = method == RpcMethod.HEARTBEAT
+                    ? links.carry(from, to, transport.thread())
+                    : links.carryEntries(from, to, append.entries(), transport.thread());
+            response = arrival.thenCompose(send).thenApply(bytes -> observe(append, bytes));
+        } else {
+            response = links.carry(from, to, transport.thread()).thenCompose(send);
+        }
+        return response.thenCompose(
+                bytes -> links.carry(to, from, transport.thread()).thenApply(arrived -> bytes));
+    }
+
+    private byte[] observe(ObservedLog.Append append, byte[] response) {
+        if (PeerMessages.isAccepted(response)) {
+            observed.accepted(append);
+        }
+        return response;
+    }
+
+    @Override
+    public void close() {
+        proxies.values().forEach(PeerPort::close);
+        transports.values().forEach(PeerTransport::close);
+    }
+}

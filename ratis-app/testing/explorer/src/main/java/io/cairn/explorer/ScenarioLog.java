@@ -1,0 +1,77 @@
+package io.cairn.explorer;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.AppenderBase;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the peers of one scenario log. A thread belongs to the scenario and peer that created it, so the few threads that all
+ * peers of a JVM share write to the log of whoever needed them first. Thread-safe.
+ */
+final class ScenarioLog {
+    static final String EXPLORER = "--";
+
+    /** Far more than a scenario logs. It bounds the log that shared threads go on writing to. */
+    private static final int CHARACTERS_MAX = 4 << 20;
+
+    private record Speaker(ScenarioLog log, String name) {}
+
+    private static final InheritableThreadLocal<Speaker> SPEAKER = new InheritableThreadLocal<>();
+
+    static {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                Speaker speaker = SPEAKER.get();
+                if (speaker != null) {
+                    speaker.log().add(speaker.name(), event);
+                }
+            }
+        };
+        appender.start();
+        context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
+        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
+        Stream.of("io.cairn", "org.apache.ratis.server.RaftServer$Division", "org.apache.ratis.server.impl")
+                .forEach(name -> context.getLogger(name).setLevel(Level.INFO));
+    }
+
+    private final long beganMillis = System.currentTimeMillis();
+    private final StringBuilder text = new StringBuilder();
+
+    private ScenarioLog() {}
+
+    /** Begins a log for this thread and those that it creates. */
+    static ScenarioLog begin() {
+        ScenarioLog log = new ScenarioLog();
+        SPEAKER.set(new Speaker(log, EXPLORER));
+        return log;
+    }
+
+    static void speakAs(String name) {
+        SPEAKER.set(new Speaker(SPEAKER.get().log(), name));
+    }
+
+    private synchronized void add(String speaker, ILoggingEvent event) {
+        if (text.length() < CHARACTERS_MAX) {
+            String logger = event.getLoggerName();
+            text.append(event.getTimeStamp() - beganMillis)
+                    .append(' ')
+                    .append(String.join(" ", speaker, event.getLevel().toString(), logger.substring(logger.lastIndexOf('.') + 1)))
+                    .append(": ")
+                    .append(event.getFormattedMessage())
+                    .append('\n')
+                    .append(ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        }
+    }
+
+    synchronized String text() {
+        return text.toString();
+    }
+}

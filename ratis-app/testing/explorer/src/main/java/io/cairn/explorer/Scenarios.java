@@ -1,0 +1,96 @@
+package io.cairn.explorer;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
+
+/** Composes absences and incidents into scenarios. A name lists what its scenario is made of. */
+final class Scenarios {
+    private static final int DRAWN_PARTS_MIN = 4;
+    private static final int DRAWN_PARTS_MAX = 7;
+
+    private record Part(String name, Consumer<Draft> write) {}
+
+    private static final List<Part> ABSENCES = absences("", Draft::presentVoter);
+    private static final List<Part> LEARNER_ABSENCES = absences("learner-", Draft::learner);
+    private static final List<Part> INCIDENTS = Stream.of(Incident.values())
+            .map(incident -> new Part(Step.word(incident), incident::happen))
+            .toList();
+    private static final List<Part> EITHER =
+            Stream.concat(ABSENCES.stream(), INCIDENTS.stream()).toList();
+    private static final List<Part> RETURN = List.of(new Part("return", Draft::bringBack));
+
+    private Scenarios() {}
+
+    private static List<Part> absences(String prefix, Function<Draft, String> peer) {
+        return Stream.of(Absence.values())
+                .map(absence -> new Part(prefix + Step.word(absence), draft -> absence.begin(draft, peer.apply(draft))))
+                .toList();
+    }
+
+    /** All pairs, and the triples around an absent peer, as far as the cluster keeps the majority that they need. */
+    static List<Scenario> enumerated() {
+        return Stream.of(
+                        product(3, List.of(EITHER, EITHER)),
+                        product(5, List.of(EITHER, EITHER)),
+                        product(3, List.of(LEARNER_ABSENCES, INCIDENTS)),
+                        product(3, List.of(ABSENCES, RETURN, ABSENCES)),
+                        product(3, List.of(ABSENCES, INCIDENTS, INCIDENTS)),
+                        product(5, List.of(ABSENCES, ABSENCES, INCIDENTS)))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Scenario> product(int voters, List<List<Part>> factors) {
+        List<List<Part>> sequences = List.of(List.of());
+        for (List<Part> factor : factors) {
+            sequences = sequences.stream()
+                    .flatMap(begun -> factor.stream().map(next -> followedBy(begun, next)))
+                    .toList();
+        }
+        return sequences.stream()
+                .flatMap(parts -> Stream.of(false, true)
+                        .flatMap(crash -> compose("", voters, parts, crash, count -> count - 1).stream()))
+                .toList();
+    }
+
+    private static List<Part> followedBy(List<Part> begun, Part next) {
+        return Stream.concat(begun.stream(), Stream.of(next)).toList();
+    }
+
+    /** A longer scenario, in which any peer may be the one that something happens to. */
+    static Scenario drawn(long seed) {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        List<List<Part>> kinds = List.of(absences("", Draft::presentMember), INCIDENTS, INCIDENTS, RETURN);
+        int voters = random.nextInt(3, 6);
+        int length = random.nextInt(DRAWN_PARTS_MIN, DRAWN_PARTS_MAX + 1);
+        while (true) {
+            List<Part> parts = Stream.generate(() -> kinds.get(random.nextInt(kinds.size())))
+                    .map(kind -> kind.get(random.nextInt(kind.size())))
+                    .limit(length)
+                    .toList();
+            Optional<Scenario> scenario =
+                    compose("seed" + seed + ".", voters, parts, random.nextBoolean(), random::nextInt);
+            if (scenario.isPresent()) {
+                return scenario.get();
+            }
+        }
+    }
+
+    private static Optional<Scenario> compose(
+            String prefix, int voters, List<Part> parts, boolean leaderCrashesFirst, IntUnaryOperator choice) {
+        Draft draft = new Draft(voters, choice);
+        StringBuilder name = new StringBuilder(prefix + voters);
+        for (Part part : parts) {
+            part.write().accept(draft);
+            name.append('.').append(part.name());
+        }
+        Scenario scenario = draft.end(name + (leaderCrashesFirst ? ".crash-leader" : ""), leaderCrashesFirst);
+        return draft.isPossible() ? Optional.of(scenario) : Optional.empty();
+    }
+}
