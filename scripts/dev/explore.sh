@@ -6,8 +6,9 @@
 #   --all           each enumerated scenario once
 #   --match REGEX   each enumerated scenario whose whole name matches, such as '3\.damage\..*'
 #   --list          print the scenarios instead of running them
+#   --keep          save the scenarios that pass, and their logs, too
 #   --seed S        for the order and the drawn scenarios; it does not decide the timing
-#   --parallel P    scenarios at a time (default: three per core)
+#   --parallel P    scenarios at a time (default: two per core)
 #   FILE...         these scenarios
 # A scenario that fails is printed, and saved with its log in data/explorer/. See docs/explorer.md.
 set -euo pipefail

@@ -58,7 +58,7 @@ final class ExploredCluster implements AutoCloseable {
     }
 
     ExploredPeer create(String name) {
-        return peers.computeIfAbsent(name, absent -> new ExploredPeer(name, directory, ports, network, observations));
+        return peers.computeIfAbsent(name, absent -> new ExploredPeer(name, directory, ports, network, observed, observations));
     }
 
     /** Founders keep their first flags, unless those name a peer that is gone. */

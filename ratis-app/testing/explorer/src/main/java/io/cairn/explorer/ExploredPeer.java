@@ -6,6 +6,7 @@ import io.cairn.server.Peer;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
+import io.cairn.statemachine.store.BatchResult;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,10 +35,21 @@ final class ExploredPeer {
     /** Why a peer stopped itself, or refused to start. */
     record Stop(String message, Throwable cause) {}
 
+    private record InstallCounter(Observations observations) implements ReplicatedLog.Listener {
+        @Override
+        public void applied(long index, List<BatchResult> batches) {}
+
+        @Override
+        public void installed() {
+            observations.count("snapshots installed");
+        }
+    }
+
     private final String name;
     private final PeerDisk disk;
     private final PortBlock ports;
     private final ProxyNetwork network;
+    private final ObservedLog observed;
     private final Observations observations;
     private CompletableFuture<Stop> stop = new CompletableFuture<>();
     private @Nullable Peer peer;
@@ -45,11 +57,12 @@ final class ExploredPeer {
     private long id;
     private long appliedAtStop;
 
-    ExploredPeer(String name, Path directory, PortBlock ports, ProxyNetwork network, Observations observations) {
+    ExploredPeer(String name, Path directory, PortBlock ports, ProxyNetwork network, ObservedLog observed, Observations observations) {
         this.name = name;
         this.disk = new PeerDisk(directory.resolve(name));
         this.ports = ports;
         this.network = network;
+        this.observed = observed;
         this.observations = observations;
     }
 
@@ -110,8 +123,9 @@ final class ExploredPeer {
         PeerConfig config = config(clusterFlags);
         ScenarioLog.speakAs(name);
         try {
-            peer = Peer.start(config, (what, cause) -> stopOfRun.complete(new Stop(what, cause)));
+            peer = Peer.start(config, (what, cause) -> stopOfRun.complete(new Stop(what + ": " + cause.getMessage(), cause)));
             id = log().replica().memberId();
+            log().register(new InstallCounter(observations));
             network.connect(name, id);
             observations.count("peers started");
         } catch (StartRefusedException refused) {
@@ -158,7 +172,9 @@ final class ExploredPeer {
             return;
         }
         ReplicatedLog log = log();
-        appliedAtStop = Math.max(appliedAtStop, log.replica().appliedIndex().get());
+        long clusterId = log.replica().clusterId();
+        long applied = log.replica().appliedIndex().get();
+        appliedAtStop = Math.max(appliedAtStop, applied);
         peer = null;
         try {
             how.accept(running);
@@ -166,5 +182,7 @@ final class ExploredPeer {
             network.disconnect(name);
         }
         Await.until(name + " has let go of its files", log.store()::isReleased);
+        // Now, because the next start may discard a log that contradicts the snapshot.
+        observed.checkFiles(name, disk.log(clusterId, applied), applied);
     }
 }

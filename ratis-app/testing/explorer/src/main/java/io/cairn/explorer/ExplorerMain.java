@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class ExplorerMain {
     private static final int PROGRESS_EVERY = 50;
 
-    private final Path failures;
+    private final Path saved;
     private final ExplorerOptions options;
     private final Iterator<Scenario> scenarios;
     private final long beganNanos = System.nanoTime();
@@ -29,8 +29,8 @@ public final class ExplorerMain {
     private int finished;
     private int failed;
 
-    private ExplorerMain(Path failures, ExplorerOptions options) {
-        this.failures = failures;
+    private ExplorerMain(Path saved, ExplorerOptions options) {
+        this.saved = saved;
         this.options = options;
         scenarios = options.scenarios();
     }
@@ -79,11 +79,14 @@ public final class ExplorerMain {
 
     private synchronized void report(ScenarioRun run) throws IOException {
         run.observations().counts().forEach(totals::count);
+        Path file = saved.resolve(run.scenario().name() + ".txt");
+        if (!run.passed() || options.keepsAll()) {
+            Files.createDirectories(saved);
+            Files.writeString(file, run.text());
+            Files.writeString(saved.resolve(run.scenario().name() + ".log"), run.log());
+        }
         if (!run.passed()) {
             failed++;
-            Path file = Files.createDirectories(failures).resolve(run.scenario().name() + ".txt");
-            Files.writeString(file, run.text());
-            Files.writeString(failures.resolve(run.scenario().name() + ".log"), run.log());
             System.out.println("FAILED: " + file + ", with its log beside it\n" + run.text());
         }
         if (++finished % PROGRESS_EVERY == 0) {

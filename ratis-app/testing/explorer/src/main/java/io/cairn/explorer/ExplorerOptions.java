@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 /** The command line, which scripts/dev/explore.sh describes. */
 final class ExplorerOptions {
     /** Scenarios mostly wait for timeouts. More than this many on a core cause elections that nobody asked for. */
-    private static final int PARALLEL_PER_CORE = 3;
+    private static final int PARALLEL_PER_CORE = 2;
 
     /** Each takes ports, some hundred threads and, at times, 200 MB. */
     private static final int PARALLEL_MAX = 12;
@@ -34,6 +34,7 @@ final class ExplorerOptions {
     private Optional<Duration> time = Optional.empty();
     private Optional<Pattern> match = Optional.empty();
     private boolean list;
+    private boolean keep;
 
     ExplorerOptions(List<String> arguments) throws IOException {
         for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
@@ -46,6 +47,7 @@ final class ExplorerOptions {
                 case "--match" -> match = Optional.of(Pattern.compile(rest.next()));
                 case "--all" -> match = Optional.of(Pattern.compile(".*"));
                 case "--list" -> list = true;
+                case "--keep" -> keep = true;
                 default -> files.add(Scenario.read(Path.of(argument)));
             }
         }
@@ -62,6 +64,11 @@ final class ExplorerOptions {
     /** After this time, no further scenario begins. */
     Optional<Duration> time() {
         return time;
+    }
+
+    /** Whether scenarios that pass are saved too. */
+    boolean keepsAll() {
+        return keep;
     }
 
     boolean listsOnly() {

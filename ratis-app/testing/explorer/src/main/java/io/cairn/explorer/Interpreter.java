@@ -12,12 +12,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Carries out steps. Any step is allowed at any time: one that would go beyond the faults that Raft tolerates is
  * {@link Refused}, and progress is demanded exactly while a majority is live. For the scenario's thread.
  */
 final class Interpreter {
+    /** Ten times what a few steps add to the log. */
+    private static final int WRITES = 60;
+
     private final ExploredCluster cluster;
     private final Observations observations;
     private final ClientRequests clients;
@@ -72,6 +76,7 @@ final class Interpreter {
             case HEAL_LATE -> links.heal(peer(step, 0).name(), true);
             case LEAD -> lead(up(step));
             case ELECT -> lead(successor());
+            case WRITE -> IntStream.range(0, WRITES).forEach(i -> commit());
             case SNAPSHOT -> cluster.peers().stream().filter(cluster::isPresent).forEach(this::snapshot);
             case ADD -> members.add(step.peers().get(0), false);
             case ADD_LEARNER -> members.add(step.peers().get(0), true);
@@ -248,18 +253,15 @@ final class Interpreter {
         return hasCaughtUp(peer);
     }
 
-    /** Settles, and compares the log files. They are crashed together, since a graceful stop would purge what is to be compared. */
+    /** Settles, and crashes all peers, which compares their log files. A graceful stop would purge those first. */
     void end() throws IOException {
         settle();
         List<ExploredPeer> running = cluster.running();
-        long clusterId = running.get(0).log().replica().clusterId();
         running.forEach(monitor::checkState);
         running.forEach(peer -> cluster.links().cut(peer.name()));
         for (ExploredPeer peer : running) {
             peer.crash();
             monitor.checkRepair(peer);
-            long applied = peer.appliedAtStop();
-            cluster.observed().checkFiles(peer.name(), peer.disk().log(clusterId, applied), applied);
         }
     }
 }

@@ -95,7 +95,11 @@ final class ObservedLog {
         if (files.damage() != null) {
             observations.violation("logs differ: that of " + peer + " is unreadable: " + files.damage());
         }
-        for (long index = files.first(); index <= Math.min(applied, files.last().index()); index++) {
+        if (!isCommitted(new Position(files.term(applied), applied))) {
+            // It stopped during an install, or has purged all that it applied.
+            return;
+        }
+        for (long index = files.first(); index <= applied; index++) {
             Committed known = committed.get(index);
             if (known != null) {
                 compare(peer + " keeps", new Position(files.term(index), index), known);

@@ -5,6 +5,7 @@ import io.cairn.log.ratis.RatisLog;
 import io.cairn.log.ratis.storage.LogContents;
 import io.cairn.testkit.Directories;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -63,8 +64,12 @@ record PeerDisk(Path directory) {
         Files.move(copy(), directory);
     }
 
-    LogContents log(long clusterId, long applied) throws IOException {
-        return RatisLog.files(directory.resolve("raft"), clusterId).read(applied, null);
+    LogContents log(long clusterId, long applied) {
+        try {
+            return RatisLog.files(directory.resolve("raft"), clusterId).read(applied, null);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private Path copy() {

@@ -10,12 +10,16 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Stands between the peers: a proxy on each one's advertised address passes messages through {@link Links}. Thread-safe. */
 final class ProxyNetwork implements AutoCloseable {
     /** Longer than any caller waits, so that only the caller's own timeout counts. */
     private static final Duration FORWARD_TIMEOUT = Duration.ofMinutes(3);
+
+    /** Shorter than Cairn's own, like the election timeout. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
 
     /** The sender of the few calls by which a new directory finds its id. They are cut only at the receiver. */
     private static final String STRANGER = "stranger";
@@ -37,12 +41,7 @@ final class ProxyNetwork implements AutoCloseable {
     void connect(String peer, long id) throws IOException {
         names.put(id, peer);
         HostPort address = ports.advertised(peer);
-        proxies.put(
-                peer,
-                new PeerPort(
-                        new InetSocketAddress(address.host(), address.port()),
-                        null,
-                        () -> (method, request) -> forward(peer, method, request)));
+        proxies.put(peer, new PeerPort(new InetSocketAddress(address.host(), address.port()), null, () -> new Inbound(peer)));
     }
 
     /** From now on its address refuses connections, like that of a process that has ended. */
@@ -57,9 +56,27 @@ final class ProxyNetwork implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<byte[]> forward(String to, RpcMethod method, byte[] request) throws IOException {
-        long sender = PeerMessages.sender(method, request);
-        String from = names.getOrDefault(sender, STRANGER);
+    /** One connection to a proxy. Across a cut, a real one could not have been opened, but the proxy knows the sender too late. */
+    private final class Inbound implements PeerPort.Responder {
+        private final String to;
+        private boolean established;
+
+        Inbound(String to) {
+            this.to = to;
+        }
+
+        @Override
+        public CompletableFuture<byte[]> respond(RpcMethod method, byte[] request) throws IOException {
+            long sender = PeerMessages.sender(method, request);
+            String from = names.getOrDefault(sender, STRANGER);
+            established |= !links.isCut(from) && !links.isCut(to);
+            return established
+                    ? forward(sender, from, to, method, request)
+                    : new CompletableFuture<byte[]>().orTimeout(CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private CompletableFuture<byte[]> forward(long sender, String from, String to, RpcMethod method, byte[] request) throws IOException {
         PeerTransport transport = transports.computeIfAbsent(from, name -> new PeerTransport("proxy-" + name, null));
         Function<Void, CompletableFuture<byte[]>> send =
                 arrived -> transport.send(ports.listening(to).hostPort(), method, request, FORWARD_TIMEOUT);

@@ -1,5 +1,6 @@
 package io.cairn.explorer;
 
+import io.cairn.explorer.Step.Verb;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -17,7 +18,7 @@ final class Scenarios {
     private record Part(String name, Consumer<Draft> write) {}
 
     private static final List<Part> ABSENCES = absences("", Draft::presentVoter);
-    private static final List<Part> LEARNER_ABSENCES = absences("learner-", Draft::learner);
+    private static final List<Part> LEARNER_ABSENCES = absences("learner-", Scenarios::learnerInSync);
     private static final List<Part> INCIDENTS = Stream.of(Incident.values())
             .map(incident -> new Part(Step.word(incident), incident::happen))
             .toList();
@@ -31,6 +32,11 @@ final class Scenarios {
         return Stream.of(Absence.values())
                 .map(absence -> new Part(prefix + Step.word(absence), draft -> absence.begin(draft, peer.apply(draft))))
                 .toList();
+    }
+
+    /** A learner that has only just left can be promoted if it has nine tenths of the log, so the log must be long enough. */
+    private static String learnerInSync(Draft draft) {
+        return draft.step(Verb.WRITE).learner();
     }
 
     /** All pairs, and the triples around an absent peer, as far as the cluster keeps the majority that they need. */

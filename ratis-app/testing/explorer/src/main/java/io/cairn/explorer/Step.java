@@ -23,6 +23,7 @@ record Step(Verb verb, List<String> peers) {
         HEAL_LATE(1),
         LEAD(1),
         ELECT(0),
+        WRITE(0),
         SNAPSHOT(0),
         ADD(1),
         ADD_LEARNER(1),

@@ -1,0 +1,29 @@
+package io.cairn.explorer;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.testkit.Checkout;
+import io.cairn.testkit.Directories;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the scenarios that once exposed a fault. */
+class KeptScenariosIT {
+    private static final PortBlock PORTS = new PortBlock();
+
+    static Stream<Path> files() {
+        return Directories.files(Checkout.ROOT.resolve("ratis-app/testing/explorer/src/test/resources/scenarios"))
+                .stream()
+                .sorted();
+    }
+
+    @ParameterizedTest
+    @MethodSource("files")
+    void shouldKeepEveryGuarantee(Path file) throws IOException {
+        ScenarioRun run = ScenarioRun.of(Scenario.read(file), PORTS);
+        assertTrue(run.passed(), () -> run.text() + run.log());
+    }
+}

@@ -1,0 +1,102 @@
+package io.cairn.explorer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertViolation;
+
+import io.cairn.log.ratis.storage.LogContents;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Position;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class ObservedLogTest {
+    private static final Configuration THREE = voters(1, 2, 3);
+    private static final Configuration FOUR = voters(1, 2, 3, 4);
+    private static final Configuration JOINT = new Configuration(FOUR.current(), THREE.current());
+
+    private final Observations observations = new Observations();
+    private final ObservedLog log = new ObservedLog(observations);
+
+    @Test
+    void shouldReportTwoLeadersOfOneTerm() {
+        append("n1", 1, 0);
+        append("n2", 1, 0);
+        assertViolation("two leaders");
+    }
+
+    @Test
+    void shouldReportTwoContentsOfOneEntry() {
+        append("n1", 1, 0, entry(1, 1));
+        append("n1", 1, 0, new ObservedLog.Sent(new Position(1, 1), 7, null));
+        assertViolation("another content");
+    }
+
+    @Test
+    void shouldReportALaterLeaderThatContradictsACommittedEntry() {
+        log.accepted(append("n2", 2, 1, entry(2, 1)));
+        append("n1", 1, 0, entry(1, 1));
+        assertEquals(List.of(), observations.violations(), "a deposed leader may");
+        append("n1", 3, 0, entry(1, 1));
+        assertViolation("n1 sends");
+    }
+
+    @Test
+    void shouldReportTwoLeadersThatCommit() {
+        log.accepted(append("n2", 2, 1, entry(2, 1)));
+        log.accepted(append("n1", 1, 1, entry(1, 1)));
+        assertViolation("n1 commits");
+    }
+
+    @Test
+    void shouldReportAFileThatContradictsWhatItsPeerHasApplied() {
+        log.accepted(append("n2", 2, 2, entry(2, 1), entry(2, 2)));
+        LogContents files = new LogContents(1, new Position(2, 2), new TreeMap<>(Map.of(1L, 1L, 2L, 2L)), null);
+        log.checkFiles("n1", files, 2);
+        assertViolation("n1 keeps");
+    }
+
+    @Test
+    void shouldReportAConfigurationOlderThanThatOfTheStore() {
+        append("n1", 1, 0, entry(1, THREE), entry(2, JOINT), entry(3, FOUR));
+        log.checkConfiguration("n2", FOUR, THREE, 1);
+        assertEquals(List.of(), observations.violations(), "a newer one is normal");
+        log.checkConfiguration("n2", THREE, FOUR, 3);
+        assertViolation("old configuration");
+    }
+
+    @Test
+    void shouldKeepAConfigurationInForceUntilTheNextIsCommitted() {
+        log.accepted(append("n1", 1, 1, entry(1, THREE), entry(2, JOINT)));
+        assertEquals(List.of(THREE, JOINT), log.configurationsInForce());
+        log.accepted(append("n1", 1, 2, entry(1, THREE), entry(2, JOINT)));
+        assertEquals(List.of(JOINT), log.configurationsInForce());
+    }
+
+    private ObservedLog.Append append(String leader, long term, long commit, ObservedLog.Sent... entries) {
+        ObservedLog.Append append = new ObservedLog.Append(leader, term, Position.START, List.of(entries), commit);
+        log.sent(append);
+        return append;
+    }
+
+    private static ObservedLog.Sent entry(long term, long index) {
+        return new ObservedLog.Sent(new Position(term, index), 0, null);
+    }
+
+    private static ObservedLog.Sent entry(long index, Configuration configuration) {
+        return new ObservedLog.Sent(new Position(1, index), 0, configuration);
+    }
+
+    private static Configuration voters(long... ids) {
+        return new Configuration(
+                LongStream.of(ids).mapToObj(id -> new Participant(id, "n" + id + ":1", true)).toList(), List.of());
+    }
+
+    private void assertViolation(String words) {
+        assertTrue(observations.violations().toString().contains(words), observations.violations()::toString);
+    }
+}

@@ -1,0 +1,33 @@
+package io.cairn.explorer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ScenariosTest {
+    @Test
+    void shouldReadBackEveryScenarioThatItPrints() {
+        Stream.concat(Scenarios.enumerated().stream(), LongStream.range(0, 100).mapToObj(Scenarios::drawn))
+                .forEach(one -> assertEquals(one, Scenario.parse(one.name(), one.text(Map.of(0, "a comment")))));
+    }
+
+    @Test
+    void shouldDrawTheSameScenarioFromTheSameSeed() {
+        assertEquals(Scenarios.drawn(1), Scenarios.drawn(1));
+        assertNotEquals(Scenarios.drawn(1).steps(), Scenarios.drawn(2).steps());
+    }
+
+    @Test
+    void shouldWipeTwoPeersOnlyOfFive() {
+        List<String> names = Scenarios.enumerated().stream().map(Scenario::name).toList();
+        assertTrue(names.contains("5.wipe.wipe"));
+        assertFalse(names.contains("3.wipe.wipe"));
+    }
+}
