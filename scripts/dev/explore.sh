@@ -25,7 +25,7 @@ build_if_needed
 find_java java
 peer_jvm_flags
 # Peers live for seconds, so the optimizing compiler would cost more than it saves. Each start takes a direct buffer of 12 MiB.
-exec "$JAVA_HOME/bin/java" -Xmx2g -XX:MaxDirectMemorySize=2g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$NO_LEAK_DETECTION" \
-  "${PEER_FLAGS[@]}" -Djava.library.path="$CAIRN_DIST/lib/native" \
+exec "$JAVA_HOME/bin/java" -Xmx2g -XX:MaxDirectMemorySize=2g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC \
+  "$NO_LEAK_DETECTION" "${PEER_FLAGS[@]}" -Djava.library.path="$CAIRN_DIST/lib/native" \
   -cp "$TESTING/explorer/target/classes:$TESTING/testkit/target/classes:$CAIRN_DIST/lib/*" \
   io.cairn.explorer.ExplorerMain "$CAIRN_DATA/explorer" "$@"

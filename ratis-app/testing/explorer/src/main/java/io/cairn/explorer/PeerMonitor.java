@@ -32,7 +32,7 @@ final class PeerMonitor {
     private static final Duration DEADLINE = Duration.ofSeconds(40);
 
     /** Reads are what an idle cluster spends its CPU on. */
-    private static final Duration READ_INTERVAL = Duration.ofMillis(100);
+    private static final Duration READ_INTERVAL = Duration.ofMillis(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
 

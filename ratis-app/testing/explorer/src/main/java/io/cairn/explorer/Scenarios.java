@@ -24,6 +24,10 @@ final class Scenarios {
             .toList();
     private static final List<Part> EITHER =
             Stream.concat(ABSENCES.stream(), INCIDENTS.stream()).toList();
+    /** Of two absent peers, one just falls behind. The other has to catch it up later. */
+    private static final List<Part> LAGGARD = List.of(ABSENCES.get(Absence.CUT_LATE.ordinal()));
+
+    private static final List<Part> PURGE = List.of(INCIDENTS.get(Incident.PURGE.ordinal()));
     private static final List<Part> RETURN = List.of(new Part("return", Draft::bringBack));
 
     private Scenarios() {}
@@ -39,15 +43,20 @@ final class Scenarios {
         return draft.step(Verb.WRITE).learner();
     }
 
-    /** All pairs, and the triples around an absent peer, as far as the cluster keeps the majority that they need. */
+    /**
+     * All pairs, and the triples around an absent peer, as far as the cluster keeps the majority that they need. Each triple
+     * also comes with a purge at its end, so that the peer returns to a snapshot instead of the log.
+     */
     static List<Scenario> enumerated() {
         return Stream.of(
                         product(3, List.of(EITHER, EITHER)),
                         product(5, List.of(EITHER, EITHER)),
+                        product(3, List.of(ABSENCES, INCIDENTS, INCIDENTS, PURGE)),
                         product(3, List.of(LEARNER_ABSENCES, INCIDENTS)),
                         product(3, List.of(ABSENCES, RETURN, ABSENCES)),
                         product(3, List.of(ABSENCES, INCIDENTS, INCIDENTS)),
-                        product(5, List.of(ABSENCES, ABSENCES, INCIDENTS)))
+                        product(5, List.of(LAGGARD, ABSENCES, INCIDENTS)),
+ product(5, List.of(LAGGARD, ABSENCES, INCIDENTS, PURGE)))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -72,7 +81,7 @@ final class Scenarios {
     /** A longer scenario, in which any peer may be the one that something happens to. */
     static Scenario drawn(long seed) {
         Random random = new Random(new SplittableRandom(seed).nextLong());
-        List<List<Part>> kinds = List.of(absences("", Draft::presentMember), INCIDENTS, INCIDENTS, RETURN);
+        List<List<Part>> kinds = List.of(absences("", Draft::presentMember), INCIDENTS, INCIDENTS, PURGE, RETURN);
         int voters = random.nextInt(3, 6);
         int length = random.nextInt(DRAWN_PARTS_MIN, DRAWN_PARTS_MAX + 1);
         while (true) {
