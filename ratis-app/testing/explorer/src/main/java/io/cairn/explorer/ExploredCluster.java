@@ -58,7 +58,8 @@ final class ExploredCluster implements AutoCloseable {
     }
 
     ExploredPeer create(String name) {
-        return peers.computeIfAbsent(name, absent -> new ExploredPeer(name, directory, ports, network, observed, observations));
+        return peers.computeIfAbsent(
+                name, absent -> new ExploredPeer(name, directory, ports, network, observed, observations));
     }
 
     /** Founders keep their first flags, unless those name a peer that is gone. */
@@ -66,8 +67,7 @@ final class ExploredCluster implements AutoCloseable {
         boolean founds = founders.contains(peer) && founders.stream().noneMatch(leaving::contains);
         String members = (founds ? founders : peers())
                 .stream().map(other -> other.name() + "=" + url(other.name())).collect(Collectors.joining(","));
-        peer.start(List.of(
-                "--initial-cluster=" + members, "--initial-cluster-state=" + (founds ? "new" : "existing")));
+        peer.start(List.of("--initial-cluster=" + members, "--initial-cluster-state=" + (founds ? "new" : "existing")));
     }
 
     String url(String name) {
@@ -101,7 +101,8 @@ final class ExploredCluster implements AutoCloseable {
     /** Whether its removal is committed. A wiped peer is still there under its old id, at its address. */
     boolean isRemoved(ExploredPeer peer) {
         String address = ports.advertised(peer.name()).hostPort();
-        return isLeaving(peer) && groups().flatMap(List::stream).noneMatch(p -> p.address().equals(address));
+        return isLeaving(peer)
+                && groups().flatMap(List::stream).noneMatch(p -> p.address().equals(address));
     }
 
     /** Its place in the last committed configuration. */
@@ -151,7 +152,8 @@ final class ExploredCluster implements AutoCloseable {
     Optional<ExploredPeer> leader() {
         return peers().stream()
                 .filter(peer -> isPresent(peer) && peer.log().replica().raft().leadsReady())
-                .max(Comparator.comparingLong(peer -> peer.log().replica().raft().term()));
+                .max(Comparator.comparingLong(
+                        peer -> peer.log().replica().raft().term()));
     }
 
     /** One line, for a failure. */
@@ -164,8 +166,8 @@ final class ExploredCluster implements AutoCloseable {
             return peer.name() + (peer.isUp() ? " is cut off" : " is down");
         }
         Replica replica = peer.log().replica();
-        return peer.name() + " is " + Step.word(replica.role()) + " in term " + replica.raft().term() + " at commit "
-                + replica.raft().commit();
+        return peer.name() + " is " + Step.word(replica.role()) + " in term "
+                + replica.raft().term() + " at commit " + replica.raft().commit();
     }
 
     @Override

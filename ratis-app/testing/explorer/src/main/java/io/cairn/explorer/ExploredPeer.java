@@ -57,7 +57,13 @@ final class ExploredPeer {
     private long id;
     private long appliedAtStop;
 
-    ExploredPeer(String name, Path directory, PortBlock ports, ProxyNetwork network, ObservedLog observed, Observations observations) {
+    ExploredPeer(
+            String name,
+            Path directory,
+            PortBlock ports,
+            ProxyNetwork network,
+            ObservedLog observed,
+            Observations observations) {
         this.name = name;
         this.disk = new PeerDisk(directory.resolve(name));
         this.ports = ports;
@@ -123,7 +129,8 @@ final class ExploredPeer {
         PeerConfig config = config(clusterFlags);
         ScenarioLog.speakAs(name);
         try {
-            peer = Peer.start(config, (what, cause) -> stopOfRun.complete(new Stop(what + ": " + cause.getMessage(), cause)));
+            peer = Peer.start(
+                    config, (what, cause) -> stopOfRun.complete(new Stop(what + ": " + cause.getMessage(), cause)));
             id = log().replica().memberId();
             log().register(new InstallCounter(observations));
             network.connect(name, id);

@@ -40,7 +40,8 @@ public final class ExplorerMain {
         ExplorerMain explorer;
         try {
             explorer = new ExplorerMain(
-                    Path.of(arguments[0]), new ExplorerOptions(List.of(arguments).subList(1, arguments.length)));
+                    Path.of(arguments[0]),
+                    new ExplorerOptions(List.of(arguments).subList(1, arguments.length)));
         } catch (IOException | IllegalArgumentException | NoSuchElementException e) {
             System.err.println("explore.sh: " + e + "; see --help");
             System.exit(2);
@@ -56,7 +57,8 @@ public final class ExplorerMain {
     private boolean explore() throws InterruptedException, ExecutionException {
         System.out.println("seed " + options.seed() + ", " + options.parallel() + " scenarios at a time");
         ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("scenario"));
-        for (Future<Void> done : threads.invokeAll(Collections.<Callable<Void>>nCopies(options.parallel(), this::work))) {
+        for (Future<Void> done :
+                threads.invokeAll(Collections.<Callable<Void>>nCopies(options.parallel(), this::work))) {
             done.get();
         }
         totals.counts().forEach((event, count) -> System.out.printf("%9d  %s%n", count, event));
@@ -73,7 +75,8 @@ public final class ExplorerMain {
     }
 
     private synchronized @Nullable Scenario next() {
-        boolean late = options.time().filter(time -> elapsed().compareTo(time) > 0).isPresent();
+        boolean late =
+                options.time().filter(time -> elapsed().compareTo(time) > 0).isPresent();
         return late || !scenarios.hasNext() ? null : scenarios.next();
     }
 

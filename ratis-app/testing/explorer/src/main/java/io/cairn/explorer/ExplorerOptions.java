@@ -29,7 +29,8 @@ final class ExplorerOptions {
 
     private final List<Scenario> files = new ArrayList<>();
     private long seed = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
-    private int parallel = Math.min(PARALLEL_MAX, PARALLEL_PER_CORE * Runtime.getRuntime().availableProcessors());
+    private int parallel =
+            Math.min(PARALLEL_MAX, PARALLEL_PER_CORE * Runtime.getRuntime().availableProcessors());
     private OptionalLong count = OptionalLong.empty();
     private Optional<Duration> time = Optional.empty();
     private Optional<Pattern> match = Optional.empty();
@@ -79,7 +80,8 @@ final class ExplorerOptions {
         List<Scenario> given = new ArrayList<>(files);
         if (files.isEmpty()) {
             Scenarios.enumerated().stream()
-                    .filter(one -> match.map(names -> names.matcher(one.name()).matches()).orElse(true))
+                    .filter(one -> match.map(names -> names.matcher(one.name()).matches())
+                            .orElse(true))
                     .forEach(given::add);
             Collections.shuffle(given, new Random(seed));
         }

@@ -111,7 +111,8 @@ final class Interpreter {
     }
 
     private ExploredPeer leader() {
-        monitor.await("a live majority elects a leader", () -> cluster.leader().isPresent() || !cluster.hasLiveMajority());
+        monitor.await(
+                "a live majority elects a leader", () -> cluster.leader().isPresent() || !cluster.hasLiveMajority());
         Refused.unless(cluster.hasLiveMajority(), "no majority");
         return cluster.leader().orElseGet(this::leader);
     }
@@ -129,7 +130,8 @@ final class Interpreter {
     }
 
     private void lead(ExploredPeer peer) {
-        BooleanSupplier mayLead = () -> cluster.isPresent(peer) && cluster.hasLiveMajority() && !cluster.isRemoved(peer);
+        BooleanSupplier mayLead =
+                () -> cluster.isPresent(peer) && cluster.hasLiveMajority() && !cluster.isRemoved(peer);
         monitor.await(peer.name() + " catches up", () -> !mayLead.getAsBoolean() || hasCaughtUp(peer));
         Refused.unless(mayLead.getAsBoolean(), "absent, removed or no majority");
         Refused.unless(isVoter(peer), "no voter");

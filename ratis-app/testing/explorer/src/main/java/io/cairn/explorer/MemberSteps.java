@@ -71,22 +71,31 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
     /** Returns why the change was refused; empty if it was made, or was interrupted as planned. */
     private String attempt(MemberChange change) {
         Await.pause();
-        monitor.await("a live majority elects a leader", () -> cluster.leader().isPresent() || !cluster.hasLiveMajority());
+        monitor.await(
+                "a live majority elects a leader", () -> cluster.leader().isPresent() || !cluster.hasLiveMajority());
         Optional<ExploredPeer> leader = cluster.leader().filter(any -> cluster.hasLiveMajority());
         if (leader.isEmpty()) {
             return "no majority";
         }
         boolean planned = cluster.links().awaitsInterruption();
         BooleanSupplier interrupted = () -> planned && !cluster.links().awaitsInterruption();
-        CompletableFuture<String> result = leader.get().log().members().change(change).handle((view, failure) -> {
-            if (failure != null) {
-                return String.valueOf(failure.getMessage());
-            }
-            view.close();
-            return "";
-        });
+        CompletableFuture<String> result = leader.get()
+                .log()
+                .members()
+                .change(change)
+                .handle((view, failure) -> {
+                    if (failure != null) {
+                        return String.valueOf(failure.getMessage());
+                    }
+                    view.close();
+                    return "";
+                });
         // A leader that removes itself may stop before it responds.
-        monitor.await("the change is answered", () -> result.isDone() || interrupted.getAsBoolean() || !leader.get().isUp());
+        monitor.await(
+                "the change is answered",
+                () -> result.isDone()
+                        || interrupted.getAsBoolean()
+                        || !leader.get().isUp());
         if (interrupted.getAsBoolean()) {
             observations.count("membership changes interrupted");
         }

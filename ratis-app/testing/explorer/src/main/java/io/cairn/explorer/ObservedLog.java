@@ -76,7 +76,8 @@ final class ObservedLog {
     /** A commit index counts only once a follower has accepted it, because that of an early commit is just an offer. */
     synchronized void accepted(Append append) {
         List<Sent> sent = append.entries();
-        Position at = sent.isEmpty() ? append.previous() : sent.get(sent.size() - 1).position();
+        Position at =
+                sent.isEmpty() ? append.previous() : sent.get(sent.size() - 1).position();
         while (at.index() > 0) {
             if (at.index() <= append.commit()) {
                 Committed known = committed.putIfAbsent(at.index(), new Committed(at.term(), append.term()));
@@ -121,7 +122,8 @@ final class ObservedLog {
         boolean current = Stream.concat(Stream.of(stored), configurations(at -> at.index() > applied))
                 .anyMatch(later -> isSame(later, raft) || follows(raft, later));
         if (earlier && !current) {
-            observations.violation("old configuration: " + peer + " works with " + describe(raft) + ", but has applied " + describe(stored));
+            observations.violation("old configuration: " + peer + " works with " + describe(raft) + ", but has applied "
+                    + describe(stored));
         }
     }
 
@@ -132,7 +134,8 @@ final class ObservedLog {
 
     private static String describe(List<Participant> group) {
         long voters = group.stream().filter(Participant::voter).count();
-        return voters + " voters of " + group.stream().map(Participant::address).sorted().toList();
+        return voters + " voters of "
+                + group.stream().map(Participant::address).sorted().toList();
     }
 
     private Stream<Configuration> configurations(Predicate<Position> where) {
@@ -165,8 +168,8 @@ final class ObservedLog {
         Map.Entry<Long, Committed> end = committed.lastEntry();
         return Stream.concat(
                         configurations(last.get()::equals),
-                        configurations(at ->
-                                at.index() > end.getKey() && at.term() >= end.getValue().term()))
+                        configurations(at -> at.index() > end.getKey()
+                                && at.term() >= end.getValue().term()))
                 .toList();
     }
 

@@ -26,7 +26,8 @@ final class PeerMessages {
             case CALL, QUICK_CALL -> PeerRequest.parseFrom(request).getSender();
             case APPEND_ENTRIES, HEARTBEAT ->
                 sender(AppendEntriesRequestProto.parseFrom(request).getServerRequest());
-            case REQUEST_VOTE -> sender(RequestVoteRequestProto.parseFrom(request).getServerRequest());
+            case REQUEST_VOTE ->
+                sender(RequestVoteRequestProto.parseFrom(request).getServerRequest());
             case INSTALL_SNAPSHOT ->
                 sender(InstallSnapshotRequestProto.parseFrom(request).getServerRequest());
             case START_ELECTION ->

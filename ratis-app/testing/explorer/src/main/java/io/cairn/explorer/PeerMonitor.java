@@ -71,12 +71,15 @@ final class PeerMonitor {
     /** Sends a request again and again until it succeeds. Returns false as soon as no majority is live. */
     boolean awaitSuccess(String promise, Supplier<Optional<CompletableFuture<?>>> request) {
         AtomicReference<Optional<CompletableFuture<?>>> last = new AtomicReference<>(Optional.empty());
-        BooleanSupplier succeeded = () -> Objects.requireNonNull(last.get()).filter(ClientRequests::succeeded).isPresent();
+        BooleanSupplier succeeded = () -> Objects.requireNonNull(last.get())
+                .filter(ClientRequests::succeeded)
+                .isPresent();
         await(promise, () -> {
             if (!cluster.hasLiveMajority()) {
                 return true;
             }
-            last.updateAndGet(sent -> sent.filter(one -> !one.isCompletedExceptionally()).or(request));
+            last.updateAndGet(
+                    sent -> sent.filter(one -> !one.isCompletedExceptionally()).or(request));
             return succeeded.getAsBoolean();
         });
         return succeeded.getAsBoolean();

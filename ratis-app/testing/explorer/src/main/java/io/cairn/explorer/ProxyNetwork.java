@@ -41,7 +41,9 @@ final class ProxyNetwork implements AutoCloseable {
     void connect(String peer, long id) throws IOException {
         names.put(id, peer);
         HostPort address = ports.advertised(peer);
-        proxies.put(peer, new PeerPort(new InetSocketAddress(address.host(), address.port()), null, () -> new Inbound(peer)));
+        proxies.put(
+                peer,
+                new PeerPort(new InetSocketAddress(address.host(), address.port()), null, () -> new Inbound(peer)));
     }
 
     /** From now on its address refuses connections, like that of a process that has ended. */
@@ -76,7 +78,8 @@ final class ProxyNetwork implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<byte[]> forward(long sender, String from, String to, RpcMethod method, byte[] request) throws IOException {
+    private CompletableFuture<byte[]> forward(long sender, String from, String to, RpcMethod method, byte[] request)
+            throws IOException {
         PeerTransport transport = transports.computeIfAbsent(from, name -> new PeerTransport("proxy-" + name, null));
         Function<Void, CompletableFuture<byte[]>> send =
                 arrived -> transport.send(ports.listening(to).hostPort(), method, request, FORWARD_TIMEOUT);

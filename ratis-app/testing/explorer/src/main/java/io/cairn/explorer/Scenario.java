@@ -31,7 +31,8 @@ record Scenario(String name, int voters, List<Step> steps) {
             throw new IllegalArgumentException(name + " must begin with a line such as: " + VOTERS + 3);
         }
         int voters = Integer.parseInt(lines.get(0).substring(VOTERS.length()));
-        return new Scenario(name, voters, lines.stream().skip(1).map(Step::parse).toList());
+        return new Scenario(
+                name, voters, lines.stream().skip(1).map(Step::parse).toList());
     }
 
     /** @param comments by the position of a step */
@@ -39,7 +40,9 @@ record Scenario(String name, int voters, List<Step> steps) {
         StringBuilder text = new StringBuilder("# " + name + "\n" + VOTERS + voters + "\n");
         for (int i = 0; i < steps.size(); i++) {
             String comment = comments.get(i);
-            text.append(steps.get(i)).append(comment == null ? "" : "  # " + comment).append('\n');
+            text.append(steps.get(i))
+                    .append(comment == null ? "" : "  # " + comment)
+                    .append('\n');
         }
         return text.toString();
     }

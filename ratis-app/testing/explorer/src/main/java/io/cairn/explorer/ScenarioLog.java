@@ -63,7 +63,8 @@ final class ScenarioLog {
             String logger = event.getLoggerName();
             text.append(event.getTimeStamp() - beganMillis)
                     .append(' ')
-                    .append(String.join(" ", speaker, event.getLevel().toString(), logger.substring(logger.lastIndexOf('.') + 1)))
+                    .append(String.join(
+                            " ", speaker, event.getLevel().toString(), logger.substring(logger.lastIndexOf('.') + 1)))
                     .append(": ")
                     .append(event.getFormattedMessage())
                     .append('\n')

@@ -56,7 +56,7 @@ final class Scenarios {
                         product(3, List.of(ABSENCES, RETURN, ABSENCES)),
                         product(3, List.of(ABSENCES, INCIDENTS, INCIDENTS)),
                         product(5, List.of(LAGGARD, ABSENCES, INCIDENTS)),
- product(5, List.of(LAGGARD, ABSENCES, INCIDENTS, PURGE)))
+                        product(5, List.of(LAGGARD, ABSENCES, INCIDENTS, PURGE)))
                 .flatMap(List::stream)
                 .toList();
     }

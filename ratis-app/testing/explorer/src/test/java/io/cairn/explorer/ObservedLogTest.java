@@ -93,7 +93,10 @@ class ObservedLogTest {
 
     private static Configuration voters(long... ids) {
         return new Configuration(
-                LongStream.of(ids).mapToObj(id -> new Participant(id, "n" + id + ":1", true)).toList(), List.of());
+                LongStream.of(ids)
+                        .mapToObj(id -> new Participant(id, "n" + id + ":1", true))
+                        .toList(),
+                List.of());
     }
 
     private void assertViolation(String words) {
