@@ -1,5 +1,6 @@
 package io.cairn.explorer;
 
+import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.explorer.ExploredPeer.Harm;
 import io.cairn.log.Replica;
 import io.cairn.statemachine.Configuration;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -173,7 +175,15 @@ final class ExploredCluster implements AutoCloseable {
     @Override
     public void close() {
         try (network) {
-            peers().forEach(ExploredPeer::crash);
+            crashAll();
         }
+    }
+
+    /** At the same time, because Ratis takes up to a second to close. */
+    void crashAll() {
+        running().stream()
+                .map(peer -> CompletableFuture.runAsync(peer::crash, task -> DaemonThreads.start("crash", task)))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 }

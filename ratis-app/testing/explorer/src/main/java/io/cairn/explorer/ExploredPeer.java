@@ -6,7 +6,6 @@ import io.cairn.server.Peer;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
-import io.cairn.statemachine.store.BatchResult;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,16 +33,6 @@ final class ExploredPeer {
 
     /** Why a peer stopped itself, or refused to start. */
     record Stop(String message, Throwable cause) {}
-
-    private record InstallCounter(Observations observations) implements ReplicatedLog.Listener {
-        @Override
-        public void applied(long index, List<BatchResult> batches) {}
-
-        @Override
-        public void installed() {
-            observations.count("snapshots installed");
-        }
-    }
 
     private final String name;
     private final PeerDisk disk;
@@ -132,7 +121,7 @@ final class ExploredPeer {
             peer = Peer.start(
                     config, (what, cause) -> stopOfRun.complete(new Stop(what + ": " + cause.getMessage(), cause)));
             id = log().replica().memberId();
-            log().register(new InstallCounter(observations));
+            log().register(new ApplyObserver(name, log(), observed, observations));
             network.connect(name, id);
             observations.count("peers started");
         } catch (StartRefusedException refused) {
@@ -170,6 +159,7 @@ final class ExploredPeer {
     }
 
     void crash() {
+        network.disconnect(name);
         end(Peer::halt);
     }
 

@@ -260,10 +260,7 @@ final class Interpreter {
         settle();
         List<ExploredPeer> running = cluster.running();
         running.forEach(monitor::checkState);
-        running.forEach(peer -> cluster.links().cut(peer.name()));
-        for (ExploredPeer peer : running) {
-            peer.crash();
-            monitor.checkRepair(peer);
-        }
+        cluster.crashAll();
+        running.forEach(monitor::checkRepair);
     }
 }

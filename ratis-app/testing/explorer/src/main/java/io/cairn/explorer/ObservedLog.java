@@ -118,6 +118,9 @@ final class ObservedLog {
 
     /** Checks that the configuration that Raft works with is not one that the peer's store has left behind. */
     synchronized void checkConfiguration(String peer, Configuration raft, Configuration stored, long applied) {
+        if (isSame(raft, stored)) {
+            return;
+        }
         boolean earlier = configurations(at -> at.index() <= applied).anyMatch(old -> isSame(old, raft));
         boolean current = Stream.concat(Stream.of(stored), configurations(at -> at.index() > applied))
                 .anyMatch(later -> isSame(later, raft) || follows(raft, later));

@@ -4,8 +4,6 @@ import io.cairn.explorer.ExploredPeer.Harm;
 import io.cairn.explorer.ExploredPeer.Stop;
 import io.cairn.log.FailStop.RepairableException;
 import io.cairn.log.ReplicatedLog;
-import io.cairn.statemachine.Configuration;
-import io.cairn.statemachine.store.View;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -133,16 +131,12 @@ final class PeerMonitor {
     }
 
     void checkState(ExploredPeer peer) {
-        // In this order: each can only have advanced since the one before was read.
-        boolean serves = peer.serves();
-        try (View view = peer.log().local()) {
-            Configuration raft = peer.log().replica().raft().configuration();
-            long applied = view.position().index();
-            cluster.observed().checkConfiguration(peer.name(), raft, view.configuration(), applied);
-            if (serves && applied < peer.appliedAtStop()) {
-                observations.violation("state went back: " + peer.name() + " serves entry " + applied
-                        + ", but had applied " + peer.appliedAtStop());
-            }
+        if (!peer.serves()) {
+            return;
+        }
+        long applied = peer.log().store().position().index();
+        if (applied < peer.appliedAtStop()) {
+            observations.violation("state went back: " + peer.name() + " serves entry " + applied + ", but had applied " + peer.appliedAtStop());
         }
     }
 
