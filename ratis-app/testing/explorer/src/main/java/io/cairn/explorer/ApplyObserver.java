@@ -16,7 +16,8 @@ record ApplyObserver(String peer, ReplicatedLog log, ObservedLog observed, Obser
     public void applied(long index, List<BatchResult> batches) {
         try (View view = log.local()) {
             Configuration raft = log.replica().raft().configuration();
-            observed.checkConfiguration(peer, raft, view.configuration(), view.position().index());
+            observed.checkConfiguration(
+                    peer, raft, view.configuration(), view.position().index());
         }
     }
 

@@ -74,8 +74,10 @@ final class Draft {
         return pick(presentVoters());
     }
 
-    String presentVoterBut(String other) {
-        return pick(presentVoters().stream().filter(peer -> !peer.equals(other)).toList());
+    String presentVoterBut(String... others) {
+        return pick(presentVoters().stream()
+                .filter(peer -> !List.of(others).contains(peer))
+                .toList());
     }
 
     String absentMember() {

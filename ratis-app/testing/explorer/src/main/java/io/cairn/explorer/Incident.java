@@ -20,6 +20,10 @@ enum Incident {
     JOINT_AT_OLD,
     /** The leader is cut off when only the new member has the final configuration. */
     FINAL_AT_NEW,
+    /** The new member is elected in the joint configuration, and is then cut off with the leader before it. */
+    JOINT_SPLIT,
+    /** The leader crashes when one voter that stays has the joint configuration, which may then lead in it. */
+    JOINT_AT_OTHER,
     /** All crash, and one serves alone before the others start. */
     OUTAGE;
 
@@ -34,7 +38,7 @@ enum Incident {
             case REPLACE -> draft.replace(draft.presentVoter(), draft.learner());
             case REMOVE_ABSENT -> draft.remove(draft.absentMember());
             case REPLACE_ABSENT -> draft.replace(draft.absentMember(), draft.learner());
-            case JOINT_AT_NEW, JOINT_AT_OLD, FINAL_AT_NEW -> interruptReplacement(draft);
+            case JOINT_AT_NEW, JOINT_AT_OLD, JOINT_AT_OTHER, JOINT_SPLIT, FINAL_AT_NEW -> interruptReplacement(draft);
             case OUTAGE -> outage(draft);
         }
     }
@@ -43,15 +47,21 @@ enum Incident {
         String old = draft.presentVoter();
         String learner = draft.learner();
         String leader = draft.presentVoterBut(old);
+        String receiver = switch (this) {
+            case JOINT_AT_OLD -> old;
+            case JOINT_AT_OTHER -> draft.presentVoterBut(old, leader);
+            default -> learner;
+        };
         draft.step(Verb.LEAD, leader)
-                .step(
-                        this == FINAL_AT_NEW ? Verb.INTERRUPT_FINAL : Verb.INTERRUPT_JOINT,
-                        this == JOINT_AT_OLD ? old : learner)
-                .replace(old, learner);
-        if (this == FINAL_AT_NEW) {
-            draft.absent(leader, Verb.HEAL_LATE);
-        } else {
-            draft.crashWhileCut(leader);
+                .step(this == FINAL_AT_NEW ? Verb.INTERRUPT_FINAL : Verb.INTERRUPT_JOINT, receiver);
+        if (this == JOINT_SPLIT) {
+            draft.step(Verb.SPLIT_WHEN_ELECTED, learner, leader);
+        }
+        draft.replace(old, learner);
+        switch (this) {
+            case FINAL_AT_NEW -> draft.absent(leader, Verb.HEAL_LATE);
+            case JOINT_SPLIT -> draft.step(Verb.WAIT).step(Verb.HEAL, learner).absent(leader, Verb.HEAL);
+            default -> draft.crashWhileCut(leader);
         }
     }
 

@@ -6,6 +6,7 @@ import io.cairn.log.raft.Pipelining;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.testkit.Await;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +22,9 @@ import java.util.stream.IntStream;
 final class Interpreter {
     /** Ten times what a few steps add to the log. */
     private static final int WRITES = 60;
+
+    /** Several election timeouts. */
+    private static final Duration WAIT = Duration.ofSeconds(3);
 
     private final ExploredCluster cluster;
     private final Observations observations;
@@ -85,6 +89,9 @@ final class Interpreter {
             case REPLACE -> members.replace(peer(step, 0), peer(step, 1));
             case INTERRUPT_JOINT -> links.interrupt(true, up(step).name());
             case INTERRUPT_FINAL -> links.interrupt(false, up(step).name());
+            case SPLIT_WHEN_ELECTED ->
+                links.splitWhenElected(up(step).name(), peer(step, 1).name());
+            case WAIT -> letElectionsHappen();
             case SETTLE -> settle();
         }
     }
@@ -223,6 +230,12 @@ final class Interpreter {
         observations.count(
                 "uncommitted entries isolated",
                 replica.status().log().lastIndex() - replica.raft().commit());
+    }
+
+    /** For peers that are not promised a leader, and must not have two. */
+    private void letElectionsHappen() {
+        long end = System.nanoTime() + WAIT.toNanos();
+        monitor.await("time passes", () -> System.nanoTime() - end > 0);
     }
 
     /** Heals and starts everything. Then every member must catch up, and every removed peer must stop. */

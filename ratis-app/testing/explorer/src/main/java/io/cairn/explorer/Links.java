@@ -28,6 +28,10 @@ final class Links {
     private final List<Held> held = new ArrayList<>();
     private @Nullable Interruption interruption;
     private boolean sawJoint;
+    /** As soon as the first of them leads, the two are cut off from the others, but not from each other. */
+    private List<String> plannedSplit = List.of();
+
+    private List<String> split = List.of();
 
     synchronized void cut(String peer) {
         cut.add(peer);
@@ -35,6 +39,23 @@ final class Links {
 
     synchronized boolean isCut(String peer) {
         return cut.contains(peer);
+    }
+
+    synchronized boolean separates(String from, String to) {
+        return (isCut(from) || isCut(to)) && !(split.contains(from) && split.contains(to));
+    }
+
+    synchronized void splitWhenElected(String leader, String follower) {
+        plannedSplit = List.of(leader, follower);
+    }
+
+    /** Call before each request of a leader is carried. */
+    synchronized void leads(String peer) {
+        if (plannedSplit.indexOf(peer) == 0) {
+            split = plannedSplit;
+            plannedSplit = List.of();
+            cut.addAll(split);
+        }
     }
 
     synchronized void delay(String peer) {
@@ -63,11 +84,13 @@ final class Links {
     /** @param deliver whether the held messages arrive now, or fail */
     synchronized void heal(String peer, boolean deliver) {
         cut.remove(peer);
+        split = split.contains(peer) ? List.of() : split;
+        plannedSplit = plannedSplit.contains(peer) ? List.of() : plannedSplit;
         delayed.remove(peer);
         withoutEntries.remove(peer);
         List<Held> released = held.stream()
                 .filter(message -> message.from().equals(peer) || message.to().equals(peer))
-                .filter(message -> !deliver || !isCut(message.from()) && !isCut(message.to()))
+                .filter(message -> !deliver || !separates(message.from(), message.to()))
                 .toList();
         held.removeAll(Set.copyOf(released));
         for (Held message : released) {
@@ -81,7 +104,7 @@ final class Links {
 
     /** Completes when the message arrives. Delays are timed on the given thread, which keeps their order. */
     synchronized CompletableFuture<Void> carry(String from, String to, ScheduledExecutorService timer) {
-        if (isCut(from) || isCut(to)) {
+        if (separates(from, to)) {
             return hold(from, to);
         }
         if (!delayed.contains(from) && !delayed.contains(to)) {

@@ -136,7 +136,8 @@ final class PeerMonitor {
         }
         long applied = peer.log().store().position().index();
         if (applied < peer.appliedAtStop()) {
-            observations.violation("state went back: " + peer.name() + " serves entry " + applied + ", but had applied " + peer.appliedAtStop());
+            observations.violation("state went back: " + peer.name() + " serves entry " + applied + ", but had applied "
+                    + peer.appliedAtStop());
         }
     }
 

@@ -71,7 +71,7 @@ final class ProxyNetwork implements AutoCloseable {
         public CompletableFuture<byte[]> respond(RpcMethod method, byte[] request) throws IOException {
             long sender = PeerMessages.sender(method, request);
             String from = names.getOrDefault(sender, STRANGER);
-            established |= !links.isCut(from) && !links.isCut(to);
+            established |= !links.separates(from, to);
             return established
                     ? forward(sender, from, to, method, request)
                     : new CompletableFuture<byte[]>().orTimeout(CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -88,6 +88,7 @@ final class ProxyNetwork implements AutoCloseable {
             // The id tells a wiped peer from its predecessor.
             ObservedLog.Append append = PeerMessages.append(from + "/" + Long.toHexString(sender), request);
             observed.sent(append);
+            links.leads(from);
             CompletableFuture<Void> arrival = method == RpcMethod.HEARTBEAT
                     ? links.carry(from, to, transport.thread())
                     : links.carryEntries(from, to, append.entries(), transport.thread());

@@ -32,6 +32,8 @@ record Step(Verb verb, List<String> peers) {
         REPLACE(2),
         INTERRUPT_JOINT(1),
         INTERRUPT_FINAL(1),
+        SPLIT_WHEN_ELECTED(2),
+        WAIT(0),
         SETTLE(0);
 
         private final int peers;
