@@ -2,7 +2,6 @@ package io.cairn.explorer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertViolation;
 
 import java.util.List;
 import java.util.Map;
@@ -19,30 +18,30 @@ class ClientHistoryTest {
         history.read("n2", concurrent, 1, Map.of());
         assertEquals(List.of(), observations.violations());
         history.read("n2", history.latest(), 1, Map.of());
-        assertViolation("stale read");
+        expectViolation("stale read");
     }
 
     @Test
     void shouldReportAWriteBeforeOneThatWasRead() {
         history.read("n2", history.latest(), 2, Map.of(2L, "a"));
         history.written("n1", history.latest(), "a", 2);
-        assertViolation("lost write");
+        expectViolation("lost write");
     }
 
     @Test
     void shouldReportAnotherKeyInThePlaceOfAnAcknowledgedOne() {
         history.written("n1", history.latest(), "a", 2);
         history.read("n2", history.latest(), 2, Map.of(2L, "b"));
-        assertViolation("two histories");
+        expectViolation("two histories");
     }
 
     @Test
     void shouldReportAWriteThatWasAppliedTwice() {
         history.read("n2", history.latest(), 3, Map.of(3L, "a"));
-        assertViolation("lost or repeated write");
+        expectViolation("lost or repeated write");
     }
 
-    private void assertViolation(String words) {
+    private void expectViolation(String words) {
         assertEquals(1, observations.violations().size());
         assertTrue(observations.violations().get(0).startsWith(words), observations.violations()::toString);
     }

@@ -2,7 +2,6 @@ package io.cairn.explorer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertViolation;
 
 import io.cairn.log.ratis.storage.LogContents;
 import io.cairn.statemachine.Configuration;
@@ -26,14 +25,14 @@ class ObservedLogTest {
     void shouldReportTwoLeadersOfOneTerm() {
         append("n1", 1, 0);
         append("n2", 1, 0);
-        assertViolation("two leaders");
+        expectViolation("two leaders");
     }
 
     @Test
     void shouldReportTwoContentsOfOneEntry() {
         append("n1", 1, 0, entry(1, 1));
         append("n1", 1, 0, new ObservedLog.Sent(new Position(1, 1), 7, null));
-        assertViolation("another content");
+        expectViolation("another content");
     }
 
     @Test
@@ -42,14 +41,14 @@ class ObservedLogTest {
         append("n1", 1, 0, entry(1, 1));
         assertEquals(List.of(), observations.violations(), "a deposed leader may");
         append("n1", 3, 0, entry(1, 1));
-        assertViolation("n1 sends");
+        expectViolation("n1 sends");
     }
 
     @Test
     void shouldReportTwoLeadersThatCommit() {
         log.accepted(append("n2", 2, 1, entry(2, 1)));
         log.accepted(append("n1", 1, 1, entry(1, 1)));
-        assertViolation("n1 commits");
+        expectViolation("n1 commits");
     }
 
     @Test
@@ -57,7 +56,7 @@ class ObservedLogTest {
         log.accepted(append("n2", 2, 2, entry(2, 1), entry(2, 2)));
         LogContents files = new LogContents(1, new Position(2, 2), new TreeMap<>(Map.of(1L, 1L, 2L, 2L)), null);
         log.checkFiles("n1", files, 2);
-        assertViolation("n1 keeps");
+        expectViolation("n1 keeps");
     }
 
     @Test
@@ -66,7 +65,7 @@ class ObservedLogTest {
         log.checkConfiguration("n2", FOUR, THREE, 1);
         assertEquals(List.of(), observations.violations(), "a newer one is normal");
         log.checkConfiguration("n2", THREE, FOUR, 3);
-        assertViolation("old configuration");
+        expectViolation("old configuration");
     }
 
     @Test
@@ -99,7 +98,7 @@ class ObservedLogTest {
                 List.of());
     }
 
-    private void assertViolation(String words) {
+    private void expectViolation(String words) {
         assertTrue(observations.violations().toString().contains(words), observations.violations()::toString);
     }
 }
