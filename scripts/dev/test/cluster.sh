@@ -203,7 +203,7 @@ expect "bounded staleness" '^yes$' cairn --endpoints="$(endpoint n4)" get after-
 expect_failure "staleness of a linearizable read" 'requires --consistency=s' cairn get after-backup --max-staleness=1s
 
 step "a fifth replaces a member in one command, and the replaced peer exits"
-expect "plan" 'joint-consensus step replaces n3 with n5' cairn member replace n3 --with n5=http://127.0.0.1:13380 --plan
+expect "plan" 'n5 is promoted' cairn member replace n3 --with n5=http://127.0.0.1:13380 --plan
 cairn member replace n3 --with n5=http://127.0.0.1:13380 >"$CAIRN_DATA/replace.txt" 2>&1 &
 replacing=$!
 eventually announced 13380

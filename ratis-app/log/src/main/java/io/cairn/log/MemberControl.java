@@ -42,7 +42,7 @@ public interface MemberControl {
         /** Gives a learner a vote. */
         record Promote(long id) implements MemberChange {}
 
-        /** Replaces a member with a learner in one joint change, so the number of voters never varies. */
+        /** Replaces a member with a learner. A voter takes two changes, of which a failed request may have made one. */
         record Replace(long id, long by) implements MemberChange {}
 
         /** Updates a peer's address in the configuration and member table. The peer itself moves on restart. */

@@ -342,7 +342,7 @@ public final class MemberCommand extends CommandGroup {
     @Command(
             name = "replace",
             description = {
-                "Replaces a member, running or not, in one joint-consensus step",
+                "Replaces a member, running or not, without tolerating fewer failures meanwhile",
                 "Waits until the new member's peer has started and caught up. Safe to interrupt and rerun."
             })
     static final class Replace extends Change {
@@ -391,10 +391,17 @@ public final class MemberCommand extends CommandGroup {
                             || Long.toHexString(m.id()).equals(onlyArg()));
             if (known.isPresent() && !known.get().learner()) {
                 if (!gone) {
-                    throw new CliException(newName() + " at " + String.join(",", newUrls()) + " is already a voter");
+                    throw new CliException(newName() + " at " + String.join(",", newUrls())
+                            + " is already a voter; to finish a replacement that was interrupted, run `cairn member remove "
+                            + onlyArg() + "`");
                 }
                 output(json(list), newName() + " is a member and " + onlyArg() + " is not: nothing to do");
                 return;
+            }
+            if (gone && known.isPresent()) {
+                throw new CliException(onlyArg() + " is not a member; to finish a replacement that was interrupted, run"
+                        + " `cairn member promote "
+                        + Long.toHexString(known.get().id()) + "`");
             }
             long leaving = Peers.memberId(client, onlyArg());
             if (gone) {

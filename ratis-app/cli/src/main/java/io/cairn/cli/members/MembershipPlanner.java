@@ -160,9 +160,21 @@ final class MembershipPlanner {
         if (leaving.isLeader()) {
             steps.add("another voter takes over from " + leaving.label());
         }
-        steps.add("one joint-consensus step replaces " + leaving.label() + " with " + name);
+        Quorum between = leaving.responsive() ? now.with(true) : now.without(false);
+        steps.add(swap(leaving, name));
         steps.add(ends(leaving));
-        return new Plan("replace " + leaving.label() + " with " + name, steps, now, List.of(now, then), then, "");
+        List<Quorum> during = leaving.voter() ? List.of(now, between, then) : List.of(now);
+        return new Plan("replace " + leaving.label() + " with " + name, steps, now, during, then, "");
+    }
+
+    private static String swap(MemberHealth leaving, String name) {
+        String removal = leaving.label() + " is removed";
+        if (!leaving.voter()) {
+            return removal;
+        }
+        return leaving.responsive()
+                ? name + " is promoted, and then " + removal
+                : removal + ", and then " + name + " is promoted";
     }
 
     /**

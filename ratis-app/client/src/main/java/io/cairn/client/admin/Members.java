@@ -147,8 +147,9 @@ public final class Members {
     }
 
     /**
-     * Replaces a member by a learner that has caught up. A single joint-consensus step swaps the two, so the number of
-     * voters never drops. Safe to repeat. Fails with UNIMPLEMENTED against etcd.
+     * Replaces a member by a learner that has caught up. A voter that responds is removed after the learner's promotion, and one
+     * that is down before it, so the cluster never tolerates fewer failures than before. Safe to repeat; if the leader fails
+     * between the two changes, a repeat is refused, and {@link #promote} or {@link #remove} makes the second. Fails with UNIMPLEMENTED against etcd.
      *
      * @param id the member to remove; its peer stops by itself
      * @param learnerId the learner that takes its place

@@ -232,7 +232,7 @@ public final class DataDirectory implements AutoCloseable {
         save(identity.invited(clusterId, members, invitedId));
     }
 
-    /** Records that no other directory can use this id any more. */
+    /** See {@link Phase#LISTED}. */
     void listed() throws IOException {
         save(identity.in(Phase.LISTED));
     }

@@ -41,7 +41,10 @@ public record Identity(
         RESTORED,
         /** A non-voter until it has caught up; either invited or replacing a lost identity. */
         JOINING,
-        /** Like JOINING, but the log holds this directory's claim, so no other directory can ever use its id. */
+        /**
+         * Like JOINING, but its place is settled. Either the log holds this directory's claim, so that no other directory can
+         * ever use its id, or it replaces a voter.
+         */
         LISTED,
         /** Other peers rely on its votes and acknowledgements. */
         STARTED,
@@ -84,9 +87,9 @@ public record Identity(
         return new Identity(id, name, token, Phase.JOINING, cluster, members, incarnation, claim);
     }
 
-    /** Whether the peer is still joining an existing cluster. */
-    boolean joins() {
-        return phase == Phase.JOINING || phase == Phase.LISTED;
+    /** Whether the peer is to vote in place of a lost identity, which may have been removed already. */
+    boolean replacesVoter() {
+        return phase == Phase.LISTED && claim == 0;
     }
 
     /** Takes the invitation's id; the directory's original id becomes the claim that proves ownership. */

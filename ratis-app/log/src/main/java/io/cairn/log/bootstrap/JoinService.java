@@ -23,6 +23,7 @@ import io.cairn.statemachine.store.View;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -80,11 +81,29 @@ public final class JoinService implements PeerService.Call {
         }
         boolean vote = join.getStep() == JoinRequest.Step.VOTE && !staysLearner(now, join);
         List<Participant> next = join.getClaim() == 0 ? next(now, join.getMe(), vote) : withInvited(now, join, vote);
-        boolean learner = join.getStep() == JoinRequest.Step.VOTE && !vote;
-        if (Set.copyOf(next).equals(Set.copyOf(now.current()))) {
-            return CompletableFuture.completedFuture(accepted(learner));
+        OptionalLong lostVoter = join.getClaim() == 0 ? lostVoter(now, join.getMe()) : OptionalLong.empty();
+        if (vote && lostVoter.isPresent()) {
+            // One voter changes at a time. The lost one goes first, so that the majority never depends on the joiner.
+            PeerRequest rest = request.toBuilder()
+                    .setJoin(join.toBuilder().setReplacesVoter(true))
+                    .build();
+            return change.reconfigure(now, without(now, lostVoter.getAsLong())).thenCompose(done -> handle(rest));
         }
-        return change.reconfigure(now, next).thenApply(done -> accepted(learner));
+        JoinResponse.Builder response = JoinResponse.newBuilder()
+                .setLearner(join.getStep() == JoinRequest.Step.VOTE && !vote)
+                .setReplacesVoter(lostVoter.isPresent());
+        if (Set.copyOf(next).equals(Set.copyOf(now.current()))) {
+            return CompletableFuture.completedFuture(accepted(response));
+        }
+        return change.reconfigure(now, next).thenApply(done -> accepted(response));
+    }
+
+    private OptionalLong lostVoter(Configuration now, InitialMember joiner) {
+        Set<Long> old = oldIdentities(now, joiner);
+        return now.current().stream()
+                .filter(p -> p.voter() && old.contains(p.id()))
+                .mapToLong(Participant::id)
+                .findFirst();
     }
 
     private void requireVersion(JoinRequest join) {
@@ -99,9 +118,8 @@ public final class JoinService implements PeerService.Call {
         }
     }
 
-    private PeerResponse.Builder accepted(boolean learner) {
-        return PeerResponse.newBuilder()
-                .setJoin(JoinResponse.newBuilder().setCommit(log.commit()).setLearner(learner));
+    private PeerResponse.Builder accepted(JoinResponse.Builder response) {
+        return PeerResponse.newBuilder().setJoin(response.setCommit(log.commit()));
     }
 
     private CompletableFuture<PeerResponse.Builder> claim(JoinRequest join) {
@@ -119,7 +137,7 @@ public final class JoinService implements PeerService.Call {
                     if (outcome instanceof Outcome.Rejected rejected) {
                         throw rejected.reason() == Outcome.Reason.MEMBER_NOT_FOUND ? uninvited() : taken();
                     }
-                    return accepted(false);
+                    return accepted(JoinResponse.newBuilder());
                 });
     }
 
@@ -167,8 +185,9 @@ public final class JoinService implements PeerService.Call {
         if (join.getClaim() != 0) {
             return invitation(join).learner() && !votes;
         }
-        Set<Long> old = oldIdentities(now, join.getMe());
-        return !votes && now.current().stream().noneMatch(p -> p.voter() && old.contains(p.id()));
+        return !votes
+                && !join.getReplacesVoter()
+                && lostVoter(now, join.getMe()).isEmpty();
     }
 
     private List<Participant> withInvited(Configuration now, JoinRequest join, boolean vote) {
@@ -198,7 +217,7 @@ public final class JoinService implements PeerService.Call {
         requireDead(now, old);
         List<Participant> next = new ArrayList<>();
         for (Participant p : now.current()) {
-            boolean replaced = old.contains(p.id()) && (vote || !p.voter());
+            boolean replaced = old.contains(p.id()) && !p.voter();
             if (!replaced && p.id() != joiner.getId()) {
                 next.add(p);
             }

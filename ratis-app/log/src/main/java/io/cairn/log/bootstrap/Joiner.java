@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The joiner's side of a join, whether invited or replacing a lost identity. The peer is added as a listener, catches
- * up and becomes a voter (replacing the lost identity in one joint change). Every step is idempotent; a restart begins
+ * up and becomes a voter (after the lost identity has been removed). Every step is idempotent; a restart begins
  * again at the first.
  */
 record Joiner(
@@ -73,6 +73,9 @@ record Joiner(
     private void listen(InitialMember self) throws IOException, StartRefusedException, InterruptedException {
         JoinResponse listening = retryUntilDone(self, Step.LISTEN);
         LOG.info("added as a listener; catching up to {}", listening.getCommit());
+        if (listening.getReplacesVoter()) {
+            directory.listed();
+        }
         catchUp.await(listening.getCommit());
     }
 
@@ -92,6 +95,7 @@ record Joiner(
                 .setStep(step)
                 .setClusterVersion(ClusterVersion.LATEST)
                 .setClaim(directory.identity().claim())
+                .setReplacesVoter(directory.identity().replacesVoter())
                 .build();
         long nextLog = clock.nanoTime();
         while (true) {

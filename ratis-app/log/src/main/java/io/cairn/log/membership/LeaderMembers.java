@@ -138,10 +138,7 @@ record LeaderMembers(
         if (id == log.leader()) {
             transferLeadership(now);
         }
-        List<Participant> next = new ArrayList<>(now.current());
-        next.remove(leaving);
-        reconfigure(now, next);
-        notifyRemoved(leaving);
+        drop(leaving);
     }
 
     private static Participant participant(Configuration configuration, long id) {
@@ -165,15 +162,15 @@ record LeaderMembers(
     }
 
     private void promote(long id) {
-        Participant learner = caughtUp(id);
+        requireCaughtUp(id);
         rules().checkPromote();
-        Configuration now = log.configuration();
-        List<Participant> next = new ArrayList<>(now.current());
-        next.replaceAll(p -> p.id() == id ? new Participant(id, learner.address(), true) : p);
-        reconfigure(now, next);
+        makeVoter(id);
     }
 
-    /** Needs no quorum check: every peer that responds now still does afterwards, plus one more. */
+    /**
+     * Takes two changes if a voter is replaced, in the order that never tolerates fewer failures than before: a voter that is
+     * down leaves first, and one that responds leaves last. So it needs no quorum check.
+     */
     private void replace(long id, long by) {
         Configuration now = log.configuration();
         boolean done =
@@ -182,15 +179,43 @@ record LeaderMembers(
             return;
         }
         Participant leaving = participant(now, id);
-        Participant learner = caughtUp(by);
+        requireCaughtUp(by);
         if (id == log.leader()) {
             transferLeadership(now);
         }
-        List<Participant> next = new ArrayList<>(now.current());
-        next.remove(leaving);
-        next.replaceAll(p -> p.id() == by ? new Participant(by, learner.address(), leaving.voter()) : p);
-        reconfigure(now, next);
+        if (!leaving.voter()) {
+            drop(leaving);
+        } else if (log.silentMillis(id) > aliveMillis()) {
+            drop(leaving);
+            finish(() -> makeVoter(by));
+        } else {
+            makeVoter(by);
+            finish(() -> drop(leaving));
+        }
+    }
+
+    /** The first change has taken effect, so a refusal of the second must not be reported as one without effect. */
+    private static void finish(Runnable secondChange) {
+        try {
+            secondChange.run();
+        } catch (PeerRefusalException refusal) {
+            LOG.warn("a replacement stopped after its first change: {}", refusal.getMessage());
+            throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
+        }
+    }
+
+    private void drop(Participant leaving) {
+        Configuration now = log.configuration();
+        reconfigure(
+                now, now.current().stream().filter(p -> p.id() != leaving.id()).toList());
         notifyRemoved(leaving);
+    }
+
+    private void makeVoter(long id) {
+        Configuration now = log.configuration();
+        List<Participant> next = new ArrayList<>(now.current());
+        next.replaceAll(p -> p.id() == id ? new Participant(id, p.address(), true) : p);
+        reconfigure(now, next);
     }
 
     /**
@@ -223,7 +248,7 @@ record LeaderMembers(
         return configuration.current().stream().filter(Participant::voter).count() == 1;
     }
 
-    private Participant caughtUp(long id) {
+    private void requireCaughtUp(long id) {
         Member row = members().stream()
                 .filter(m -> m.id() == id)
                 .findFirst()
@@ -240,7 +265,6 @@ record LeaderMembers(
         if (!inSync || row.name().isEmpty()) {
             throw new MemberChangeException(Reason.NOT_IN_SYNC);
         }
-        return learner;
     }
 
     private void reconfigure(Configuration now, List<Participant> next) {

@@ -12,6 +12,8 @@ public interface MemberChanges extends LogState {
     /**
      * Changes the configuration if it still equals {@code from}; completes when the change is committed. Fails with
      * {@link RefusedException} if nothing changed. After any other failure, the change may still take effect.
+     *
+     * @throws IllegalArgumentException if more than one voter is added or removed
      */
     CompletableFuture<?> reconfigure(Configuration from, List<Participant> to);
 

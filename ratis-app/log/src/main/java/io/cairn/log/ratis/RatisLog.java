@@ -17,10 +17,13 @@ import io.cairn.statemachine.command.Entry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -314,6 +317,7 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
 
     @Override
     public CompletableFuture<?> reconfigure(Configuration from, List<Participant> to) {
+        requireOneVoterAtMost(from.current(), to);
         SetConfigurationRequest.Arguments arguments =
                 RaftGroups.change(running().division().getRaftConf(), from, to);
         try {
@@ -322,6 +326,22 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ChangeFailures.classify(failure)));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * A leader that Ratis elects during joint consensus drops the old members at once, committed or not. That is safe only if
+     * every majority of the old voters overlaps every majority of the new ones (Ongaro's dissertation, section 4.1).
+     */
+    private static void requireOneVoterAtMost(List<Participant> from, List<Participant> to) {
+        Set<Long> changed = new HashSet<>();
+        for (Participant member : Stream.concat(from.stream(), to.stream()).toList()) {
+            if (member.voter() && !changed.add(member.id())) {
+                changed.remove(member.id());
+            }
+        }
+        if (changed.size() > 1) {
+            throw new IllegalArgumentException("more than one voter changes from " + from + " to " + to);
         }
     }
 

@@ -135,7 +135,7 @@ public final class RatisServer implements AutoCloseable {
                         connections.handler(),
                         new DeadLeader(new Followed(), options.electionTimeout()),
                         traffic),
-                new VoteRequests(durability, order, votes),
+                new VoteRequests(log::division, durability, order, votes),
                 replicators,
                 traffic);
         RaftServer.Builder builder = RaftServer.newBuilder()

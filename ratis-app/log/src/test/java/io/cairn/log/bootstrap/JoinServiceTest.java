@@ -217,9 +217,29 @@ class JoinServiceTest {
     }
 
     @Test
-    void shouldSwapTheVoteInOneStep() {
+    void shouldRemoveTheLostVoterBeforeItPromotesTheJoiner() {
         log.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
+        assertReplacesTheLostVoter();
+    }
+
+    private void assertReplacesTheLostVoter() {
+        log.reconfigures = true;
         join(Step.VOTE);
+        assertEquals(List.of(List.of(N1, N2, joiner(false)), List.of(N1, N2, joiner(true))), log.reconfigured);
+    }
+
+    /** The leader failed between the two changes. */
+    @Test
+    void shouldPromoteAJoinerThatWasToldThatItReplacesAVoter() {
+        boolean told = service.handle(request("n3", NEW, "h:3", Step.LISTEN))
+                .join()
+                .getJoin()
+                .getReplacesVoter();
+        log.reconfigured.clear();
+        log.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
+        PeerRequest.Builder vote = request("n3", NEW, "h:3", Step.VOTE).toBuilder();
+        vote.getJoinBuilder().setReplacesVoter(told);
+        service.handle(vote.build()).join();
         changedTo(N1, N2, joiner(true));
     }
 
@@ -248,8 +268,7 @@ class JoinServiceTest {
         log.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
         assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:3", Step.VOTE)));
         log.silentMillis.put(3L, 3000L);
-        join(Step.VOTE);
-        changedTo(N1, N2, joiner(true));
+        assertReplacesTheLostVoter();
     }
 
     /** A peer was started on an empty directory under the leader's own name; the leader does not respond to itself. */

@@ -280,7 +280,7 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldReplaceAFailedVoterWithALearnerInOneStep() {
+    void shouldRemoveAFailedVoterBeforeItPromotesItsReplacement() {
         leader.execute(add(NEW, true));
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
         have(N1, N2, N3, LEARNER);
@@ -291,9 +291,24 @@ class LeaderMembersTest {
         log.commits.put(NEW, 90L);
         assertRejected(Reason.NOT_FOUND, new MemberChange.Replace(7, NEW));
         assertRejected(Reason.NOT_A_LEARNER, new MemberChange.Replace(3, 2));
+        log.reconfigures = true;
         leader.execute(new MemberChange.Replace(3, NEW));
-        configured(N1, N2, new Participant(NEW, "h:4", true));
+        assertEquals(
+                List.of(List.of(N1, N2, LEARNER), List.of(N1, N2, new Participant(NEW, "h:4", true))),
+                log.reconfigured);
         assertEquals(List.of("h:3 3 REMOVED"), notified);
+    }
+
+    @Test
+    void shouldPromoteTheReplacementOfALiveVoterFirst() {
+        leader.execute(add(NEW, true));
+        have(N1, N2, N3, LEARNER);
+        publish(NEW);
+        log.commits.put(NEW, 100L);
+        log.reconfigures = true;
+        leader.execute(new MemberChange.Replace(3, NEW));
+        Participant promoted = new Participant(NEW, "h:4", true);
+        assertEquals(List.of(List.of(N1, N2, N3, promoted), List.of(N1, N2, promoted)), log.reconfigured);
     }
 
     @Test

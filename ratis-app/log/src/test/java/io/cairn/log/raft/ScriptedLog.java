@@ -27,6 +27,10 @@ public final class ScriptedLog implements MemberChanges, ProposalLog {
     public final List<String> asked = new CopyOnWriteArrayList<>();
     public final List<List<Participant>> reconfigured = new CopyOnWriteArrayList<>();
     public volatile CompletableFuture<?> reconfiguration = CompletableFuture.completedFuture(null);
+
+    /** Whether a change takes effect at once, as a request that makes two needs. */
+    public volatile boolean reconfigures;
+
     public final Map<Long, Long> silentMillis = new ConcurrentHashMap<>();
     public final Map<Long, Long> commits = new ConcurrentHashMap<>();
     public final List<Long> transferred = new CopyOnWriteArrayList<>();
@@ -95,6 +99,9 @@ public final class ScriptedLog implements MemberChanges, ProposalLog {
     @Override
     public CompletableFuture<?> reconfigure(Configuration from, List<Participant> to) {
         reconfigured.add(to);
+        if (reconfigures) {
+            configuration = new Configuration(to, List.of());
+        }
         return reconfiguration;
     }
 

@@ -145,6 +145,25 @@ class MembershipElectionTest {
         assertTrue(votes(4, 2, TermIndex.valueOf(TERM, 1)));
     }
 
+    @Test
+    void shouldKeepTheConfigurationsOfAnAppendThatTruncatesItsLog() throws Exception {
+        start(OWN, 2, 3);
+        append(FIRST, entry(TERM, 1, new long[] {OWN, 2, 3}, new long[0]));
+        append(FIRST, entry(TERM + 1, 1, new long[] {OWN, 2, 3, 4}, new long[0]));
+        assertEquals(4, server.log().configuration().current().size());
+    }
+
+    /** A leader sends less than the follower has if a reply was lost, or if the entries do not fit in one request. */
+    @Test
+    void shouldKeepTheConfigurationsBeyondAnAppendThatItAlreadyHas() throws Exception {
+        start(OWN, 2, 3);
+        LogEntryProto resent = entry(TERM, 1, new long[] {OWN, 2, 3}, new long[0]);
+        append(FIRST, resent);
+        append(TermIndex.valueOf(TERM, 1), entry(TERM, 2, new long[] {OWN, 2, 3, 4}, new long[0]));
+        append(FIRST, resent);
+        assertEquals(4, server.log().configuration().current().size());
+    }
+
     private boolean campaigns(TermIndex last) throws IOException {
         StartLeaderElectionRequestProto transfer = StartLeaderElectionRequestProto.newBuilder()
                 .setServerRequest(header(2))

@@ -158,8 +158,7 @@ class RaftCallGuardTest {
     @EnumSource(names = {"REQUEST_VOTE", "HEARTBEAT", "INSTALL_SNAPSHOT"})
     void shouldHoldAReplyUntilItsTermIsDurable(RpcMethod method) {
         server.acceptRaftCalls();
-        // Ratis replies to the first heartbeat of a term with the term before it.
-        send(RpcMethod.HEARTBEAT);
+
         CompletableFuture<?> reply = sendToSlowDisk(method);
         send(RpcMethod.QUICK_CALL);
         assertFalse(reply.isDone());

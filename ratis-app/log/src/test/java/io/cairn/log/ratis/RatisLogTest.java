@@ -129,7 +129,8 @@ class RatisLogTest {
     /** Whoever hears this asks again, so nothing of it may come later. */
     @Test
     void shouldRefuseToChangeAConfigurationThatItDoesNotHave() {
-        Configuration other = new Configuration(List.of(new Participant(7, "127.0.0.1:7", true)), List.of());
+        Configuration other = new Configuration(
+                List.of(new Participant(1, "127.0.0.1:1", true), new Participant(7, "127.0.0.1:7", true)), List.of());
         Configuration now = server.log().configuration();
         ExecutionException failure = assertThrows(
                 ExecutionException.class,
@@ -137,6 +138,13 @@ class RatisLogTest {
         RefusedException refused = assertInstanceOf(RefusedException.class, failure.getCause());
         assertEquals(RefusedException.Reason.TOO_BUSY, refused.reason());
         assertEquals(now, server.log().configuration());
+    }
+
+    @Test
+    void shouldRefuseToChangeTwoVotersAtOnce() {
+        Configuration now = server.log().configuration();
+        List<Participant> swapped = List.of(new Participant(7, "127.0.0.1:7", true));
+        assertThrows(IllegalArgumentException.class, () -> server.log().reconfigure(now, swapped));
     }
 
     @Test

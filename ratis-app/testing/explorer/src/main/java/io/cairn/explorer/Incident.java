@@ -52,12 +52,20 @@ enum Incident {
             case JOINT_AT_OTHER -> draft.presentVoterBut(old, leader);
             default -> learner;
         };
+        if (this == JOINT_AT_OLD) {
+            // A replacement is two changes, and the first to begin is the one that is interrupted.
+            draft.promote(learner);
+        }
         draft.step(Verb.LEAD, leader)
                 .step(this == FINAL_AT_NEW ? Verb.INTERRUPT_FINAL : Verb.INTERRUPT_JOINT, receiver);
         if (this == JOINT_SPLIT) {
             draft.step(Verb.SPLIT_WHEN_ELECTED, learner, leader);
         }
-        draft.replace(old, learner);
+        if (this == JOINT_AT_OLD) {
+            draft.remove(old);
+        } else {
+            draft.replace(old, learner);
+        }
         switch (this) {
             case FINAL_AT_NEW -> draft.absent(leader, Verb.HEAL_LATE);
             case JOINT_SPLIT -> draft.step(Verb.WAIT).step(Verb.HEAL, learner).absent(leader, Verb.HEAL);

@@ -152,7 +152,7 @@ final class Interpreter {
         });
     }
 
-    /** A peer with a new directory becomes a voter only after it serves, and its old id leaves in the same change. */
+    /** A peer with a new directory becomes a voter only after it serves, and after its old id has left. */
     private boolean hasCaughtUp(ExploredPeer peer) {
         return members.hasJoined(peer) && (peer.harm() == Harm.NONE || peer.harm() == Harm.DAMAGED);
     }

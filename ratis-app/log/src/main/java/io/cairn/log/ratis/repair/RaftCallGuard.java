@@ -170,18 +170,19 @@ public final class RaftCallGuard {
         return admit(request.getServerRequest())
                 .getRaftServer()
                 .appendEntriesAsync(request)
-                .thenApply(this::durable);
+                .thenApply(reply -> durable(request, reply));
     }
 
     /** Rejects the request while an earlier one is in progress, even if it has no entries. */
     public CompletableFuture<AppendEntriesReplyProto> appendEntries(AppendEntriesRequestProto request)
             throws IOException {
         admit(request.getServerRequest());
-        return append(request).thenApply(this::durable);
+        return append(request).thenApply(reply -> durable(request, reply));
     }
 
-    private AppendEntriesReplyProto durable(AppendEntriesReplyProto reply) {
-        durability.ensure(reply.getTerm());
+    /** Ratis replies to the first request of a term with the term before it. */
+    private AppendEntriesReplyProto durable(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+        durability.ensure(Math.max(request.getLeaderTerm(), reply.getTerm()));
         return reply;
     }
 

@@ -14,6 +14,7 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.AwaitForSignal;
@@ -45,6 +46,8 @@ public final class RatisInternals {
     private final Method startAsPeer;
     private final Method changeToFollower;
     private final Method grantVote;
+    private final Method removeConfigurations;
+    private final Method addConfiguration;
     private final Field lastRpcTime;
     private final Method catchUp;
     private final Method getState;
@@ -71,6 +74,9 @@ public final class RatisInternals {
                     boolean.class,
                     Object.class);
             grantVote = method(loader, "ServerState", "grantVote", loader.loadClass(RaftPeerId.class.getName()));
+            removeConfigurations = method(loader, "ServerState", "truncate", long.class);
+            addConfiguration =
+                    method(loader, "ServerState", "setRaftConf", loader.loadClass(RaftConfiguration.class.getName()));
             lastRpcTime = field(loader, IMPL + "FollowerState", "lastRpcTime");
             catchUp = method(loader, "FollowerInfoImpl", "catchUp");
             getState = method(loader, "RaftServerImpl", "getState");
@@ -185,6 +191,13 @@ public final class RatisInternals {
     /** Records a vote in memory. */
     void grantVote(Division division, RaftPeerId candidate) {
         call(grantVote, call(getState, division), candidate);
+    }
+
+    /** Replaces the configuration in memory at its index, and drops all later ones. Call under the division's monitor. */
+    void setConfiguration(Division division, RaftConfiguration configuration) {
+        Object state = call(getState, division);
+        call(removeConfigurations, state, configuration.getLogEntryIndex());
+        call(addConfiguration, state, configuration);
     }
 
     void markCaughtUp(FollowerInfo follower) {

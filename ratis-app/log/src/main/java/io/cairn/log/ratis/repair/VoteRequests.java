@@ -7,9 +7,13 @@ import io.cairn.statemachine.CrashPoint;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer.Division;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends vote requests only after the candidate's own vote is durable, and retries voters that are not yet reachable.
@@ -26,11 +30,17 @@ public final class VoteRequests {
         RequestVoteReplyProto send() throws IOException;
     }
 
+    private final Supplier<@Nullable Division> division;
     private final TermDurability durability;
     private final CandidateOrder order;
     private final GrantedVotes granted;
 
-    public VoteRequests(TermDurability durability, CandidateOrder order, GrantedVotes granted) {
+    public VoteRequests(
+            Supplier<@Nullable Division> division,
+            TermDurability durability,
+            CandidateOrder order,
+            GrantedVotes granted) {
+        this.division = division;
         this.durability = durability;
         this.order = order;
         this.granted = granted;
@@ -39,6 +49,7 @@ public final class VoteRequests {
     /** Blocks until the reply may be counted. */
     public RequestVoteReplyProto send(RequestVoteRequestProto request, Attempt attempt) throws IOException {
         try {
+            Optional.ofNullable(division.get()).ifPresent(LatestConfiguration::leaveJoint);
             long deadline = System.nanoTime() + TIMEOUT.toNanos();
             awaitOpen(deadline);
             if (!request.getPreVote()) {

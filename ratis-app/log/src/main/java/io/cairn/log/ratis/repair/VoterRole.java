@@ -39,7 +39,7 @@ public final class VoterRole {
         }
         RaftConfiguration before = division.getRaftConf();
         try {
-            return division.getRaftServer().appendEntriesAsync(request);
+            return LatestConfiguration.append(division, request);
         } finally {
             if (!division.getRaftConf().equals(before)) {
                 align(division);
@@ -53,7 +53,7 @@ public final class VoterRole {
         synchronized (listener) {
             RatisInternals.get().setRole(listener, RaftPeerRole.FOLLOWER);
             try {
-                return listener.getRaftServer().appendEntriesAsync(request);
+                return LatestConfiguration.append(listener, request);
             } finally {
                 align(listener);
             }
