@@ -122,6 +122,8 @@ if [[ $tier != --quick ]]; then
     "$DEV/test/upgrade.sh" 1
     "$DEV/test/upgrade.sh" 2
     "$DEV/test/upgrade.sh" 3
+    section "races inside one peer"
+    "$DEV/test/races.sh"
     section "Cairn on the class paths of other programs"
     "$DEV/test/class-paths.sh" --installed
     section "the release artifacts"

@@ -197,6 +197,17 @@ public final class RatisServer implements AutoCloseable {
         guard.rejectCallsFrom(senders);
     }
 
+    /** Lets a test stand in for the other peers without sockets: it calls the returned guard in their name. */
+    RaftCallGuard connect(RaftRpc.Network others) {
+        rpc.sendThrough(others);
+        return guard;
+    }
+
+    /** Acts as if the leader's process had exited. For tests without sockets. */
+    void leaderDied(long leader) {
+        new Followed().died(RaftIds.peerId(leader));
+    }
+
     /** Adds the repairs that need a running division, and opens the log to the rest of the peer. */
     private void openLog(RaftGroupId group) throws IOException {
         Division division = server.getDivision(group);

@@ -46,6 +46,28 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
     private final RaftClient elections;
     private volatile @Nullable PeerPort port;
+    private volatile Network network = new Transport();
+
+    /** How vote requests and entries reach the other peers. */
+    public interface Network {
+        /** Sends the request once and blocks for the reply. */
+        RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException;
+
+        FollowerLink link(RaftPeerId follower);
+    }
+
+    private final class Transport implements Network {
+        @Override
+        public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+            return elections.call(
+                    request.getServerRequest(), RpcMethod.REQUEST_VOTE, request, RequestVoteReplyProto.parser());
+        }
+
+        @Override
+        public FollowerLink link(RaftPeerId follower) {
+            return new TransportLink(client("replicator"), follower, traffic.roundTrips(follower));
+        }
+    }
 
     /**
      * @param address of the peer port; null for none
@@ -67,6 +89,11 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
         this.elections = client("elections");
     }
 
+    /** For tests that schedule all threads, and so cannot have one that waits for a socket. */
+    public void sendThrough(Network scripted) {
+        network = scripted;
+    }
+
     private RaftClient client(String thread) {
         return new RaftClient(new PeerTransport(thread, tls), addresses, traffic);
     }
@@ -78,9 +105,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
     @Override
     public LogAppender newLogAppender(Division division, LeaderState leader, FollowerInfo follower) {
-        FollowerLink link =
-                new TransportLink(client("replicator"), follower.getId(), traffic.roundTrips(follower.getId()));
-        return replicators.add(division, leader, follower, link);
+        return replicators.add(division, leader, follower, network.link(follower.getId()));
     }
 
     @Override
@@ -90,10 +115,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return votes.send(
-                request,
-                () -> elections.call(
-                        request.getServerRequest(), RpcMethod.REQUEST_VOTE, request, RequestVoteReplyProto.parser()));
+        return votes.send(request, () -> network.requestVote(request));
     }
 
     @Override
