@@ -1,5 +1,6 @@
 package io.cairn.log.ratis;
 
+import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.log.Role;
 import io.cairn.log.SnapshotControl.LogExtent;
 import io.cairn.log.raft.EntryLog;
@@ -323,7 +324,9 @@ public final class RatisLog implements MemberChanges, EntryLog, PurgeableLog {
         try {
             return succeeded(server().setConfigurationAsync(new SetConfigurationRequest(
                             clientId, server().getId(), groupId(), callId.incrementAndGet(), arguments)))
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ChangeFailures.classify(failure)));
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ChangeFailures.classify(failure)))
+                    // Ratis replies under its monitor, where a caller that goes on to the next change would deadlock.
+                    .whenCompleteAsync((done, failure) -> {}, task -> DaemonThreads.start("reconfigured", task));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -1,7 +1,10 @@
 package io.cairn.explorer;
 
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,12 +18,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs scenarios, several at a time, and prints those that fail and the totals. Exits with 1 if any failed. */
 public final class ExplorerMain {
     private static final int PROGRESS_EVERY = 50;
 
+    /** A scenario takes seconds, and none of its waits more than a minute. */
+    private static final Duration SCENARIO_TIMEOUT = Duration.ofMinutes(4);
+
+    private final Scheduler watchdog = new ThreadScheduler("watchdog");
     private final Path saved;
     private final ExplorerOptions options;
     private final Iterator<Scenario> scenarios;
@@ -69,9 +77,23 @@ public final class ExplorerMain {
     private @Nullable Void work() throws IOException {
         PortBlock ports = new PortBlock();
         for (Scenario scenario = next(); scenario != null; scenario = next()) {
-            report(ScenarioRun.of(scenario, ports));
+            String name = scenario.name();
+            Future<?> deadline = watchdog.schedule(SCENARIO_TIMEOUT, () -> abort(name));
+            ScenarioRun run = ScenarioRun.of(scenario, ports);
+            deadline.cancel(false);
+            report(run);
         }
         return null;
+    }
+
+    /** A peer that is deadlocked cannot be stopped, so no further scenario would run either. */
+    private static void abort(String scenario) {
+        System.out.println("FAILED: " + scenario + " hangs. The threads that are blocked:");
+        Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(true, false))
+                .filter(thread ->
+                        thread.getThreadState() == Thread.State.BLOCKED || thread.getLockedMonitors().length > 0)
+                .forEach(System.out::println);
+        System.exit(1);
     }
 
     private synchronized @Nullable Scenario next() {
