@@ -1,6 +1,7 @@
 package io.cairn.log.bootstrap;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /** For tests of other packages. */
 public final class StartedDirectory {
@@ -11,5 +12,13 @@ public final class StartedDirectory {
         try (DataDirectory directory = DataDirectory.open(path, name, token)) {
             directory.started();
         }
+    }
+
+    /** Opens a new directory as one of that cluster. */
+    public static DataDirectory open(Path path, long clusterId) throws Exception {
+        DataDirectory directory = DataDirectory.open(path, "n1", "t");
+        directory.adopt(clusterId, List.of());
+        directory.started();
+        return directory;
     }
 }

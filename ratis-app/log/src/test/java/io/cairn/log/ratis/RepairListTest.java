@@ -24,7 +24,7 @@ class RepairListTest {
 
     @Test
     void shouldNameOnlyExistingClassesAndTests() throws IOException {
-        Set<String> sources = new HashSet<>();
+        Set<String> sources = new HashSet<>(sourcesOf(MODULES.resolve("testing/explorer")));
         try (DirectoryStream<Path> modules = Files.newDirectoryStream(MODULES)) {
             for (Path module : modules) {
                 sources.addAll(sourcesOf(module));

@@ -13,7 +13,6 @@ import io.cairn.testkit.PeerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -76,24 +75,6 @@ class WipedPeerIT {
         assertTrue(
                 members.stream().anyMatch(m -> m.getID() == newId && m.getName().equals(wiped.name())));
         assertFalse(members.stream().anyMatch(Member::getIsLearner), () -> "no member is a learner: " + members);
-    }
-
-    /** A peer that joined as a listener is a full member from then on; nothing waits for it if it is lost again. */
-    @Test
-    @Tag("slow") // On each push: JoinServiceTest
-    void shouldRejoinAgainWhenWipedTwice() {
-        Cluster cluster = clusters.of(3, directory, SHORT_ELECTIONS).start();
-        PeerProcess leader = cluster.awaitLeader();
-        PeerProcess wiped = cluster.others(leader).get(0);
-        leader.client().put("x", "v");
-        for (int time = 0; time < 2; time++) {
-            wiped.kill();
-            wiped.wipe();
-            wiped.start();
-            wiped.awaitReady();
-        }
-        Await.until("there are three members", () -> leader.client().members().size() == 3);
-        cluster.assertSameState();
     }
 
     @Test
