@@ -64,7 +64,7 @@ public final class SnapshotDownload {
         long nextLog = start;
         while (clock.nanoTime() - start < SEARCH_TIMEOUT.toNanos()) {
             for (String address : addresses) {
-                if (fetchFrom(address, sources, receiver, minIndex, directory)) {
+                if (fetchFrom(address, sources, receiver, minIndex)) {
                     return;
                 }
             }
@@ -78,8 +78,7 @@ public final class SnapshotDownload {
                 + SEARCH_TIMEOUT.toSeconds() + " s");
     }
 
-    private boolean fetchFrom(
-            String address, LongPredicate sources, SnapshotReceiver receiver, long minIndex, Path directory)
+    private boolean fetchFrom(String address, LongPredicate sources, SnapshotReceiver receiver, long minIndex)
             throws IOException {
         HelloResponse peer = hello.tryCall(address);
         if (peer == null
