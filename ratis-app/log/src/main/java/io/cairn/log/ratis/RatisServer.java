@@ -135,7 +135,7 @@ public final class RatisServer implements AutoCloseable {
                         connections.handler(),
                         new DeadLeader(new Followed(), options.electionTimeout()),
                         traffic),
-                new VoteRequests(log::division, durability, order, votes),
+                new VoteRequests(this::division, durability, order, votes),
                 replicators,
                 traffic);
         RaftServer.Builder builder = RaftServer.newBuilder()
@@ -223,6 +223,10 @@ public final class RatisServer implements AutoCloseable {
         ElectionTimer timer = new ElectionTimer(division, guard::betweenAppends, timeout, Clock.SYSTEM);
         timer.start(timers);
         opened = new Opened(running, timer, timers);
+    }
+
+    private Division division(RaftGroupId group) throws IOException {
+        return server.getDivision(group);
     }
 
     private static RatisStateMachine machine(Division division) {

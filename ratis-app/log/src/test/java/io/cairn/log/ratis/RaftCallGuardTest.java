@@ -31,6 +31,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.AutoCloseableLock;
@@ -116,9 +117,14 @@ class RaftCallGuardTest {
 
     /** Returns once the request is waiting for the disk. */
     private CompletableFuture<?> sendToSlowDisk(RpcMethod method) {
+        return sendToSlowDisk(method, request(method, OWN, TERM));
+    }
+
+    private CompletableFuture<?> sendToSlowDisk(RpcMethod method, MessageLite request) {
         int before = syncs.get();
         disk = new CompletableFuture<>();
-        CompletableFuture<?> reply = CompletableFuture.runAsync(() -> send(method));
+        CompletableFuture<?> reply =
+                CompletableFuture.runAsync(() -> assertDoesNotThrow(() -> ScriptedPeer.send(port, method, request)));
         Await.until("it needs the disk", () -> syncs.get() > before);
         return reply;
     }
@@ -236,6 +242,33 @@ class RaftCallGuardTest {
         }
         append.join();
         transfer.join();
+    }
+
+    /** Its file may still have the old entries, which a restart would apply if the commit index covered them. */
+    @Test
+    void shouldNeitherCommitNorCampaignWhileItReplacesEntries() throws Exception {
+        server.acceptRaftCalls();
+        assertTrue(sendConfigurations(1, configuration(0, OWN, LEADER), configuration(1, OWN, LEADER)));
+        ScriptedPeer.send(port, RpcMethod.HEARTBEAT, request(RpcMethod.HEARTBEAT, OWN, TERM + 1));
+        AppendEntriesRequestProto next = (AppendEntriesRequestProto) request(RpcMethod.HEARTBEAT, OWN, TERM + 1);
+        AppendEntriesRequestProto replacing = next.toBuilder()
+                .setPreviousLog(TermIndex.valueOf(TERM, 0).toProto())
+                .addEntries(configuration(1, OWN, LEADER).toBuilder().setTerm(TERM + 1))
+                .build();
+        AppendEntriesRequestProto heartbeat = next.toBuilder()
+                .setPreviousLog(TermIndex.valueOf(TERM + 1, 1).toProto())
+                .setLeaderCommit(1)
+                .build();
+
+        CompletableFuture<?> append = sendToSlowDisk(RpcMethod.APPEND_ENTRIES, replacing);
+        ScriptedPeer.send(port, RpcMethod.HEARTBEAT, heartbeat);
+        assertEquals(0, server.log().commit());
+        assertRefused("still replacing", RpcMethod.START_ELECTION, OWN, TERM + 1);
+
+        disk.complete(null);
+        append.join();
+        ScriptedPeer.send(port, RpcMethod.HEARTBEAT, heartbeat);
+        assertEquals(2, server.log().commit());
     }
 
     private CompletableFuture<byte[]> sendAsync(RpcMethod method, long term) {

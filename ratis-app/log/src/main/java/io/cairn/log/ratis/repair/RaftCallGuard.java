@@ -40,6 +40,8 @@ public final class RaftCallGuard {
     private final BooleanSupplier paused;
 
     private final LogWrites writes = new LogWrites();
+    private final PendingTruncation truncation = new PendingTruncation();
+
     /**
      * Held while entries enter the log, and while anything depends on its last entry: a vote, the start of a campaign, an
      * install. Ratis adds entries after it has released its own lock. So it could vote for a candidate that lacks them, or be
@@ -109,6 +111,7 @@ public final class RaftCallGuard {
 
     public StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {
         synchronized (lastEntry) {
+            truncation.requireNone();
             return admit(request.getServerRequest()).getRaftServer().startLeaderElection(request);
         }
     }
@@ -167,9 +170,9 @@ public final class RaftCallGuard {
         if (request.getEntriesCount() > 0) {
             throw new IOException("a heartbeat with entries");
         }
-        return admit(request.getServerRequest())
-                .getRaftServer()
-                .appendEntriesAsync(request)
+        Division current = admit(request.getServerRequest());
+        return current.getRaftServer()
+                .appendEntriesAsync(truncation.limit(current.getRaftLog(), request))
                 .thenApply(reply -> durable(request, reply));
     }
 
@@ -193,17 +196,24 @@ public final class RaftCallGuard {
 
         writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
         try {
-            return submit(request).whenComplete((reply, failure) -> writes.end());
+            return submit(request).whenComplete((reply, failure) -> endAppend());
         } catch (IOException | RuntimeException e) {
-            writes.end();
+            endAppend();
             throw e;
         }
+    }
+
+    private void endAppend() {
+        truncation.end();
+        writes.end();
     }
 
     private CompletableFuture<AppendEntriesReplyProto> submit(AppendEntriesRequestProto request) throws IOException {
         synchronized (lastEntry) {
             // An install may have replaced the division since the request was admitted.
-            return VoterRole.append(admit(request.getServerRequest()), request);
+            Division current = admit(request.getServerRequest());
+            truncation.begin(current.getRaftLog(), request);
+            return VoterRole.append(current, request);
         }
     }
 }

@@ -7,13 +7,12 @@ import io.cairn.statemachine.CrashPoint;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
-import org.jspecify.annotations.Nullable;
+import org.apache.ratis.util.function.CheckedFunction;
 
 /**
  * Sends vote requests only after the candidate's own vote is durable, and retries voters that are not yet reachable.
@@ -30,17 +29,18 @@ public final class VoteRequests {
         RequestVoteReplyProto send() throws IOException;
     }
 
-    private final Supplier<@Nullable Division> division;
+    private final CheckedFunction<RaftGroupId, Division, IOException> divisions;
     private final TermDurability durability;
     private final CandidateOrder order;
     private final GrantedVotes granted;
 
+    /** @param divisions asks Ratis, which may campaign before the rest of this peer knows of the division */
     public VoteRequests(
-            Supplier<@Nullable Division> division,
+            CheckedFunction<RaftGroupId, Division, IOException> divisions,
             TermDurability durability,
             CandidateOrder order,
             GrantedVotes granted) {
-        this.division = division;
+        this.divisions = divisions;
         this.durability = durability;
         this.order = order;
         this.granted = granted;
@@ -49,7 +49,8 @@ public final class VoteRequests {
     /** Blocks until the reply may be counted. */
     public RequestVoteReplyProto send(RequestVoteRequestProto request, Attempt attempt) throws IOException {
         try {
-            Optional.ofNullable(division.get()).ifPresent(LatestConfiguration::leaveJoint);
+            LatestConfiguration.leaveJoint(divisions.apply(RaftGroupId.valueOf(
+                    request.getServerRequest().getRaftGroupId().getId())));
             long deadline = System.nanoTime() + TIMEOUT.toNanos();
             awaitOpen(deadline);
             if (!request.getPreVote()) {
