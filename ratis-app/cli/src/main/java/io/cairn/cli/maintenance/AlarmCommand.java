@@ -21,7 +21,7 @@ public final class AlarmCommand extends CommandGroup {
 
     /** scripts/dev/test/outage.sh follows this. */
     public static final String CORRUPT_ADVICE =
-            "start every member and run `cairn check`: if all agree, the alarm clears. If it shows a majority with the"
+            "start every member and run `cairn check`: if all agree, the alarm clears. If it confirms a majority with the"
                     + " right data, `cairn alarm disarm` and another `cairn check` repair the others. Otherwise run `cairn backup"
                     + " save --endpoints=MEMBER DIR` for the member with the right data, and restore all members from that";
 

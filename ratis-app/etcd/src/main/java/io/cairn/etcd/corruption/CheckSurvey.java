@@ -4,6 +4,7 @@ import io.cairn.api.admin.DescribeCheckResponse;
 import io.cairn.api.admin.MemberCheck;
 import io.cairn.api.admin.MemberCheck.Result;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.log.integrity.Witnesses;
 import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.proto.CheckProgressRequest;
 import io.cairn.log.proto.CheckProgressResponse;
@@ -34,6 +35,7 @@ final class CheckSurvey {
 
     private final Supplier<View> views;
     private final PeerNetwork network;
+    private final Witnesses witnesses;
     private final LongFunction<CheckProgressResponse> own;
     private final Clock clock;
 
@@ -43,9 +45,15 @@ final class CheckSurvey {
     private long idleSince;
 
     /** Starts serving the other members' requests. */
-    CheckSurvey(Supplier<View> views, PeerNetwork network, LongFunction<CheckProgressResponse> own, Clock clock) {
+    CheckSurvey(
+            Supplier<View> views,
+            PeerNetwork network,
+            Witnesses witnesses,
+            LongFunction<CheckProgressResponse> own,
+            Clock clock) {
         this.views = views;
         this.network = network;
+        this.witnesses = witnesses;
         this.own = own;
         this.clock = clock;
         network.service()
@@ -56,7 +64,7 @@ final class CheckSurvey {
                                         own.apply(request.getCheckProgress().getIndex()))));
     }
 
-    /** Never blocks; completes within {@link #CALL_TIMEOUT}. */
+    /** Never blocks; completes within the timeout of one call to another member. */
     CompletableFuture<DescribeCheckResponse> describe() {
         Tally tally;
         List<Member> members;
@@ -64,10 +72,13 @@ final class CheckSurvey {
             tally = Tally.of(view);
             members = view.members();
         }
+        CompletableFuture<Boolean> independent = tally.outvotingMajority()
+                .map(witnesses::areMajority)
+                .orElseGet(() -> CompletableFuture.completedFuture(true));
         List<CompletableFuture<MemberCheck>> parts = members.stream()
                 .filter(member -> tally.status().index() > 0
                         && tally.configuration().memberIds().contains(member.id()))
-                .map(member -> describe(tally, member.id())
+                .map(member -> describe(tally, member.id(), independent)
                         .thenApply(part ->
                                 part.setId(member.id()).setName(member.name()).build()))
                 .toList();
@@ -76,10 +87,11 @@ final class CheckSurvey {
                         join(tally, parts.stream().map(CompletableFuture::join).toList()));
     }
 
-    private CompletableFuture<MemberCheck.Builder> describe(Tally tally, long member) {
+    private CompletableFuture<MemberCheck.Builder> describe(
+            Tally tally, long member, CompletableFuture<Boolean> independent) {
         Optional<Report> report = tally.status().report(member);
         if (report.isPresent()) {
-            return CompletableFuture.completedFuture(tally.describe(report.get()));
+            return independent.thenApply(counts -> tally.describe(report.get(), counts));
         }
         return progress(member, tally.status().index())
                 .thenApply(progress -> MemberCheck.newBuilder()

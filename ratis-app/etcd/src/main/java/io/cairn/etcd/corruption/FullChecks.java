@@ -65,7 +65,8 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         this.damage = new UnrepairedDamage(
                 () -> replica.network().configuration().get().memberIds().size() == 1, failStop);
         this.worker = new CheckWorker(log, damage, Clock.SYSTEM);
-        this.survey = new CheckSurvey(log.store()::view, replica.network(), worker::progress, Clock.SYSTEM);
+        this.survey = new CheckSurvey(
+                log.store()::view, replica.network(), replica.witnesses(), worker::progress, Clock.SYSTEM);
         this.schedule = new CheckSchedule(settings, Clock.SYSTEM);
         log.register(worker);
     }

@@ -8,8 +8,10 @@ import io.cairn.statemachine.CheckStatus.Report;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.store.View;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the reports of the newest check mean for each member.
@@ -35,12 +37,26 @@ record Tally(CheckStatus status, Configuration configuration, boolean disputed) 
         return HashVerdict.of(member, status.hashes(), voters);
     }
 
-    MemberCheck.Builder describe(Report report) {
+    /** The voters that agree against some member, if there are such. */
+    Optional<Set<Long>> outvotingMajority() {
+        return status.hashes().keySet().stream()
+                .map(this::verdict)
+                .flatMap(verdict -> verdict instanceof HashVerdict.Outvoted outvoted
+                        ? Stream.of(outvoted.majority())
+                        : Stream.empty())
+                .findAny();
+    }
+
+    /** @param independent false if the {@link #outvotingMajority} may consist of copies */
+    MemberCheck.Builder describe(Report report, boolean independent) {
         MemberCheck.Builder member = MemberCheck.newBuilder().setNote(report.note());
         if (report.damaged()) {
             return member.setResult(Result.DAMAGED);
         }
         member.setHash(report.hash());
+        if (!independent) {
+            return member.setResult(Result.DISPUTED).setNote("the members that agree may be copies of each other");
+        }
         HashVerdict verdict = verdict(report.member());
         if (verdict instanceof HashVerdict.Outvoted) {
             return member.setResult(Result.OUTVOTED)

@@ -51,6 +51,9 @@ public final class Witnesses {
     }
 
     private CompletableFuture<Set<Long>> sourcesOf(long member) {
+        if (member == network.ownId()) {
+            return CompletableFuture.completedFuture(Set.copyOf(own.sources()));
+        }
         PeerRequest.Builder request = PeerRequest.newBuilder().setProvenance(ProvenanceRequest.getDefaultInstance());
         return network.calls()
                 .quickCall(member, request, TIMEOUT)

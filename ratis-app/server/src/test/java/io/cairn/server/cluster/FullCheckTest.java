@@ -129,7 +129,7 @@ class FullCheckTest {
         wipe(2);
         assertEquals("valux", valueAt(2), "it has copied the follower");
 
-        check();
+        assertEquals(List.of(Result.DISPUTED, Result.DISPUTED, Result.DISPUTED), results(check()));
         Await.until(
                 "the alarm is raised",
                 () -> !client.maintenance().alarms().alarms().isEmpty());
