@@ -125,6 +125,8 @@ class FullCheckTest {
         restartWith(1, 'x');
         lead(0);
         client.kv().put("other", "value");
+        // The read waits until n1 has applied the put. Otherwise n1 would keep its snapshot of the data before the damage.
+        assertEquals("valux", valueAt(1));
         Stream.of(0, 1).forEach(i -> client.snapshots().create(addresses.get(i).clientUrl(), Await.LONG));
         wipe(2);
         assertEquals("valux", valueAt(2), "it has copied the follower");
