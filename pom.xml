@@ -60,17 +60,17 @@
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
-    <!-- Test classes that run at once. Unit tests mostly wait for timeouts, real peers mostly compute. -->
-    <test.forks.unit>6</test.forks.unit>
-    <test.forks.integration>3</test.forks.integration>
+    <!-- Test classes that run at once. Unit tests (*Test) compute; those with servers (*IT) also wait for timeouts. -->
+    <test.forks.unit>2</test.forks.unit>
+    <test.forks.integration>6</test.forks.integration>
     <!-- Tests end before the optimizing compiler has paid for the CPU that it takes from them. -->
     <test.jvm.small>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm.small>
     <!-- JVM flags for tests; the jdk24 profile adds some. -->
     <test.jvm.flags>${test.jvm.small}</test.jvm.flags>
     <!-- Set by JaCoCo in the coverage profile. -->
     <test.jvm.agent />
-    <!-- JUnit tags to skip; scripts/test.sh sets it to "slow", unless it is to run all. -->
-    <test.excluded.tags />
+    <!-- What tests print is kept in target/*-reports/, one file for each class. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Failsafe itself does not heed -DskipTests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -426,7 +426,6 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- The number is filled in here only: as a system property variable it would be empty. -->
             <argLine>@{test.jvm.agent} ${test.jvm.flags} -Dcairn.fork=${surefire.forkNumber} -Dcairn.forks=${test.forks.unit}</argLine>
-            <excludedGroups>${test.excluded.tags}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -438,7 +437,6 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- The number is filled in here only: as a system property variable it would be empty. -->
             <argLine>@{test.jvm.agent} ${test.jvm.flags} -Dcairn.fork=${surefire.forkNumber} -Dcairn.forks=${test.forks.integration}</argLine>
-            <excludedGroups>${test.excluded.tags}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -615,6 +613,18 @@
                 <requireReleaseDeps />
               </rules>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>

@@ -1,20 +1,37 @@
 #!/usr/bin/env bash
-# Runs the tests: test.sh [--quick | --all]
-# Without an argument, what CI runs for each push: static checks, build, unit and cluster tests, then the scripts, the README
-# and a minute each of scenarios and of chaos. Installs Cairn's artifacts in the local Maven repository. CONTRIBUTING.md has a table.
-#   --quick   only static checks, build and unit tests: needs a JDK and Maven, but neither root nor the ports of a cluster
-#   --all     also the tests tagged "slow", a coverage report, the release artifacts, the container image, the chart on
-#             Kubernetes, other programs' class paths, backups in S3, migration from and to etcd, all enumerated scenarios,
-#             and a long chaos campaign (CHAOS_MINUTES, 45 by default)
+# Runs the tests: test.sh [--quick | --all | PART...]
+# Without an argument, what CI runs for each push: static checks, build, unit and integration tests, the README's tour, and a
+# minute each of scenarios and of chaos. Needs root.
+#   --quick   the unit tests and one cluster of three peers: needs only a JDK and Maven, and runs beside a local cluster
+#   --all     the tests for a push, then each part of the long tier
+# The parts of the long tier, which need root:
+#   peers         the slow tests with peer processes: crashes, damaged disks, partitions, membership
+#   libraries     the slow tests of the other modules, among them 100,000 seeds of the simulation
+#   conformance   the slow comparisons with etcd and its clients
+#   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the docs' sessions, the page in Chromium
+#   recovery      the advice for outages, backups in S3, continuous backups, undo, peers with 256 MiB
+#   migration     from etcd 3.4 to 3.7 and back, and rolling upgrades
+#   packages      the Debian package, the image, other programs' class paths, the release artifacts
+#   kubernetes    the Helm chart on a real Kubernetes
+#   races         races inside one peer, under Fray
+#   scenarios     the scenario explorer
+#   chaos         random faults
+#   disasters     the loss of all peers
+#   coverage      the unit and integration tests again, with a coverage report
+# Except with --quick, Cairn's artifacts are installed in the local Maven repository.
 # CAIRN_ETCD_BIN, a directory with etcd and etcdctl, adds the tests that compare with etcd.
 # OLDER_ETCD, the directory that dev/test/older-etcd.sh prints, repeats those of migration with etcd 3.4 to 3.6.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
+# shellcheck source=dev/test/maven.sh
+source "$CAIRN_HOME/scripts/dev/test/maven.sh"
 
-readonly USAGE="usage: test.sh [--quick | --all]"
-readonly SLOWEST_CLASSES=15
+readonly USAGE="usage: test.sh [--quick | --all | PART...]; --help lists the parts"
 readonly DEV=$CAIRN_HOME/scripts/dev
+readonly PARTS=(peers libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage)
+# A part must end within 25 minutes, and the last scenario or run of chaos begins before these have passed.
+readonly CAMPAIGN_MINUTES=20
 
 # section NAME: ends the previous section, and records its duration in times.
 times=()
@@ -24,22 +41,6 @@ section() {
   name=$1
   since=$SECONDS
   printf '\n==== %s ====\n' "$name"
-}
-
-# Where to look first when the tests take too long.
-slowest_classes() {
-  find "$CAIRN_HOME" -name 'TEST-*.xml' -mmin "-$((SECONDS / 60 + 1))" -exec grep -ho '<testsuite .*' {} + \
-    | sed -E 's/.* name="([^"]*)" time="([^"]*)".*/\2 \1/; s/,//' | sort -rn \
-    | awk -v most="$SLOWEST_CLASSES" 'NR <= most { printf "%5d s  %s\n", $1, $2 }'
-}
-
-# Counts the tests of all modules, but only in their own JVMs: peers that run as processes are not measured.
-coverage_report() {
-  (cd "$CAIRN_HOME" && mvn -B -q -Pcoverage -pl '!ratis-app/bom' jacoco:report)
-  find "$CAIRN_HOME" -path '*/target/site/jacoco/jacoco.csv' | sort | while read -r report; do
-    awk -F, -v page="${report%/*}/index.html" 'NR > 1 { missed += $8; covered += $9 }
-      END { if (covered + missed) printf "%3d %% of %5d lines  %s\n", 100 * covered / (covered + missed), covered + missed, page }' "$report"
-  done
 }
 
 # start_beside COMMAND...: runs it in the background, and keeps its output for later.
@@ -58,92 +59,114 @@ await_beside() {
   rm -f "$output"
 }
 
-(($# <= 1)) || die "$USAGE" 2
-tier=${1:-push}
-# Formatting is checked by lint.sh.
-maven=(mvn -B -ntp -Dspotless.check.skip)
-# After these minutes a test is taken to hang, and so is a JVM of tests or a group of scripts.
-test_minutes=8
-group_minutes=20
-case $tier in
-  push)
-    maven+=(install -Dtest.excluded.tags=slow)
-    scenarios=(--minutes 1)
-    chaos=(--minutes 1)
-    scripts_beside=(readme secure disk)
-    scripts_after=(debian page)
-    ;;
-  --quick) maven+=(verify -Dtest.excluded.tags=slow -DskipITs) ;;
-  --all)
-    maven+=(install -Pcoverage)
-    test_minutes=90
-    group_minutes=180
-    rm -f "$CAIRN_HOME/target/jacoco.exec"
-    scenarios=(--all)
-    chaos=(--minutes "${CHAOS_MINUTES:-45}")
-    scripts_beside=(readme logs state-machines secure disk host-names etcd-snapshot from-etcd image)
-    scripts_after=(debian page outage backup continuous-backup undo memory)
-    ;;
+# script_tests NAME...: runs these scripts of dev/test in turn, in a network of their own.
+script_tests() { timeout --foreground --verbose --kill-after=1m "${HANG_MINUTES}m" "$DEV/test/beside.sh" "$@"; }
+
+# Fresh seeds each time. However slow the machine is, every response must be correct.
+chaos() { "$DEV/chaos.sh" --rate 30 "$@"; }
+
+quick() {
+  say "building and testing with JDK $JAVA_MAJOR (the first run downloads dependencies) ..."
+  maven_tests -T2 test -DexcludedGroups=slow -Denforcer.skip
+}
+
+push() {
+  section "build and tests with JDK $JAVA_MAJOR"
+  # At the lowest priority, so they use the core that is idle while Maven compiles or tests wait.
+  start_beside nice -n 19 "$DEV/lint.sh"
+  install_cairn maven_tests -DexcludedGroups=slow
+  slowest_classes
+  section "the rest of the static checks, which ran beside the build"
+  await_beside
+  section "the README's tour and chaos"
+  start_beside script_tests readme
+  chaos --minutes 1
+  await_beside
+  section "scenarios"
+  "$DEV/explore.sh" --minutes 1
+}
+
+# slow_tests MODULES: in the syntax of mvn --projects.
+slow_tests() { maven_tests verify -Dgroups=slow -DskipPackages --projects "$1"; }
+
+part_peers() { slow_tests ratis-app/server; }
+part_libraries() { slow_tests '!ratis-app/server,!ratis-app/testing/conformance'; }
+part_conformance() { slow_tests ratis-app/testing/conformance; }
+
+part_scripts() {
+  start_beside script_tests secure disk host-names logs state-machines
+  # Not in a network of its own: Maven may have to download what the projects need.
+  "$DEV/test/embedded.sh" --installed
+  script_tests cluster page
+  await_beside
+}
+
+part_recovery() {
+  start_beside script_tests outage undo
+  script_tests backup continuous-backup memory
+  await_beside
+}
+
+part_migration() {
+  start_beside script_tests etcd-snapshot from-etcd
+  "$DEV/test/upgrade.sh" 1
+  "$DEV/test/upgrade.sh" 2
+  "$DEV/test/upgrade.sh" 3
+  await_beside
+}
+
+part_packages() {
+  start_beside script_tests debian image
+  "$DEV/test/class-paths.sh" --installed
+  "$DEV/test/release.sh"
+  await_beside
+}
+
+part_kubernetes() { "$DEV/test/kubernetes.sh"; }
+part_races() { "$DEV/test/races.sh"; }
+part_scenarios() { "$DEV/explore.sh" --minutes "$CAMPAIGN_MINUTES"; }
+part_chaos() { chaos --minutes "$CAMPAIGN_MINUTES"; }
+# Disasters have many variants, and random faults draw only a few.
+part_disasters() { chaos --faults disaster --minutes "$CAMPAIGN_MINUTES"; }
+
+part_coverage() {
+  rm -f "$CAIRN_HOME/target/jacoco.exec"
+  maven_tests verify -Pcoverage -DexcludedGroups=slow -DskipPackages
+  coverage_report
+}
+
+long_tier() {
+  local part
+  "$CAIRN_HOME/scripts/prepare.sh"
+  for part in "$@"; do
+    section "$part"
+    "part_$part"
+  done
+}
+
+case "$*" in
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
-  *) die "unknown argument $tier; $USAGE" 2 ;;
+  '' | --quick | --all) ;;
+  *)
+    for part in "$@"; do
+      [[ " ${PARTS[*]} " == *" $part "* ]] || die "unknown argument $part; $USAGE" 2
+    done
+    ;;
 esac
 require_maven
-# JUnit prints the threads' stacks and interrupts the test. Maven kills the JVM if that does not help.
-maven+=("-Djunit.jupiter.execution.timeout.default=${test_minutes}m" -Djunit.jupiter.execution.timeout.threaddump.enabled=true)
-maven+=("-Dsurefire.timeout=$((60 * group_minutes))" "-Dfailsafe.timeout=$((60 * group_minutes))")
-limited=(timeout --foreground --verbose --kill-after=1m "${group_minutes}m")
-[[ -z ${CAIRN_ETCD_BIN:-} ]] || maven+=("-Dcairn.etcd.bin=$(realpath -- "$CAIRN_ETCD_BIN")")
-[[ -z ${OLDER_ETCD:-} ]] || maven+=("-Dcairn.etcd.older=$(realpath -- "$OLDER_ETCD")")
 
-section "build and tests with JDK $JAVA_MAJOR: ${maven[*]}"
-# At the lowest priority, so they use the core that is idle while Maven compiles or tests wait.
-start_beside nice -n 19 "$DEV/lint.sh"
-began=$(date +%s)
-(cd "$CAIRN_HOME" && "${maven[@]}")
-# Use the start time: changes made during the build are not included in it.
-touch -d "@$began" "$CAIRN_DIST/.built"
-
-section "the rest of the static checks, which ran beside the build"
-await_beside
-
-if [[ $tier != --quick ]]; then
-  section "the scripts and Cairn as a library; beside them: ${scripts_beside[*]}"
-  "$CAIRN_HOME/scripts/prepare.sh"
-  start_beside "${limited[@]}" "$DEV/test/beside.sh" "${scripts_beside[@]}"
-  "${limited[@]}" "$DEV/test/embedded.sh" --installed
-  "${limited[@]}" "$DEV/test/cluster.sh"
-  "${limited[@]}" "$DEV/test/beside.sh" "${scripts_after[@]}"
-  await_beside
-  if [[ $tier == --all ]]; then
-    section "coverage"
-    coverage_report
-    # Not in a private network: Maven may have to download what the previous build needs.
-    section "upgrades from the earlier cluster versions"
-    "$DEV/test/upgrade.sh" 1
-    "$DEV/test/upgrade.sh" 2
-    "$DEV/test/upgrade.sh" 3
-    section "races inside one peer"
-    "$DEV/test/races.sh"
-    section "Cairn on the class paths of other programs"
-    "$DEV/test/class-paths.sh" --installed
-    section "the release artifacts"
-    "$DEV/test/release.sh"
-    section "the chart on Kubernetes"
-    "$DEV/test/kubernetes.sh"
-  fi
-  section "scenarios"
-  "$DEV/explore.sh" "${scenarios[@]}"
-  section "chaos"
-  # Fresh seeds each time. However slow the machine is, every response must be correct.
-  "$DEV/chaos.sh" --rate 30 "${chaos[@]}"
-  if [[ $tier == --all ]]; then
-    # Disasters have many variants, and the campaign above draws only a few.
-    section "disasters"
-    "$DEV/chaos.sh" --rate 30 --faults disaster --runs 15
-  fi
-fi
-
-section "the slowest test classes"
-slowest_classes
+case "$*" in
+  --quick) quick; exit 0 ;;
+  '') push ;;
+  --all)
+    push
+    long_tier "${PARTS[@]}"
+    ;;
+  *)
+    section "build with JDK $JAVA_MAJOR"
+    install_cairn maven -q -T2 -DskipTests
+    long_tier "$@"
+    ;;
+esac
 section "passed"
 printf '%s\n' "${times[@]}"

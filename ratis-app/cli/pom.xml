@@ -19,6 +19,8 @@
     <java.module.name>io.cairn.cli</java.module.name>
     <!-- So that no fork runs alone at the end: MigrateIT takes longest. -->
     <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
+    <!-- Whole clusters mostly compute. -->
+    <test.forks.integration>3</test.forks.integration>
   </properties>
 
   <dependencies>
@@ -103,22 +105,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <!-- *IT compares the output with etcdctl, if -Dcairn.etcd.bin is given. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

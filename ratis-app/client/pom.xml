@@ -17,8 +17,8 @@
 
   <properties>
     <java.module.name>io.cairn.client</java.module.name>
-    <!-- So that no fork runs alone at the end: FailoverTest takes longest. -->
-    <surefire.runOrder>alphabetical</surefire.runOrder>
+    <!-- So that no fork runs alone at the end: ClientFailoverIT takes longest. -->
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
   </properties>
 
   <dependencies>

@@ -17,8 +17,8 @@
 
   <properties>
     <java.module.name>io.cairn.etcd</java.module.name>
-    <!-- So that no fork runs alone at the end: PingRulesTest waits for half a minute. -->
-    <surefire.runOrder>alphabetical</surefire.runOrder>
+    <!-- So that no fork runs alone at the end: PingRulesIT waits for half a minute. -->
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
   </properties>
 
   <dependencies>
@@ -135,19 +135,6 @@
           <execution>
             <goals>
               <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- *IT starts whole clusters. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
             </goals>
           </execution>
         </executions>

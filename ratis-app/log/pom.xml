@@ -17,7 +17,7 @@
 
   <properties>
     <java.module.name>io.cairn.log</java.module.name>
-    <!-- So that no fork runs alone at the end: the simulation and the tests of Ratis take longest. -->
+    <!-- So that no fork runs alone at the end: the simulation takes longest. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
@@ -130,19 +130,6 @@
           <execution>
             <goals>
               <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- *IT starts whole clusters. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
             </goals>
           </execution>
         </executions>

@@ -19,6 +19,8 @@
     <java.module.name>io.cairn.server</java.module.name>
     <!-- So that no fork runs alone at the end: WipedPeerIT takes longest. -->
     <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
+    <!-- Whole clusters mostly compute. -->
+    <test.forks.integration>3</test.forks.integration>
   </properties>
 
   <dependencies>
@@ -121,22 +123,4 @@
       </exclusions>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <!-- *IT starts whole clusters. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

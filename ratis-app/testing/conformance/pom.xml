@@ -19,6 +19,8 @@
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Whole clusters mostly compute. -->
+    <test.forks.integration>3</test.forks.integration>
   </properties>
 
   <dependencies>
@@ -63,19 +65,6 @@
         <configuration>
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
-      </plugin>
-      <plugin>
-        <!-- *IT starts real peers, and most also a real etcd from -Dcairn.etcd.bin. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

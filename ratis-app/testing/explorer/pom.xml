@@ -18,6 +18,8 @@
   <properties>
     <java.module.name>io.cairn.explorer</java.module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Whole clusters mostly compute. -->
+    <test.forks.integration>3</test.forks.integration>
   </properties>
 
   <dependencies>
@@ -43,21 +45,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

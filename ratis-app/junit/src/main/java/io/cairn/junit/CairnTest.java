@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <pre>{@code
  * @CairnTest(peers = 3)
- * class LocksTest {
+ * class LocksIT {
  *     @Test
  *     void shouldSurviveTheLeader(CairnClient client, CairnCluster cluster) throws Exception {
  *         client.kv().put("owner", "me");

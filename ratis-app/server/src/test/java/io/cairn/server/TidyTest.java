@@ -32,17 +32,31 @@ class TidyTest {
     private static final Pattern SLEEP =
             Pattern.compile("(\\bThread|[A-Z]*SECONDS|MINUTES)\\.sleep\\(|LockSupport\\.park|Await\\.pause\\((?!\\))");
 
+    /** The ways in which tests start a server. */
+    private static final Pattern SERVER = Pattern.compile("\\b(Ports\\.free|ServerAddress|ServerSocket|NettyServerBuilder|TestServer"
+            + "|FakeServer|FakeCairn|FakeEtcd|LocalPeer|PeerProcess|CairnCluster|CairnTest)\\b");
+
     /** The tests whose subject is the passing of real time, and why. All others wait with Await or simulate time. */
     private static final Map<String, String> MAY_SLEEP = Map.of(
-            "ClientProtocolsTest.java", "a client sends its request one byte at a time",
-            "DelayingPortTest.java", "a message must overtake one that was sent clearly before it",
+            "ClientProtocolsIT.java", "a client sends its request one byte at a time",
+            "DelayingPortIT.java", "a message must overtake one that was sent clearly before it",
             "EtcdctlIT.java", "etcdctl does not signal that its watch has started",
-            "GatewayTest.java", "clients read slowly or not at all",
+            "GatewayIT.java", "clients read slowly or not at all",
             "LeaseIT.java", "leases age on real peers between renewals and leader changes",
-            "PeerPortTest.java", "an event loop stays busy while the port closes",
-            "PingRulesTest.java", "gRPC measures the time between pings with its own clock",
-            "RequestBudgetTest.java", "requests wait for longer than the stall timeout",
+            "PeerPortIT.java", "an event loop stays busy while the port closes",
+            "PingRulesIT.java", "gRPC measures the time between pings with its own clock",
+            "RequestBudgetIT.java", "requests wait for longer than the stall timeout",
             "WakeupTest.java", "parking threads is what it tests");
+
+    /** The quick tier runs the classes named *Test. One that needs a port belongs to a later tier, and is named *IT. */
+    @Test
+    void shouldStartNoServerInTheQuickTier() throws IOException {
+        assertEquals(
+                List.of("ThreePeersTest.java"),
+                having(
+                        sources("src/test", "Test.java"),
+                        f -> !f.endsWith("TidyTest.java") && lines(f).stream().anyMatch(SERVER.asPredicate())));
+    }
 
     @Test
     void shouldSleepOnlyInTestsOfRealTime() throws IOException {

@@ -58,7 +58,7 @@ final class EtcdFlags {
                 "snapshot-count max-snapshots" + " max-wals snapshot-catchup-entries");
         ignore("the log is in the data directory", "wal-dir");
         ignore("it follows from --election-timeout", "heartbeat-interval initial-election-tick-advance");
-        // CandidateTest and LeaderMembersTest verify these two, and PowerLossIT the one about syncing.
+        // CandidateIT and LeaderMembersTest verify these two, and PowerLossIT the one about syncing.
         ignore("Cairn always does this", "strict-reconfig-check pre-vote");
         ignore("there is no v2 API", "enable-v2 enable-v2v3 v2-deprecation");
         ignore("Cairn always syncs its log", "unsafe-no-fsync");

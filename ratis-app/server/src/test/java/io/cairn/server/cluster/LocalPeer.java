@@ -23,16 +23,25 @@ import java.util.stream.Stream;
 final class LocalPeer implements AutoCloseable {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
+    private final List<String> flags;
     private final Path data;
     private final ServerAddress address;
     private final Queue<String> stops = new ConcurrentLinkedQueue<>();
     private final Peer peer;
     private final EtcdClient client;
 
-    private LocalPeer(String name, Path data, ServerAddress address, String initialMembers, String... flags)
-            throws Exception {
+    private LocalPeer(List<String> flags, Path data, ServerAddress address) throws Exception {
+        this.flags = flags;
         this.data = data;
         this.address = address;
+        peer = Peer.start(
+                PeerConfigReader.read(flags.toArray(String[]::new), Map.of(), warning -> {}),
+                (what, cause) -> stops.add(what + ": " + cause));
+        client = new EtcdClient(address);
+    }
+
+    private static LocalPeer start(String name, Path data, ServerAddress address, String initialMembers, String... flags)
+            throws Exception {
         List<String> all = new ArrayList<>(List.of(flags));
         all.add("--name=" + name);
         all.add("--data-dir=" + data);
@@ -40,10 +49,12 @@ final class LocalPeer implements AutoCloseable {
         all.add("--initial-cluster=" + initialMembers);
         // Do not depend on the test machine's free disk space.
         all.addAll(List.of("--disk-refuse-bytes=0", "--disk-reserve-bytes=0"));
-        peer = Peer.start(
-                PeerConfigReader.read(all.toArray(String[]::new), Map.of(), warning -> {}),
-                (what, cause) -> stops.add(what + ": " + cause));
-        client = new EtcdClient(address);
+        return new LocalPeer(all, data, address);
+    }
+
+    /** Starts a peer with the same flags. This one must be closed. */
+    LocalPeer startAgain() throws Exception {
+        return new LocalPeer(flags, data, address);
     }
 
     /** Starts the initial members n1, n2 … of a cluster and waits until they are ready. */
@@ -57,7 +68,7 @@ final class LocalPeer implements AutoCloseable {
         List<LocalPeer> peers = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             String name = "n" + i;
-            peers.add(new LocalPeer(
+            peers.add(start(
                     name, directory.resolve(name), addresses.get(i - 1), String.join(",", initialMembers), flags));
         }
         Await.until(

@@ -84,7 +84,7 @@ class LockIT {
     }
 
     @Test
-    @Tag("slow") // On each push: LockServiceTest, ElectionServiceTest
+    @Tag("slow") // On each push: LockServiceIT, ElectionServiceIT
     void shouldPassALockAndLeadershipToTheNextWaiterWhenTheHolderDies() throws Exception {
         long requested = System.nanoTime();
         long dying = new LeaseStubs(leader.client()).grant(DYING.toSeconds());

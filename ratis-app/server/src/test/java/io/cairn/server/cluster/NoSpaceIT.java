@@ -34,7 +34,7 @@ class NoSpaceIT {
     private PeerProcess peer;
 
     @Test
-    @Tag("slow") // On each push: FullLogTest
+    @Tag("slow") // On each push: FullLogIT
     void shouldRejectWritesAtTheLogLimitUntilTheLogShrinks() throws IOException {
         peer = clusters.of(1, directory, "--log-max-bytes=64MiB", "--snapshot-log-bytes=16MiB")
                 .start()

@@ -1,0 +1,100 @@
+package io.cairn.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What the commands say about a cluster in trouble. scripts/dev/test/outage.sh follows their advice with real peers. */
+class OutageCommandsIT {
+    private final List<FakeCairn> clusters = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        clusters.forEach(FakeCairn::close);
+    }
+
+    private FakeCairn cluster(long[] revisions, int... hashes) throws IOException {
+        clusters.add(new FakeCairn(revisions, hashes));
+        return clusters.get(clusters.size() - 1);
+    }
+
+    private FakeCairn withHashes(int... hashes) throws IOException {
+        return cluster(new long[] {32, 31, 33}, hashes);
+    }
+
+    private static CommandLineRun run(List<String> endpoints, String command) {
+        return CommandLineRun.of((command + " --endpoints=" + String.join(",", endpoints)).split(" "));
+    }
+
+    private static void assertPrints(String expected, String output) {
+        assertTrue(output.contains(expected), output);
+    }
+
+    @Test
+    void shouldReportNoLeaderAndTheMissingMembers() throws IOException {
+        FakeCairn cluster = withHashes(7, 7, 7);
+        cluster.loseLeader();
+        cluster.stop(1);
+        cluster.stop(2);
+
+        String doctor = run(cluster.endpoints(), "doctor").out();
+        assertPrints("there is no leader, so writes fail; 1 of 3 members respond", doctor);
+        assertPrints("n3 does not respond", doctor);
+        assertPrints("an empty one cannot join without a majority", doctor);
+        assertPrints("there is no leader", run(cluster.endpoints(), "status").err());
+        assertPrints(
+                ", f1, ", run(cluster.endpoints(), "endpoint status --cluster").out());
+
+        CommandLineRun members = run(cluster.endpoints(), "member list --command-timeout=2s");
+        assertPrints("f3, started, n3", members.out());
+        assertPrints("may be out of date", members.err());
+        assertEquals(1, members.exitCode());
+        assertPrints(
+                "nothing was changed, because no quorum",
+                run(cluster.endpoints(), "member reset data --command-timeout=200ms")
+                        .err());
+    }
+
+    @Test
+    void shouldFindTheMembersWhenAPeerRestartedWithoutTheirList() throws IOException {
+        FakeCairn cluster = withHashes(7, 7, 7);
+        cluster.loseLeader();
+        cluster.forgetMembers();
+        cluster.stop(1);
+        cluster.stop(2);
+        List<String> living = cluster.endpoints().subList(0, 1);
+
+        String doctor = run(living, "doctor").out();
+        assertPrints("1 of 3 members respond", doctor);
+        assertPrints("unreachable from n1 at n3:2380 (Connection refused)", doctor);
+        assertPrints("\nn1 ", run(living, "status").out());
+    }
+
+    @Test
+    void shouldNoticeEndpointsOfDifferentClusters() throws IOException {
+        String ours = withHashes(7, 7, 7).endpoints().get(0);
+        FakeCairn other = cluster(new long[] {5}, 8);
+        other.clusterId(0xc2);
+        String output = run(List.of(ours, other.endpoints().get(0)), "doctor").out();
+        assertPrints("the endpoints belong to different clusters: ", output);
+        assertPrints(other.endpoints() + " to c2", output);
+        assertEquals(2, output.lines().count(), output);
+    }
+
+    @Test
+    void shouldNotAdviseStartingPeersThatRunAtNewAddresses() throws IOException {
+        FakeCairn cluster = withHashes(7, 7, 7);
+        cluster.loseLeader();
+        cluster.move();
+        String output = run(cluster.endpoints(), "doctor").out();
+        assertPrints("3 of 3 members respond\n    addresses have changed", output);
+        assertPrints("n2 runs at http://new-n2:2380, but the cluster calls it at n2:2380", output);
+        assertFalse(output.contains("start its peer"), output);
+    }
+}

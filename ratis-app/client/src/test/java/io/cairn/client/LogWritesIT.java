@@ -1,0 +1,146 @@
+package io.cairn.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.cairn.api.etcd.PutRequest;
+import io.cairn.api.etcd.PutResponse;
+import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.AppendResponse;
+import io.cairn.api.log.LogGrpc;
+import io.cairn.api.session.OpenSessionRequest;
+import io.cairn.api.session.OpenSessionResponse;
+import io.cairn.api.session.SessionGrpc;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.testkit.Await;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the client sends, and tells its caller, after each possible response to an append. */
+class LogWritesIT {
+    private static final Status BROKEN = Status.UNAVAILABLE.withDescription("gone");
+    private static final Status UNKNOWN = Status.INTERNAL.withDescription("who knows");
+    private static final Status FULL =
+            Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded");
+    private static final Status WRONG =
+            Status.FAILED_PRECONDITION.withDescription("cairn: wrong position; the next position of the log a 1 is 43");
+
+    private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
+    private final List<String> ids = new CopyOnWriteArrayList<>();
+    private FakeServer server;
+    private CairnClient client;
+
+    private final class Scripted implements SessionGrpc.AsyncService, LogGrpc.AsyncService, ServerInterceptor {
+        private final AtomicInteger opened = new AtomicInteger();
+
+        @Override
+        public void open(OpenSessionRequest request, StreamObserver<OpenSessionResponse> call) {
+            call.onNext(OpenSessionResponse.newBuilder()
+                    .setSession("s" + opened.incrementAndGet())
+                    .build());
+            call.onCompleted();
+        }
+
+        @Override
+        public void append(AppendRequest request, StreamObserver<AppendResponse> call) {
+            respond(AppendResponse.getDefaultInstance(), call);
+        }
+
+        @Override
+        public void put(PutRequest request, StreamObserver<PutResponse> call) {
+            respond(PutResponse.getDefaultInstance(), call);
+        }
+
+        private <R> void respond(R response, StreamObserver<R> call) {
+            Status failure = failures.poll();
+            if (failure == null) {
+                call.onNext(response);
+                call.onCompleted();
+            } else {
+                call.onError(failure.asRuntimeException());
+            }
+        }
+
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            Optional.ofNullable(headers.get(Metadata.Key.of("cairn-request-id", Metadata.ASCII_STRING_MARSHALLER)))
+                    .ifPresent(ids::add);
+            return next.startCall(call, headers);
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        Scripted scripted = new Scripted();
+        server = FakeServer.responding(
+                () -> ServerInterceptors.intercept(SessionGrpc.bindService(scripted), scripted),
+                () -> ServerInterceptors.intercept(LogGrpc.bindService(scripted), scripted));
+        client = CairnClient.builder(List.of(server.endpoint()))
+                .requestTimeout(Await.LONG)
+                .connectTimeout(Await.LONG)
+                .build();
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        server.close();
+    }
+
+    private void append(Status... responses) {
+        failures.addAll(List.of(responses));
+        client.log("l").append("x");
+    }
+
+    private CairnException failed(Status... responses) {
+        return assertThrows(CairnException.class, () -> append(responses));
+    }
+
+    /** In another session, the late copy of the failed append could be applied after the next one. */
+    @Test
+    void shouldKeepTheSessionOfAnAppendInDoubtForTheNextAppend() {
+        assertEquals(Applied.UNKNOWN, failed(UNKNOWN).applied());
+        client.kv().put("a", "1");
+        assertEquals(Applied.NO, failed(FULL).applied());
+        client.kv().put("a", "1");
+        append(BROKEN);
+        client.kv().put("a", "1");
+
+        assertEquals(List.of("s1/1", "s2/1", "s1/2", "s2/2", "s1/3", "s1/3", "s1/4"), ids);
+    }
+
+    @Test
+    void shouldTrustOnlyARejectionThatTheSessionRemembers() {
+        CairnException wrong = failed(BROKEN, WRONG);
+
+        assertEquals(
+                List.of(Kind.WRONG_POSITION, Applied.NO, 43L),
+                List.of(wrong.kind(), wrong.applied(), wrong.position()));
+        assertEquals(Applied.UNKNOWN, failed(BROKEN, FULL).applied());
+    }
+
+    @Test
+    void shouldKeepSessionsForKeysIfTheServerHasNoLogs() {
+        assertEquals(Kind.UNIMPLEMENTED, failed(Status.UNIMPLEMENTED).kind());
+        client.kv().put("a", "1");
+
+        assertEquals(List.of("s1/1", "s1/2"), ids);
+    }
+}

@@ -1,0 +1,142 @@
+package io.cairn.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.etcd.PutRequest;
+import io.cairn.api.etcd.PutResponse;
+import io.cairn.api.session.OpenSessionRequest;
+import io.cairn.api.session.OpenSessionResponse;
+import io.cairn.api.session.SessionGrpc;
+import io.cairn.client.CairnException.Applied;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the client sends after each possible response to a session write. */
+class SessionWritesIT {
+    private static final Status BROKEN = Status.UNAVAILABLE.withDescription("gone");
+    private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");
+
+    private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
+    private final List<String> ids = new CopyOnWriteArrayList<>();
+    private final MetricRegistry metrics = new MetricRegistry();
+    private FakeServer server;
+    private CairnClient client;
+
+    private final class Scripted extends SessionGrpc.SessionImplBase implements ServerInterceptor {
+        private final AtomicInteger opened = new AtomicInteger();
+
+        @Override
+        public void open(OpenSessionRequest request, StreamObserver<OpenSessionResponse> call) {
+            call.onNext(OpenSessionResponse.newBuilder()
+                    .setSession("s" + opened.incrementAndGet())
+                    .build());
+            call.onCompleted();
+        }
+
+        @Override
+        public void put(PutRequest request, StreamObserver<PutResponse> call) {
+            Status failure = failures.poll();
+            if (failure == null) {
+                call.onNext(PutResponse.getDefaultInstance());
+                call.onCompleted();
+            } else {
+                call.onError(failure.asRuntimeException());
+            }
+        }
+
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            Optional.ofNullable(headers.get(Metadata.Key.of("cairn-request-id", Metadata.ASCII_STRING_MARSHALLER)))
+                    .ifPresent(ids::add);
+            return next.startCall(call, headers);
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        Scripted sessions = new Scripted();
+        server = FakeServer.responding(() -> ServerInterceptors.intercept(sessions, sessions));
+        client = CairnClient.builder(List.of(server.endpoint()))
+                .requestTimeout(Duration.ofMinutes(2))
+                .connectTimeout(Duration.ofMinutes(2))
+                .observer(new DropwizardObserver(metrics))
+                .build();
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        server.close();
+    }
+
+    private void put(Status... first) {
+        failures.addAll(List.of(first));
+        client.kv().put("a", "1");
+    }
+
+    private Applied failedPut(Status... responses) {
+        return assertThrows(CairnException.class, () -> put(responses)).applied();
+    }
+
+    @Test
+    void shouldSendTheSameIdAgainAndThenTheNext() {
+        put(BROKEN);
+        put();
+        assertEquals(List.of("s1/1", "s1/1", "s1/2"), ids);
+        assertEquals(2, metrics.timer("cairn.client.calls.KV.Put.OK").getCount());
+        assertEquals(1, metrics.timer("cairn.client.calls.KV.Put.UNAVAILABLE").getCount());
+    }
+
+    @Test
+    void shouldReplaceAnExpiredSession() {
+        put(EXPIRED);
+        assertEquals(List.of("s1/1", "s2/1"), ids);
+    }
+
+    @Test
+    void shouldNeverTakeAWriteInDoubtOutOfItsSession() {
+        assertEquals(Applied.UNKNOWN, failedPut(BROKEN, EXPIRED));
+        assertEquals(Applied.UNKNOWN, failedPut(BROKEN, Status.UNIMPLEMENTED));
+        assertEquals(List.of("s1/1", "s1/1", "s1/2", "s1/2"), ids);
+        assertEquals(0, server.calls());
+    }
+
+    @Test
+    void shouldWriteWithoutASessionWhereThereAreNone() {
+        put(Status.UNIMPLEMENTED);
+        put();
+        assertEquals(2, server.calls());
+        assertEquals(List.of("s1/1"), ids);
+    }
+
+    @Test
+    void shouldReportWhetherTheWriteWasApplied() {
+        assertEquals(Applied.NO, failedPut(Status.NOT_FOUND));
+        assertEquals(Applied.UNKNOWN, failedPut(BROKEN, Status.NOT_FOUND));
+        assertEquals(
+                Applied.YES,
+                failedPut(
+                        BROKEN,
+                        Status.ALREADY_EXISTS.withDescription(
+                                "cairn: the write was applied, but its answer was lost")));
+    }
+}

@@ -1,0 +1,80 @@
+package io.cairn.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import io.cairn.etcd.EtcdServer;
+import io.cairn.log.node.RaftNode;
+import io.cairn.testkit.Await;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
+/** A program may try again after a start that failed with an {@link Error}, such as a missing class. */
+class FailedStartIT {
+    /** Throws from the first log call of this thread that is made below a method, given with its class. */
+    private static final class FailIn extends TurboFilter {
+        private final Thread thread = Thread.currentThread();
+        private final String method;
+        private boolean thrown;
+
+        FailIn(String method) {
+            this.method = method;
+        }
+
+        @Override
+        public FilterReply decide(
+                Marker marker, Logger logger, Level level, String format, Object[] args, Throwable cause) {
+            if (Thread.currentThread() == thread
+                    && !thrown
+                    && Stream.of(thread.getStackTrace()).anyMatch(this::isMethod)) {
+                thrown = true;
+                throw new NoClassDefFoundError("only pretended");
+            }
+            return FilterReply.NEUTRAL;
+        }
+
+        private boolean isMethod(StackTraceElement frame) {
+            return method.equals(frame.getClassName() + "." + frame.getMethodName());
+        }
+    }
+
+    @Test
+    void shouldReleasePortsAndLocks(@TempDir Path directory) throws InterruptedException {
+        LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
+        try (LoopbackPorts ports = new LoopbackPorts()) {
+            CairnPeer.Builder builder = CairnPeer.builder("n1", directory).setting("election-timeout", "200ms");
+            ports.addresses(List.of("n1")).get("n1").forEach(builder::setting);
+            // Also initializes the classes, which an error in a static initializer would break for good.
+            startAndClose(builder);
+
+            for (String method : List.of(
+                    RaftNode.class.getName() + ".open",
+                    EtcdServer.class.getName() + ".open",
+                    RaftNode.class.getName() + ".start")) {
+                FailIn failure = new FailIn(method);
+                logging.addTurboFilter(failure);
+                try {
+                    assertThrows(NoClassDefFoundError.class, builder::start, method);
+                } finally {
+                    logging.getTurboFilterList().remove(failure);
+                }
+                startAndClose(builder);
+            }
+        }
+    }
+
+    private static void startAndClose(CairnPeer.Builder builder) throws InterruptedException {
+        try (CairnPeer peer = builder.start()) {
+            peer.awaitReady(Await.LONG);
+        }
+    }
+}

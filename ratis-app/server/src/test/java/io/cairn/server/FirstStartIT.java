@@ -1,0 +1,64 @@
+package io.cairn.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.log.StartRefusedException;
+import io.cairn.log.bootstrap.DataDirectory;
+import io.cairn.log.bootstrap.DirectoryReset;
+import io.cairn.log.bootstrap.FirstStart;
+import io.cairn.server.config.PeerConfig;
+import io.cairn.server.config.PeerConfigReader;
+import io.cairn.testkit.ServerAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** scripts/dev/test/outage.sh runs the import command on a real etcd's directory. */
+class FirstStartIT {
+    private final ServerAddress place = ServerAddress.onLoopback();
+
+    @TempDir
+    Path data;
+
+    private PeerConfig config(String otherMembers) throws Exception {
+        List<String> flags = new ArrayList<>(place.flags());
+        flags.addAll(List.of("--data-dir=" + data, "--initial-cluster=n1=" + place.peerUrl() + otherMembers));
+        return PeerConfigReader.read(flags.toArray(String[]::new), Map.of(), warning -> {});
+    }
+
+    private static String refusal(PeerConfig config) {
+        return assertThrows(
+                        StartRefusedException.class,
+                        () -> Peer.start(config, (what, cause) -> {}).close())
+                .getMessage();
+    }
+
+    @Test
+    void shouldLeaveADirectoryOfEtcdUntouchedAndSayHowToImportIt() throws Exception {
+        Files.createDirectories(data.resolve("member/wal"));
+        Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-x---"));
+
+        String why = refusal(config(""));
+
+        assertTrue(why.contains("`cairn import etcd " + data + " --data-dir=NEW-DIR --name=n1 "), why);
+        assertEquals(List.of("member"), List.of(data.toFile().list()));
+        assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(data)));
+    }
+
+    /** The first member of a cluster that has grown still has the flags that it founded the cluster with. */
+    @Test
+    void shouldNotFoundAnEmptyClusterAfterAReset() throws Exception {
+        DataDirectory.open(data, "n1", "t").close();
+        DirectoryReset.run(data, 1);
+
+        assertTrue(refusal(config("")).contains("would found a new, empty cluster"));
+        FirstStart.check(config(",n2=http://127.0.0.1:1").log());
+    }
+}

@@ -1,0 +1,271 @@
+package io.cairn.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.Op;
+import io.cairn.client.Txn;
+import io.cairn.client.admin.Auth;
+import io.cairn.embedded.CairnCluster;
+import io.cairn.junit.CairnTest;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.leader.event.OnGrantedEvent;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** Small real applications against a real cluster. */
+@CairnTest
+class CairnStarterIT {
+    private static final long TIMEOUT_SECONDS = 120;
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Application {}
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Measured {
+        @Bean
+        MeterRegistry meters() {
+            return new SimpleMeterRegistry();
+        }
+    }
+
+    private static ConfigurableApplicationContext start(Class<?> application, String... properties) {
+        List<String> arguments = new ArrayList<>();
+        for (String property : properties) {
+            arguments.add("--" + property);
+        }
+        SpringApplication spring = new SpringApplication(application);
+        spring.setWebApplicationType(WebApplicationType.NONE);
+        return spring.run(arguments.toArray(String[]::new));
+    }
+
+    private static String endpoints(CairnCluster cluster) {
+        return "cairn.endpoints=" + String.join(",", cluster.endpoints());
+    }
+
+    @Test
+    void shouldConnectAndReportHealthAndMetrics(CairnCluster cluster) {
+        CairnClient client;
+        try (ConfigurableApplicationContext spring = start(Measured.class, endpoints(cluster))) {
+            client = spring.getBean(CairnClient.class);
+            client.kv().put("greeting", "hello");
+            Health health = health(spring);
+            assertEquals(Status.UP, health.getStatus());
+            assertTrue((long) health.getDetails().get("revision") > 1);
+            assertEquals(
+                    1,
+                    spring.getBean(MeterRegistry.class)
+                            .get("cairn.client.calls")
+                            .tags("method", "KV/Put", "outcome", "OK")
+                            .timer()
+                            .count());
+        }
+        assertThrows(
+                IllegalStateException.class, () -> client.kv().get("greeting"), "it is closed with the application");
+    }
+
+    private static Health health(ConfigurableApplicationContext spring) {
+        Health health =
+                spring.getBean("cairnHealthIndicator", HealthIndicator.class).health();
+        assertNotNull(health);
+        return health;
+    }
+
+    @Test
+    void shouldBeUpWithoutPermissionsButDownWithAWrongPassword() {
+        try (CairnCluster secured = CairnCluster.start(1)) {
+            Auth auth = secured.client().auth();
+            auth.addUser("ana", "right");
+            auth.addUserWithoutPassword("root");
+            auth.grantRole("root", "root");
+            auth.enable();
+            Map.of("right", Status.UP, "wrong", Status.DOWN).forEach((password, expected) -> {
+                try (var spring =
+                        start(Application.class, endpoints(secured), "cairn.user=ana", "cairn.password=" + password)) {
+                    assertEquals(expected, health(spring).getStatus());
+                }
+            });
+        }
+    }
+
+    @Test
+    void shouldStartWithoutAClusterAndBeDown() {
+        try (ConfigurableApplicationContext spring =
+                start(Application.class, "cairn.endpoints=127.0.0.1:1", "cairn.connect-timeout=100ms")) {
+            assertEquals(Status.DOWN, health(spring).getStatus());
+        }
+    }
+
+    @Test
+    void shouldNameTheInvalidProperty() {
+        Exception wrong = assertThrows(
+                Exception.class,
+                () -> start(Application.class, "cairn.tls.certificate=client.pem")
+                        .close());
+        Throwable cause = wrong;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        assertTrue(String.valueOf(cause.getMessage()).contains("cairn.tls.key"), cause::toString);
+    }
+
+    /** Spring's leader detects lost leadership only through its lock, which it reacquires repeatedly. */
+    @Test
+    void shouldNotifySpringOfLostLeadership(CairnCluster cluster) throws Exception {
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        DefaultCandidate candidate = new DefaultCandidate("one", "boss") {
+            @Override
+            public void onGranted(Context context) {
+                events.add("granted");
+            }
+
+            @Override
+            public void onRevoked(Context context) {
+                events.add("revoked");
+            }
+        };
+        try (ConfigurableApplicationContext spring = start(Application.class, endpoints(cluster))) {
+            LockRegistryLeaderInitiator initiator =
+                    new LockRegistryLeaderInitiator(spring.getBean(LockRegistry.class), candidate);
+            initiator.setHeartBeatMillis(10);
+            initiator.setBusyWaitMillis(10);
+            initiator.start();
+            assertEquals("granted", events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            cluster.client()
+                    .kv()
+                    .getAll("spring/boss/")
+                    .forEach(lock -> cluster.client().leases().revoke(lock.lease()));
+            assertEquals("revoked", events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            assertEquals("granted", events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS), "it queues again");
+            initiator.stop();
+        }
+    }
+
+    @Test
+    void shouldLockForSpringIntegration(CairnCluster cluster) throws Exception {
+        try (ConfigurableApplicationContext one = start(Application.class, endpoints(cluster));
+                ConfigurableApplicationContext other = start(Application.class, endpoints(cluster))) {
+            LockRegistry<?> registry = one.getBean(LockRegistry.class);
+            Lock theirs = other.getBean(LockRegistry.class).obtain("orders/1");
+            registry.obtain("orders/1").lock();
+            assertTrue(registry.obtain("orders/1").tryLock(), "it has that already");
+            assertFalse(theirs.tryLock());
+            FutureTask<Boolean> neighbour =
+                    new FutureTask<>(() -> registry.obtain("orders/1").tryLock());
+            new Thread(neighbour).start();
+            assertFalse(neighbour.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            assertTrue(registry.obtain("orders").tryLock(), "another one, though a directory of it in the store");
+            registry.obtain("orders").unlock();
+            registry.obtain("orders/1").unlock();
+            assertFalse(theirs.tryLock(10, TimeUnit.MILLISECONDS));
+            registry.obtain("orders/1").unlock();
+            assertTrue(theirs.tryLock(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            assertThrows(
+                    IllegalMonitorStateException.class,
+                    () -> registry.obtain("orders/1").unlock());
+
+            cluster.client()
+                    .kv()
+                    .getAll("spring/")
+                    .forEach(lock -> cluster.client().leases().revoke(lock.lease()));
+            registry.obtain("orders/1").lock();
+            assertThrows(ConcurrentModificationException.class, theirs::unlock);
+            registry.obtain("orders/1").unlock();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Listening {
+        private final BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
+
+        @EventListener
+        void changed(CairnConfigChangedEvent change) {
+            heard.add(change.names());
+        }
+
+        @EventListener
+        void granted(OnGrantedEvent event) {
+            heard.add(event.getRole());
+        }
+    }
+
+    private static Object heard(ConfigurableApplicationContext spring) throws InterruptedException {
+        return spring.getBean(Listening.class).heard.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void shouldImportPropertiesAndRefreshThem(CairnCluster cluster, CairnClient client) throws Exception {
+        client.kv().put("config/shop/cart/limit", "5");
+        try (ConfigurableApplicationContext spring =
+                start(Listening.class, endpoints(cluster), "spring.config.import=cairn:config/shop")) {
+            assertEquals("5", spring.getEnvironment().getProperty("cart.limit"));
+            client.kv().put("config/shopping/other", "1");
+            client.kv()
+                    .commit(Txn.when()
+                            .then(Op.delete("config/shop/cart/limit"), Op.put("config/shop/cart.maxItems", "7")));
+            assertEquals(Set.of("cart.limit", "cart.maxItems"), heard(spring));
+            assertNull(spring.getEnvironment().getProperty("cart.limit"));
+            assertEquals(
+                    7,
+                    Binder.get(spring.getEnvironment())
+                            .bind("cart.max-items", Integer.class)
+                            .get());
+        }
+        assertTrue(Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals("cairn-config")));
+    }
+
+    @Test
+    void shouldStartWithoutItsPropertiesOnlyIfTheyAreOptional() {
+        String nobody = "cairn.endpoints=127.0.0.1:1";
+        String hurry = "cairn.connect-timeout=100ms";
+        Exception refused = assertThrows(
+                IllegalStateException.class,
+                () -> start(Application.class, nobody, hurry, "spring.config.import=cairn:config"));
+        assertTrue(String.valueOf(refused.getMessage()).startsWith("cannot import cairn:config"), refused::toString);
+        start(Application.class, nobody, hurry, "spring.config.import=optional:cairn:config")
+                .close();
+    }
+
+    @Test
+    void shouldElectALeaderForARole(CairnCluster cluster, CairnClient client) throws Exception {
+        try (ConfigurableApplicationContext spring =
+                start(Listening.class, endpoints(cluster), "cairn.leader.role=mailer")) {
+            assertEquals("mailer", heard(spring));
+            assertEquals(1, client.kv().getAll("spring/mailer/").size());
+        }
+    }
+}

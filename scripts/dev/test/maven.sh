@@ -1,0 +1,72 @@
+# shellcheck shell=bash
+# Runs Maven for test.sh and summarizes its reports. Sourced after common.sh.
+
+readonly MAVEN_LOG=$CAIRN_HOME/target/maven.log
+readonly SLOWEST_CLASSES=15
+# After these minutes one test is taken to hang. JUnit then prints the threads' stacks and interrupts it.
+readonly TEST_MINUTES=12
+# After these minutes a JVM of tests or a group of scripts is taken to hang, and is killed.
+readonly HANG_MINUTES=30
+# Enough for the compiler's errors, or the failed tests of a module.
+readonly ERROR_LINES=60
+
+# maven ARGUMENT...: formatting is left to lint.sh.
+maven() { (cd "$CAIRN_HOME" && mvn -B -ntp -Dstyle.color=never -Dspotless.check.skip "$@"); }
+
+# install_cairn COMMAND...: runs maven or maven_tests with the goal install, and marks the build as current.
+install_cairn() {
+  local began
+  began=$(date +%s)
+  "$@" install
+  # Use the start time: changes made during the build are not included in it.
+  touch -d "@$began" "$CAIRN_DIST/.built"
+}
+
+# maven_tests ARGUMENT...: prints a line for each module and the number of tests. Maven's own output goes to MAVEN_LOG.
+maven_tests() {
+  local began=$SECONDS options=(
+    "-Djunit.jupiter.execution.timeout.default=${TEST_MINUTES}m" -Djunit.jupiter.execution.timeout.threaddump.enabled=true
+    "-Dsurefire.timeout=$((60 * HANG_MINUTES))" "-Dfailsafe.timeout=$((60 * HANG_MINUTES))"
+  )
+  [[ -z ${CAIRN_ETCD_BIN:-} ]] || options+=("-Dcairn.etcd.bin=$(realpath -- "$CAIRN_ETCD_BIN")")
+  [[ -z ${OLDER_ETCD:-} ]] || options+=("-Dcairn.etcd.older=$(realpath -- "$OLDER_ETCD")")
+  mkdir -p "${MAVEN_LOG%/*}"
+  if ! maven "${options[@]}" "$@" 2>&1 | tee "$MAVEN_LOG" | sed -nuE 's|^\[INFO\] Building (.*) [0-9][^ ]* +(\[[0-9]+/[0-9]+\])$|\2 \1|p'; then
+    report_failure
+    die "the build or its tests failed; Maven's output is in ${MAVEN_LOG#"$CAIRN_HOME/"}"
+  fi
+  count_tests $((SECONDS - began))
+}
+
+# Prints the end of what each failed class printed, and then Maven's errors.
+report_failure() {
+  local class
+  while read -r class; do
+    say "---- the last output of $class ----"
+    find "$CAIRN_HOME" -name "$class-output.txt" -exec tail -n 200 {} +
+  done < <(sed -nE 's/^\[ERROR\] Tests run: .* -- in ([^ ]+)$/\1/p' "$MAVEN_LOG" | sort -u)
+  grep -A 8 -E '<<< (FAILURE|ERROR)!$' "$MAVEN_LOG" || true
+  grep -E '^\[(ERROR|WARNING)\] .' "$MAVEN_LOG" | tail -n "$ERROR_LINES" || true
+}
+
+# count_tests SECONDS: adds up Maven's totals for the modules, and fails if no test ran.
+count_tests() {
+  awk -v seconds="$1" '/ Tests run: .*Skipped: [0-9]+$/ { run += $4; skipped += $NF }
+    END { printf "%d tests passed and %d were skipped, in %d s\n", run - skipped, skipped, seconds; exit run == skipped }' "$MAVEN_LOG"
+}
+
+# Where to look first when the tests take too long.
+slowest_classes() {
+  say "the slowest classes:"
+  sed -nE 's/.* Time elapsed: ([0-9.,]+) s.* -- in (.*)/\1 \2/p' "$MAVEN_LOG" | tr -d , | sort -rn \
+    | awk -v most="$SLOWEST_CLASSES" 'NR <= most { printf "%5d s  %s\n", $1, $2 }'
+}
+
+# Counts the tests of all modules, but only in their own JVMs: peers that run as processes are not measured.
+coverage_report() {
+  maven -q -Pcoverage -pl '!ratis-app/bom' jacoco:report
+  find "$CAIRN_HOME" -path '*/target/site/jacoco/jacoco.csv' | sort | while read -r report; do
+    awk -F, -v page="${report%/*}/index.html" 'NR > 1 { missed += $8; covered += $9 }
+      END { if (covered + missed) printf "%3d %% of %5d lines  %s\n", 100 * covered / (covered + missed), covered + missed, page }' "$report"
+  done
+}
