@@ -10,7 +10,7 @@
 #   conformance   the slow comparisons with etcd and its clients
 #   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the docs' sessions, the page in Chromium
 #   recovery      the advice for outages, backups in S3, continuous backups, undo, peers with 256 MiB
-#   migration     from etcd 3.4 to 3.7 and back, and rolling upgrades
+#   migration     from etcd 3.4 to 3.7 and back, a rolling upgrade, and the backup of an unreleased build
 #   packages      the Debian package, the image, other programs' class paths, the release artifacts
 #   kubernetes    the Helm chart on a real Kubernetes
 #   races         races inside one peer, under Fray
@@ -67,7 +67,10 @@ chaos() { "$DEV/chaos.sh" --rate 30 "$@"; }
 
 quick() {
   say "building and testing with JDK $JAVA_MAJOR (the first run downloads dependencies) ..."
-  maven_tests -T2 test -DexcludedGroups=slow -Denforcer.skip
+  # The fuzzers, and the tests of the test tools, are left to CI.
+  maven_tests -T2 test -DexcludedGroups=slow -Denforcer.skip \
+    -Dsurefire.excludes='**/*$*,**/Fuzzed*,**/chaos/**,**/GuardRemovalTest*' \
+    --projects '!ratis-app/spring,!ratis-app/testing/explorer,!ratis-app/testing/conformance'
 }
 
 push() {
@@ -109,9 +112,9 @@ part_recovery() {
 
 part_migration() {
   start_beside script_tests etcd-snapshot from-etcd
-  "$DEV/test/upgrade.sh" 1
-  "$DEV/test/upgrade.sh" 2
-  "$DEV/test/upgrade.sh" 3
+  script_tests upgrade
+  # Not in a network of its own: Maven may have to download what the old build needs.
+  "$DEV/test/old-backup.sh"
   await_beside
 }
 

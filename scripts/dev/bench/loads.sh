@@ -171,7 +171,7 @@ store_size() {
     megabytes "$DIR/etcd/e4/member/snap/db"
   else
     cairn --endpoints="$(endpoint cairn 0)" snapshot create --timeout="${TURN_SECONDS_MAX}s" >/dev/null || return
-    snapshots=("$CAIRN_DATA"/n1/checkpoints/*/files)
+    snapshots=("$CAIRN_DATA"/n1/snapshots/*/files)
     megabytes "${snapshots[-1]}"
   fi
 }

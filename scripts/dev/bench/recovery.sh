@@ -192,7 +192,7 @@ back() {
 }
 
 measure_cairn() {
-  local name leader times=() returns=() copies=() checkpoints files
+  local name leader times=() returns=() copies=() snapshots files
   system=cairn
   "$CAIRN_HOME/scripts/start-cluster.sh" 3 >"$DIR/start.out" || die "no cluster: $(cat "$DIR/start.out")"
   fill "$PEERS"
@@ -210,8 +210,8 @@ measure_cairn() {
   done
   say "cairn: ready after kill -9, ms: ${times[*]}"
   cairn --endpoints="$PEERS" snapshot create --cluster --timeout=600s >/dev/null
-  checkpoints=("$CAIRN_DATA/$leader"/checkpoints/*/files)
-  files=${checkpoints[-1]}
+  snapshots=("$CAIRN_DATA/$leader"/snapshots/*/files)
+  files=${snapshots[-1]}
   for ((round = 1; round <= rounds; round++)); do
     kill_peer "$name"
     rm -rf "${CAIRN_DATA:?}/$name"

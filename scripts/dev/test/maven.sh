@@ -9,6 +9,8 @@ readonly TEST_MINUTES=12
 readonly HANG_MINUTES=30
 # Enough for the compiler's errors, or the failed tests of a module.
 readonly ERROR_LINES=60
+# Enough for the ends of the logs of three peers.
+readonly OUTPUT_LINES=200
 
 # maven ARGUMENT...: formatting is left to lint.sh.
 maven() { (cd "$CAIRN_HOME" && mvn -B -ntp -Dstyle.color=never -Dspotless.check.skip "$@"); }
@@ -43,7 +45,7 @@ report_failure() {
   local class
   while read -r class; do
     say "---- the last output of $class ----"
-    find "$CAIRN_HOME" -name "$class-output.txt" -exec tail -n 200 {} +
+    find "$CAIRN_HOME" -name "$class-output.txt" -exec grep -hv "^[[:space:]]at " {} + | tail -n "$OUTPUT_LINES" || true
   done < <(sed -nE 's/^\[ERROR\] Tests run: .* -- in ([^ ]+)$/\1/p' "$MAVEN_LOG" | sort -u)
   grep -A 8 -E '<<< (FAILURE|ERROR)!$' "$MAVEN_LOG" || true
   grep -E '^\[(ERROR|WARNING)\] .' "$MAVEN_LOG" | tail -n "$ERROR_LINES" || true

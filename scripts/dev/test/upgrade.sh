@@ -1,39 +1,27 @@
 #!/usr/bin/env bash
-# Rolls a cluster from the build of an earlier cluster version to this one, back, and forwards again, while a client of
-# that build writes; then finalizes. Follows docs/operations.md#upgrades. Needs the ports 2379 to 2381 on loopback
-# addresses, a built checkout, and the git history.
-# Usage: upgrade.sh [VERSION]   the earlier cluster version; by default the previous one
-#   PREVIOUS_BUILD  a built checkout of that version; by default one is built in target/
+# Rolls a cluster from this build to one of the next cluster version, back, and forwards again, while a client writes; then
+# finalizes. The next build is a copy of this one with upgrade/ClusterVersion.java. Follows docs/operations.md#upgrades.
+# Needs the ports 2379 to 2381 on loopback addresses, and a built checkout.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
-# The last commit of each cluster version.
-readonly LAST_COMMITS=([1]=dcf7f1c4 [2]=64b97b17 [3]=0d6ab5c9) TO=4
-readonly FROM=${1:-$((TO - 1))}
-readonly PREVIOUS_COMMIT=${LAST_COMMITS[FROM]:?is not an earlier cluster version}
+readonly FROM=5 TO=6
 readonly PROGRAMS=$CAIRN_HOME/scripts/dev/test/upgrade
 readonly MEMBERS=n1=http://127.0.1.1:2380,n2=http://127.0.1.2:2380,n3=http://127.0.1.3:2380
 readonly START_SECONDS=180
 export CAIRN_ENDPOINTS=127.0.1.1:2379,127.0.1.2:2379,127.0.1.3:2379
 unset CAIRN_CACERT CAIRN_CERT CAIRN_KEY CAIRN_USER
 
-declare -A pid home=([old]=${PREVIOUS_BUILD:-$CAIRN_HOME/target/previous-$PREVIOUS_COMMIT} [new]=$CAIRN_HOME)
 require_build
 find_java javac
 readonly JAVA=("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 "-Dlogback.configurationFile=$CAIRN_HOME/conf/logback.xml")
 
-if [[ -z ${PREVIOUS_BUILD:-} && ! -e ${home[old]}/built ]]; then
-  step "building $PREVIOUS_COMMIT"
-  mkdir -p "${home[old]}"
-  git -C "$CAIRN_HOME" archive "$PREVIOUS_COMMIT" | tar -x -C "${home[old]}" || die "this needs the commit $PREVIOUS_COMMIT; is the clone shallow?"
-  (require_maven && cd "${home[old]}" && mvn -B -q -Dmaven.test.skip -DskipPackages -pl '!ratis-app/spring,!ratis-app/testing/conformance' package && touch built)
-fi
-
 work=$(realpath "$(mktemp -d)")
 cd "$work"
+declare -A pid home=([old]=$CAIRN_DIST [new]=$work/next)
 
 clean_up() {
   local code=$?
@@ -46,26 +34,26 @@ trap clean_up EXIT
 
 cairn() { "${home[${build:-new}]}/scripts/cairn" --command-timeout=30s --dial-timeout=30s "$@"; }
 
-class_path() { say "${home[$1]}/ratis-app/embedded/target/classes:${home[$1]}/ratis-app/target/cairn/lib/*"; }
+build_next() {
+  mkdir next
+  cp -r "$CAIRN_DIST"/{conf,lib,scripts} next
+  "$JAVA_HOME/bin/javac" -proc:none -d classes -cp "next/lib/*" "$PROGRAMS/ClusterVersion.java"
+  "$JAVA_HOME/bin/jar" --update --file next/lib/cairn-statemachine-*.jar -C classes io
+}
 
-# start BUILD NAME: as a process of its own, or in a program if embedded is set.
+# start BUILD NAME
 start() {
   local host=http://127.0.1.${2#n}
   local settings=("initial-cluster=${members:-$MEMBERS}" "listen-client-urls=$host:2379" "advertise-client-urls=$host:2379"
     "listen-peer-urls=$host:2380" "initial-advertise-peer-urls=$host:2380" "listen-metrics-urls=$host:2381")
   rm -f "$2.log"
-  if [[ -n ${embedded:-} ]]; then
-    "${JAVA[@]}" -cp "classes:$(class_path "$1")" CountingPeer "$2" "$root/$2" "${settings[@]}" >"$2.log" 2>&1 &
-  else
-    "${home[$1]}/scripts/start-peer.sh" --name="$2" --data-dir="$root/$2" "${settings[@]/#/--}" >"$2.log" 2>&1 &
-  fi
+  "${home[$1]}/scripts/start-peer.sh" --name="$2" --data-dir="$root/$2" "${settings[@]/#/--}" >"$2.log" 2>&1 &
   pid[$2]=$!
 }
 
 # serving NAME...: waits for the line in their logs that says so, or for the one in sign.
 serving() {
   local name deadline=$((SECONDS + START_SECONDS)) sign=${sign:-serves clients on}
-  [[ -z ${embedded:-} ]] || sign='^counted [0-9]'
   for name in "$@"; do
     until grep -qs "$sign" "$name.log"; do
       kill -0 "${pid[$name]}" || die "$name has ended"
@@ -95,7 +83,6 @@ stop() {
 restart() {
   local name
   for name in "${@:2}"; do
-    ! grep 'counted nothing' "$name.log" || die "a command of $name failed"
     stop "$name"
     start "$1" "$name"
     serving "$name"
@@ -132,9 +119,10 @@ has_ended() { ! kill -0 "${pid[$1]}" 2>/dev/null; }
 is_healthy() { cairn doctor 2>&1 | grep '^no problems found' >/dev/null; }
 
 step "the previous build founds a cluster, and its client begins to write"
+build_next
 root=$work/peers
 found old
-"${JAVA[@]}" -cp "$(class_path old)" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
+"${JAVA[@]}" -cp "$CAIRN_DIST/lib/*" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
 pid[load]=$!
 sign='filled the log' serving load
 
@@ -143,13 +131,11 @@ replace new
 cairn leader transfer n1 >/dev/null
 expect_failure "a plan" "n3 runs a build of cluster version $FROM" cairn --endpoints=127.0.1.1:2379 upgrade finalize --plan
 expect_failure "an early finalize" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.1:2379 upgrade finalize
-refusal="nothing was finalized: n2 runs a build"
-((FROM > 1)) || refusal="cluster version $FROM: n2, n3"
-expect_failure "a finalize at the previous build" "$refusal" cairn --endpoints=127.0.1.2:2379 upgrade finalize
+expect_failure "a finalize at the previous build" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.2:2379 upgrade finalize
 restart new n2 n3
 expect_failure "doctor" 'the upgrade is not finalized' cairn doctor
 expect "a plan" "^All members are ready" cairn upgrade finalize --plan
-((FROM > 1)) || expect_failure "a newer command" 'cairn upgrade finalize' cairn log append orders early
+expect_failure "a newer command" 'cairn upgrade finalize' cairn log append orders early
 cairn backup save backups >/dev/null
 
 step "back; the first peer gets a snapshot of this build, and the second crashes"
@@ -167,7 +153,7 @@ expect "the log" 'first' cairn log read orders
 
 step "the previous build is refused: after a crash, on its own data, and as a new member"
 signal=KILL stop n1
-refused n1 "UnknownCommandException: entry version|this build knows (up to )?$FROM"
+refused n1 "this build knows (up to )?$FROM"
 start new n1
 serving n1
 stop n1
@@ -195,25 +181,4 @@ restart old n1
 stop n1
 unset members
 
-if ((FROM > 1)); then
-  say "passed: upgrades from version $FROM"
-  exit
-fi
-
-step "a state machine of version 1 keeps its data among the shared keys"
-root=$work/embedded
-embedded=yes
-"$JAVA_HOME/bin/javac" -proc:none -d classes -cp "$(class_path old)" "$PROGRAMS/CountingPeer.java"
-found old
-restart new n1
-restart old n1
-restart new n1 n2 n3
-before=$(cairn get count --print-value-only)
-expect "finalize" "to cluster version $TO and CountingPeer version 1" cairn upgrade finalize
-restart new n1
-after=$(sed -n '/^counted /{s///p;q}' n1.log)
-((before > 0 && after > before)) || die "the count was $before, and is $after"
-(($(cairn get count --print-value-only) >= after)) || die "the machine's key is no longer among the shared keys"
-! grep 'counted nothing' n?.log || die "a command failed"
-
-say "passed: upgrades from version $FROM"
+say "passed: a rolling upgrade from cluster version $FROM to $TO"

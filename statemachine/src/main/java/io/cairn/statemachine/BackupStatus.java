@@ -5,7 +5,7 @@ package io.cairn.statemachine;
  *
  * @param verifiedMillis creation time of the newest verified backup, in epoch milliseconds; 0 if none
  * @param intervalMillis the backup interval; 0 if no backups are expected
- * @param continuous whether the log is shipped too; since cluster version 4
+ * @param continuous whether the log is shipped too
  */
 public record BackupStatus(long verifiedMillis, long intervalMillis, boolean continuous) {
     public static final BackupStatus NONE = new BackupStatus(0, 0);

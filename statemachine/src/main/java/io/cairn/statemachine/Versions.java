@@ -7,12 +7,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster see {@link ClusterVersion}
  * @param machine null until a state machine has been activated
- * @param machineKeysAreShared whether the machine dates from cluster version 1, where its keys were those of the
- *     key-value store. They stay there
  */
-public record Versions(int cluster, @Nullable Machine machine, boolean machineKeysAreShared) {
-    /** Of an empty store, and of every store of cluster version 1. */
-    public static final Versions INITIAL = new Versions(ClusterVersion.INITIAL, null, true);
+public record Versions(int cluster, @Nullable Machine machine) {
+    /** Of an empty store. */
+    public static final Versions INITIAL = new Versions(ClusterVersion.OLDEST, null);
 
     /**
      * Identifies a state machine.
@@ -71,6 +69,6 @@ public record Versions(int cluster, @Nullable Machine machine, boolean machineKe
         Machine active = machine == null || nextMachine != null && nextMachine.version() > machine.version()
                 ? nextMachine
                 : machine;
-        return new Versions(Math.max(cluster, nextCluster), active, machineKeysAreShared && active != null);
+        return new Versions(Math.max(cluster, nextCluster), active);
     }
 }

@@ -60,14 +60,11 @@ class ClusterCommandsIT {
     @Test
     void shouldGuideThroughAnUpgrade() {
         cluster.upgrade(1);
-        assertTrue(at(0, "doctor").out().contains("(cluster version 1)=[n2, n3]"));
-        CommandLineRun early = at(2, "upgrade", "finalize");
-        assertEquals(1, early.exitCode());
-        assertTrue(early.err().contains("which run a build of cluster version 1: n2, n3"), early.err());
+        assertTrue(at(0, "doctor").out().contains("(cluster version 5)=[n2, n3]"));
         cluster.upgrade(3);
-        assertTrue(at(0, "status").out().contains(" 1 -> 2 "));
+        assertTrue(at(0, "status").out().contains(" 5 -> 6 "));
         assertTrue(
-                at(0, "doctor").out().contains("the upgrade is not finalized: the cluster runs at cluster version 1"));
+                at(0, "doctor").out().contains("the upgrade is not finalized: the cluster runs at cluster version 5"));
     }
 
     @Test
@@ -123,7 +120,7 @@ class ClusterCommandsIT {
                         "MB",
                         "free,",
                         "refusing",
-                        "1",
+                        "5",
                         "1",
                         "true",
                         "sending",

@@ -141,7 +141,7 @@ final class FakeCairn implements AutoCloseable {
         shippedLogAge = age;
     }
 
-    /** The first peers run a build of cluster version 2; the others, and the cluster, are at version 1. */
+    /** The first peers run a build of cluster version 6; the others, and the cluster, are at version 5. */
     void upgrade(int peers) {
         upgraded = peers;
     }
@@ -234,7 +234,8 @@ final class FakeCairn implements AutoCloseable {
                             .setLogBytes(8_388_608)
                             .setToleratedFailures(leader ? 1 : -1)
                             .setReady(true)
-                            .setSupportedVersions(VersionSet.newBuilder().setCluster(peer < upgraded ? 2 : 0))
+                            .setActiveVersions(VersionSet.newBuilder().setCluster(5))
+                            .setSupportedVersions(VersionSet.newBuilder().setCluster(peer < upgraded ? 6 : 5))
                             .setClockSkewMs(peer == 0 ? skewMillis : 0)
                             .setDisk(Disk.newBuilder()
                                     .setFreeBytes(30_000_000)

@@ -320,7 +320,7 @@ class UndoIT {
 
         assertFails("revision " + (now + 1) + " is in the future; the cluster is at " + now, "undo " + (now + 1));
         assertFails("the first revision with a change is 2", "undo 1");
-        assertFails("record no times; name a revision instead", "revert --prefix=a/ --to=-1s");
+        assertFails("records no times; name a revision instead", "revert --prefix=a/ --to=-1s");
         assertFails("is in the future", "revert --prefix=a/ --to=2999-01-01T00:00Z");
         assertFails("--until is before --to", "revert --prefix=a/ --to=" + now + " --until=1");
         assertFails("--to or --from is required", "revert --prefix=a/");

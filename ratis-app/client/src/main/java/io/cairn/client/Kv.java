@@ -207,7 +207,7 @@ public final class Kv {
     /**
      * The revision to read for the state at a time: the newest one that was made before that time's second began, by the
      * cluster's clock. For a time in the future, that is the current one. Fails with FAILED_PRECONDITION if the revision
-     * is compacted or not known, as before cluster version 4, and with UNIMPLEMENTED against etcd.
+     * is compacted or not known, and with UNIMPLEMENTED against etcd.
      */
     public long revisionAt(Instant time) {
         return Calls.await(async.revisionAt(time));

@@ -87,7 +87,7 @@ public final class MachineTester implements AutoCloseable {
 
     /** Activates the machine's own version. */
     public void finalizeUpgrade() {
-        onBoth(peer -> peer.apply(new Command.Upgrade(ClusterVersion.LATEST, latest)));
+        onBoth(peer -> peer.apply(new Command.Upgrade(ClusterVersion.latest(), latest)));
     }
 
     /**

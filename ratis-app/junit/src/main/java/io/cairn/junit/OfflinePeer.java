@@ -47,9 +47,7 @@ final class OfflinePeer implements AutoCloseable {
         store.use(machine);
         var members = new Configuration(List.of(new Participant(ID, "", true)), List.of());
         store.applyConfiguration(new Position(1, ++index), members);
-        // In two steps like a new cluster, whose machine has keys of its own.
-        apply(new Command.Upgrade(ClusterVersion.LATEST, null));
-        apply(new Command.Upgrade(ClusterVersion.LATEST, active));
+        apply(new Command.Upgrade(ClusterVersion.latest(), active));
         apply(new Command.PublishEntryLimit(ID, EntryLimit.BYTES_MIN));
     }
 

@@ -176,7 +176,6 @@ public final class Peer implements AutoCloseable {
             } else {
                 LOG.info("{} serves clients on {}", config.log().name(), String.join(", ", clients.listenUrls()));
             }
-            log.awaitFirstVersion();
             application.start();
             log.publish(clients.advertisedUrls());
         } catch (InterruptedException stopping) {

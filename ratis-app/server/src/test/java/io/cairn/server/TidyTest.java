@@ -33,8 +33,9 @@ class TidyTest {
             Pattern.compile("(\\bThread|[A-Z]*SECONDS|MINUTES)\\.sleep\\(|LockSupport\\.park|Await\\.pause\\((?!\\))");
 
     /** The ways in which tests start a server. */
-    private static final Pattern SERVER = Pattern.compile("\\b(Ports\\.free|ServerAddress|ServerSocket|NettyServerBuilder|TestServer"
-            + "|FakeServer|FakeCairn|FakeEtcd|LocalPeer|PeerProcess|CairnCluster|CairnTest)\\b");
+    private static final Pattern SERVER =
+            Pattern.compile("\\b(Ports\\.free|ServerAddress|ServerSocket|NettyServerBuilder|TestServer"
+                    + "|FakeServer|FakeCairn|FakeEtcd|LocalPeer|PeerProcess|CairnCluster|CairnTest)\\b");
 
     /** The tests whose subject is the passing of real time, and why. All others wait with Await or simulate time. */
     private static final Map<String, String> MAY_SLEEP = Map.of(

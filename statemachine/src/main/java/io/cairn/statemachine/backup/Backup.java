@@ -6,6 +6,7 @@ import io.cairn.statemachine.snapshot.CorruptSnapshotException;
 import io.cairn.statemachine.snapshot.Manifest;
 import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Verification;
+import io.cairn.statemachine.store.FormatConverter;
 import io.cairn.statemachine.store.Seed;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
@@ -81,15 +82,18 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
      * Opens a copy of the backup, reads it in full, and compares it with what the source peer reported. Checksums only
      * show that the files arrived intact; this shows that they hold the right state.
      *
-     * @param copy a store that {@link Seed} has made of {@link #files}
+     * @param copy a store that {@link Seed} has made of {@link #files}; it is converted to this build's format first
      * @throws CorruptSnapshotException if it fails to open or holds a different state
      */
     public void checkState(Path copy) throws IOException {
-        try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
-                View view = store.view()) {
-            // The hash reads only the keys, and a table may have been damaged before its checksum was taken.
-            store.verify();
-            compare((View.HashResult.Hash) view.hash(0));
+        try {
+            FormatConverter.convert(copy);
+            try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
+                    View view = store.view()) {
+                // The hash reads only the keys, and a table may have been damaged before its checksum was taken.
+                store.verify();
+                compare((View.HashResult.Hash) view.hash(0));
+            }
         } catch (FaultException e) {
             throw new CorruptSnapshotException(Snapshot.FILES, "do not open: " + e.getMessage(), e);
         }

@@ -30,7 +30,7 @@ import java.util.List;
  *          | 14 member:fixed64 bytes:varint
  *          | 50 nonce:fixed64 | 51 slot:varint nonce:fixed64 sequence:varint operation      (no range)
  *          | 20..28, 40, 41: see AuthCodec | 30..35: see ClusterCodec
- *          | 60 upgrade | 61 | 62..65 as operations           (since cluster version 2)
+ *          | 60 upgrade | 61 | 62..65 as operations
  * operation= 1 put | 2 deleteRange | 3 range | 4 txn
  *          | 62 log expected:varint records | 63 log before:varint | 64 log retention | 65 body
  * upgrade  = cluster:varint machine:varint name?              (no name after machine version 0)

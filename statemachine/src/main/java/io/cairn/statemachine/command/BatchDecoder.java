@@ -130,9 +130,9 @@ final class BatchDecoder {
 
     private Command upgrade() throws UnknownCommandException {
         long version = in.readVarint();
-        if (version > ClusterVersion.LATEST) {
+        if (version > ClusterVersion.latest()) {
             throw new UnknownCommandException(
-                    "upgrade to cluster version " + version + "; this build knows " + ClusterVersion.LATEST);
+                    "upgrade to cluster version " + version + "; this build knows " + ClusterVersion.latest());
         }
         return new Command.Upgrade((int) version, Versions.Machine.read(in));
     }

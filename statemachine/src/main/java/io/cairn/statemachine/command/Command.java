@@ -34,8 +34,7 @@ public sealed interface Command
     /**
      * Makes all revisions before this one unreadable; their rows are deleted in the background.
      *
-     * @param automatic initiated by a peer, so no permission is needed. Set only while authentication is on, because
-     *     builds without authentication cannot decode it
+     * @param automatic initiated by a peer, so no permission is needed
      */
     record Compact(long revision, boolean automatic) implements Command {
         public Compact(long revision) {
@@ -100,13 +99,12 @@ public sealed interface Command
     /**
      * Raises the active versions; see {@link Versions#raisedTo}. Every member must support them.
      *
-     * @param machine null to leave it as it is. The command that ends cluster version 1 must name a machine exactly if
-     *     one may have written keys by then
+     * @param machine null to leave it as it is
      */
     record Upgrade(int clusterVersion, Versions.@Nullable Machine machine) implements Command {
         // Not compact: javac would leave the annotation out of the class file, where NullAway looks for it.
         public Upgrade(int clusterVersion, Versions.@Nullable Machine machine) {
-            if (clusterVersion <= ClusterVersion.INITIAL) {
+            if (clusterVersion < ClusterVersion.OLDEST) {
                 throw new IllegalArgumentException("cannot upgrade to cluster version " + clusterVersion);
             }
             this.clusterVersion = clusterVersion;

@@ -5,10 +5,9 @@ import java.util.List;
 /**
  * What one entry of the Raft log holds.
  *
- * @param timeMillis when the leader made it, since the epoch; {@link #NO_TIME} at cluster version 1
+ * @param timeMillis when the leader made it, since the epoch
  */
 public record Entry(long timeMillis, List<Batch> batches) {
-    public static final long NO_TIME = 0;
 
     /** Whether clients of this peer may be waiting for the entry: it has their commands, or records for whoever follows a log. */
     public boolean isAwaitedAt(long peer) {

@@ -11,29 +11,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of one log entry: a version byte, in version 2 the time as a fixed64, the number of batches as a varint, and
+ * The bytes of one log entry: a format byte, the time as a fixed64, the number of batches as a varint, and
  * each batch as {@link BatchCodec} encodes it, with its length before it.
  */
 public final class EntryCodec {
-    private static final int WITHOUT_TIME = 1;
-    private static final int WITH_TIME = 2;
+    private static final int FORMAT = 2;
 
     private EntryCodec() {}
 
     /**
-     * @param timeMillis with {@link Entry#NO_TIME}, builds of cluster version 1 can read the entry
+     * @param timeMillis since the epoch
      * @param batches encoded, at least one
      */
     public static byte[] encode(long timeMillis, List<byte[]> batches) {
-        boolean hasTime = timeMillis != Entry.NO_TIME;
-        int size = ByteWriter.sizeOf(batches.size()) - batches.size() + 1 + (hasTime ? Long.BYTES : 0);
+        int size = ByteWriter.sizeOf(batches.size()) - batches.size() + 1 + Long.BYTES;
         for (byte[] batch : batches) {
             size += ByteWriter.sizeOf(batch.length);
         }
-        ByteWriter out = new ByteWriter(size).writeByte(hasTime ? WITH_TIME : WITHOUT_TIME);
-        if (hasTime) {
-            out.writeFixed64(timeMillis);
-        }
+        ByteWriter out = new ByteWriter(size).writeByte(FORMAT).writeFixed64(timeMillis);
         out.writeVarint(batches.size());
         batches.forEach(batch -> out.writeBytes(Bytes.unsafeWrap(batch)));
         return out.toArray();
@@ -48,11 +43,11 @@ public final class EntryCodec {
     public static Entry decode(ByteBuffer buffer) throws MalformedBatchException {
         ByteReader in = new ByteReader(buffer.slice());
         try {
-            int version = in.readByte();
-            if (version != WITHOUT_TIME && version != WITH_TIME) {
-                throw new UnknownCommandException("entry version " + version);
+            int format = in.readByte();
+            if (format != FORMAT) {
+                throw new UnknownCommandException("entry format " + format);
             }
-            long timeMillis = version == WITH_TIME ? in.readFixed64() : Entry.NO_TIME;
+            long timeMillis = in.readFixed64();
             int count = in.readCount();
             List<Batch> batches = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {

@@ -22,7 +22,6 @@ final class Tag {
     static final int OPEN_SESSION = 50;
     static final int SESSION_WRITE = 51;
 
-    // Since cluster version 2.
     static final int UPGRADE = 60;
     static final int TICK = 61;
     static final int APPEND = 62;
@@ -36,7 +35,6 @@ final class Tag {
     static final int UPDATE_MEMBER = 33;
     static final int SET_ALARM = 34;
     static final int RECORD_BACKUP = 35;
-    // Since cluster version 4.
     static final int RECORD_CONTINUOUS_BACKUP = 36;
     static final int BEGIN_CHECK = 37;
     static final int REPORT_CHECK = 38;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * are none if no log was ever written and no state machine is active. Must be closed before its view. Not thread-safe.
  *
  * <pre>
- * first item   clusterVersion:varint timeMillis:varint sharedKeys:byte machine     see {@link Versions}
+ * first item   clusterVersion:varint timeMillis:varint machine     see {@link Versions}
  * other items  key row                                                             see {@link ApplicationRows}
  * </pre>
  */
@@ -45,22 +45,22 @@ public final class ApplicationExport implements AutoCloseable {
     private byte[] header() {
         Versions versions = metadata.versions();
         ByteWriter out = new ByteWriter().writeVarint(versions.cluster()).writeVarint(metadata.timeMillis());
-        Versions.Machine.write(out.writeByte(versions.machineKeysAreShared() ? 1 : 0), versions.machine());
+        Versions.Machine.write(out, versions.machine());
         return out.toArray();
     }
 
     /** Returns the metadata of an empty store, with the versions and the time of the first item. */
     static StoreMetadata readHeader(ByteReader in) throws IOException {
         long cluster = in.readVarint();
-        if (cluster > ClusterVersion.LATEST) {
+        if (cluster > ClusterVersion.latest()) {
             throw new IOException("the data is of cluster version " + cluster + ", this build knows up to "
-                    + ClusterVersion.LATEST + "; use the build that wrote it or a newer one");
+                    + ClusterVersion.latest() + "; use the build that wrote it or a newer one");
         }
         long timeMillis = in.readVarint();
-        boolean sharedKeys = in.readByte() != 0;
-        return StoreMetadata.EMPTY
-                .at(Position.START, timeMillis)
-                .with(new Versions((int) cluster, Versions.Machine.read(in), sharedKeys));
+        Versions versions = cluster < ClusterVersion.OLDEST
+                ? FormatConverter.readVersions(in)
+                : new Versions((int) cluster, Versions.Machine.read(in));
+        return StoreMetadata.EMPTY.at(Position.START, timeMillis).with(versions);
     }
 
     @Override

@@ -1,12 +1,10 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.LogInfo;
 import io.cairn.statemachine.MutableKeys;
-import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.Transaction;
 import io.cairn.statemachine.Versions;
 import java.time.Instant;
@@ -44,8 +42,7 @@ final class CommandTransaction implements Transaction {
         this.user = user;
         this.call = call;
         this.shared = new Shared(new Overlay(entry.state()));
-        this.keys =
-                versions.machineKeysAreShared() ? shared : new Own(entry.state().application());
+        this.keys = new Own(entry.state().application());
     }
 
     @Override
@@ -75,14 +72,12 @@ final class CommandTransaction implements Transaction {
 
     @Override
     public long append(String log, Bytes record) {
-        requireUpgrade();
         LogInfo.checkName(log);
         return call.get(() -> entry.logs().append(log, record));
     }
 
     @Override
     public Instant time() {
-        requireUpgrade();
         return Instant.ofEpochMilli(entry.nowMillis());
     }
 
@@ -115,14 +110,7 @@ final class CommandTransaction implements Transaction {
 
     @Override
     public void cancel(Bytes id) {
-        requireUpgrade();
         call.execute(() -> entry.timers().cancel(id));
-    }
-
-    private void requireUpgrade() {
-        if (versions.cluster() < ClusterVersion.LOGS) {
-            throw new Rejection("time, logs and timers need cluster version 2; run 'cairn upgrade finalize'");
-        }
     }
 
     boolean putsSharedKey() {

@@ -44,11 +44,4 @@ final class EntryBudget {
         }
         bytes += more;
     }
-
-    /** Charges what earlier builds did not; see {@link EntryLimit#published}. */
-    void takeIfPublished(long more) {
-        if (limit.published()) {
-            take(more);
-        }
-    }
 }

@@ -17,33 +17,23 @@ import java.util.stream.Stream;
  * <pre>
  * entry.limits     (member:fixed64 bytes:varint)*
  * </pre>
- *
- * @param published false until the first member has published its limit. Until then, entries are charged exactly as by
- *     the builds that had a fixed limit, which may have written them or may still be members
  */
-public record EntryLimit(long bytes, boolean published) {
+public record EntryLimit(long bytes) {
     /** What the smallest peer can afford, and so what is assumed of a member that has not published its limit yet. */
     public static final long BYTES_MIN = 24L << 20;
 
     /** Enough to delete a million keys of 80 bytes. A larger entry would hold up all other writes for too long. */
     public static final long BYTES_MAX = 512L << 20;
 
-    /** The fixed limit of earlier builds. */
-    static final long UNPUBLISHED_BYTES = 128L << 20;
-
     private static final Bytes ROW = Bytes.utf8("entry.limits");
 
-    /** @param unpublishedBytes see {@link #UNPUBLISHED_BYTES} */
-    static EntryLimit of(RowTable state, Configuration members, long unpublishedBytes) {
+    /** @param assumedBytes for a member that has not published its limit; {@link #BYTES_MIN}, except in tests */
+    static EntryLimit of(RowTable state, Configuration members, long assumedBytes) {
         Map<Long, Long> limits = byMember(state);
-        if (limits.isEmpty()) {
-            return new EntryLimit(unpublishedBytes, false);
-        }
-        long smallest = Stream.concat(members.current().stream(), members.previous().stream())
-                .mapToLong(member -> limits.getOrDefault(member.id(), BYTES_MIN))
+        return new EntryLimit(Stream.concat(members.current().stream(), members.previous().stream())
+                .mapToLong(member -> limits.getOrDefault(member.id(), assumedBytes))
                 .min()
-                .orElse(BYTES_MIN);
-        return new EntryLimit(smallest, true);
+                .orElse(assumedBytes));
     }
 
     static boolean isChangedBy(TableOverlay entry) {
@@ -75,6 +65,6 @@ public record EntryLimit(long bytes, boolean published) {
 
     /** The end of a lease takes all it may, so it must leave something to the commands after it in the entry. */
     long leaseBytes() {
-        return published ? bytes - bytes / 8 : bytes;
+        return bytes - bytes / 8;
     }
 }

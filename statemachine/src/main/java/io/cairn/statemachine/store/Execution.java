@@ -3,7 +3,6 @@ package io.cairn.statemachine.store;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.CallId;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
@@ -142,9 +141,6 @@ final class Execution {
      * @param lastRevision no timer fires once the state has it
      */
     void fireTimers(long lastRevision) {
-        if (versions.cluster() < ClusterVersion.LOGS) {
-            return;
-        }
         if (AlarmRules.allowsExpiry(membership)) {
             fire(logs.expiries(), logs::expire, lastRevision);
         }
@@ -365,7 +361,7 @@ final class Execution {
         Iterator<TxnPlan> nested = plan.nested().iterator();
         for (Operation operation : plan.operations()) {
             // An operation takes a few bytes in the entry, and nested transactions hold a hundred thousand.
-            budget.takeIfPublished(OPERATION_BYTES);
+            budget.take(OPERATION_BYTES);
             outcomes.add(operation instanceof Txn ? run(nested.next()) : operate(operation));
         }
         return new Outcome.Txn(state.revision(), plan.succeeded(), outcomes);

@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /** The column families, in the order in which they are opened. */
 enum Family {
-    /** See {@link ApplicationRows}. RocksDB's default family, which builds of cluster version 1 open and leave empty. */
+    /** See {@link ApplicationRows}. It is RocksDB's default family. */
     APPLICATION("default"),
     /** Key to its newest version, live keys only; see {@link LatestRow}. */
     LATEST("latest"),

@@ -50,6 +50,15 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         });
     }
 
+    /** The cluster version that the files were written at. Fails as {@link #of} does. */
+    static int format(Path files) throws IOException {
+        RocksVersion.loaded().requireReadable(files);
+        return read(
+                files,
+                List.of(Family.APPLICATION.label(), Family.META.label()),
+                (rocks, meta) -> MetaRows.format(rocks.get(meta, MetaRows.FORMAT_ROW)));
+    }
+
     /**
      * Verifies the checksum of every block, which reads all files in full.
      *

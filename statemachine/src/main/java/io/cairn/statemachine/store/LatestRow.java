@@ -3,14 +3,13 @@ package io.cairn.statemachine.store;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyValue;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * The value of a row in the latest family. It is either a copy of the key's newest row in the history, or, from
- * {@link ClusterVersion#REFERENCES} on, a reference to that row with all that a write needs to know about the key.
+ * The value of a row in the latest family. It is either a copy of the key's newest row in the history, or a
+ * reference to that row with all that a write needs to know about the key.
  *
  * <pre>
  * copy      = see {@link KeyValueRow}; never begins with 0
@@ -29,9 +28,9 @@ final class LatestRow {
     private LatestRow() {}
 
     /** @param change a put */
-    static byte[] encode(Overlay.Change change, int clusterVersion) {
+    static byte[] encode(Overlay.Change change) {
         KeyValue kv = Objects.requireNonNull(change.kv());
-        if (clusterVersion < ClusterVersion.REFERENCES || kv.value().length() <= COPIED_BYTES_MAX) {
+        if (kv.value().length() <= COPIED_BYTES_MAX) {
             return change.row();
         }
         return new ByteWriter(REFERENCE_BYTES)

@@ -21,18 +21,12 @@ final class MachineCall {
     /** Causes can form a cycle. */
     private static final int CAUSES_MAX = 32;
 
-    private final boolean rejectionIsFinal;
     private @Nullable RejectionException rejection;
     private @Nullable FaultException fault;
     /** What a visitor of the machine threw through the store. */
     private @Nullable RuntimeException visitorFailure;
 
     private volatile boolean ended;
-
-    /** @param rejectionIsFinal false for entries of earlier builds, in which a command could catch a rejection and succeed */
-    MachineCall(boolean rejectionIsFinal) {
-        this.rejectionIsFinal = rejectionIsFinal;
-    }
 
     /**
      * Returns the machine's result.
@@ -47,7 +41,7 @@ final class MachineCall {
             result = Objects.requireNonNull(machine.get(), "apply returned null");
         } catch (Throwable thrown) {
             checkJvm(thrown);
-            checkStore(true);
+            checkStore();
             // The submitter gets the cause. An exception may be the fault of the command, but an error is a defect.
             BiConsumer<String, Throwable> log = thrown instanceof Error ? LOG::error : LOG::debug;
             log.accept("the state machine threw; the command changes nothing", thrown);
@@ -55,7 +49,7 @@ final class MachineCall {
         } finally {
             ended = true;
         }
-        checkStore(rejectionIsFinal);
+        checkStore();
         return result;
     }
 
@@ -69,11 +63,11 @@ final class MachineCall {
                 });
     }
 
-    private void checkStore(boolean rejects) {
+    private void checkStore() {
         if (fault != null) {
             throw fault;
         }
-        if (rejection != null && rejects) {
+        if (rejection != null) {
             throw rejection;
         }
     }

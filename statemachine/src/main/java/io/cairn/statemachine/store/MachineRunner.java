@@ -2,7 +2,6 @@ package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.CallId;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
@@ -52,11 +51,11 @@ final class MachineRunner {
             Versions versions, String user, boolean mayGrow, BiFunction<StateMachine, Transaction, Bytes> method) {
         StateMachine own = require(versions);
         calls.accept(new CallId(index, ++called));
-        MachineCall call = new MachineCall(budget.limit().published() || versions.cluster() >= ClusterVersion.LOGS);
+        MachineCall call = new MachineCall();
         CommandTransaction transaction = new CommandTransaction(entry, versions, user, call);
         try (TableOverlay.Step changes = entry.state().application().step()) {
             Bytes result = call.run(() -> method.apply(own, transaction));
-            budget.takeIfPublished(result.length());
+            budget.take(result.length());
             // Replacing or deleting the machine's own data needs no space, since it has no history.
             if (!mayGrow && (transaction.putsSharedKey() || changes.growth() > 0)) {
                 throw new RejectionException(Outcome.Reason.NO_SPACE);

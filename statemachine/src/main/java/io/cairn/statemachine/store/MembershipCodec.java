@@ -11,10 +11,7 @@ import io.cairn.statemachine.Invitation;
 import io.cairn.statemachine.Member;
 import java.util.List;
 
-/**
- * Encodes the membership row. Rows from earlier builds end before the invitations or before the backups. Until the first
- * check, which needs cluster version 4, the row ends before the checks.
- */
+/** Encodes the membership row. */
 final class MembershipCodec {
     private static final Alarm.Type[] ALARMS = Alarm.Type.values();
 
@@ -44,14 +41,8 @@ final class MembershipCodec {
         }
         out.writeVarint(membership.backups().verifiedMillis());
         out.writeVarint(membership.backups().intervalMillis());
-        boolean checked = !membership.checks().equals(CheckStatus.NONE);
-        if (checked || membership.backups().continuous()) {
-            // Only then, so that the row is that of earlier builds while they may be members.
-            out.writeByte(membership.backups().continuous() ? 1 : 0);
-        }
-        if (checked) {
-            write(out, membership.checks());
-        }
+        out.writeByte(membership.backups().continuous() ? 1 : 0);
+        write(out, membership.checks());
         return out.toArray();
     }
 
@@ -72,18 +63,12 @@ final class MembershipCodec {
         Configuration configuration = new Configuration(readParticipants(in), readParticipants(in));
         List<Member> members = in.readList(
                 () -> new Member(in.readFixed64(), in.readText(), in.readTexts(), in.readTexts(), in.readByte() == 1));
-        if (in.remaining() == 0) {
-            return new Membership(configuration, members, List.of(), List.of(), BackupStatus.NONE, CheckStatus.NONE);
-        }
         List<Invitation> invitations = in.readList(
                 () -> new Invitation(in.readFixed64(), in.readTexts(), in.readByte() == 1, in.readFixed64()));
         List<Alarm> alarms =
                 in.readList(() -> new Alarm(in.readFixed64(), alarmType(in.readByte()), in.readByte() == 1));
-        BackupStatus backups = in.remaining() == 0
-                ? BackupStatus.NONE
-                : new BackupStatus(in.readVarint(), in.readVarint(), in.remaining() > 0 && in.readByte() == 1);
-        CheckStatus checks = in.remaining() == 0 ? CheckStatus.NONE : readChecks(in);
-        return new Membership(configuration, members, invitations, alarms, backups, checks);
+        BackupStatus backups = new BackupStatus(in.readVarint(), in.readVarint(), in.readByte() == 1);
+        return new Membership(configuration, members, invitations, alarms, backups, readChecks(in));
     }
 
     private static CheckStatus readChecks(ByteReader in) {

@@ -26,9 +26,8 @@ import org.rocksdb.WriteBatch;
  *
  * <pre>
  * format       varint: the cluster version, which decides all formats in this store
- * applied      fixed64 each: term, index, revision, compacted revision, time (since cluster version 2), checksum
- *              (since 4). Written with every entry
- * machine      sharedKeys:byte version:varint name?      since cluster version 2; see {@link Versions}
+ * applied      fixed64 each: term, index, revision, compacted revision, time, checksum. Written with every entry
+ * machine      version:varint name?      see {@link Versions}
  * membership   see {@link MembershipCodec}
  * origin + id  fixed64 each: incarnation, nonce, sequence
  * collected    see {@link CollectorRow}
@@ -42,28 +41,31 @@ import org.rocksdb.WriteBatch;
 final class MetaRows {
     static final byte[] COLLECTED = ascii("collected");
 
-    private static final byte[] FORMAT_ROW = ascii("format");
+    static final byte[] FORMAT_ROW = ascii("format");
     static final byte[] APPLIED = ascii("applied");
     static final byte[] MEMBERSHIP = ascii("membership");
-    private static final byte[] MACHINE = ascii("machine");
+    static final byte[] MACHINE = ascii("machine");
     private static final byte[] ORIGIN = ascii("origin");
     private static final byte[] AFTER_ORIGINS = ascii("origio");
 
     private MetaRows() {}
 
-    /** Rejects a newer format. */
+    /** Rejects a format that this build does not run at. */
     static void checkFormat(Rows rows, String where) throws IOException {
-        long format = format(rows);
-        if (format > ClusterVersion.LATEST) {
+        int format = format(rows.read(Family.META, FORMAT_ROW));
+        if (format > ClusterVersion.latest()) {
             throw new IOException("the store in " + where + " has format " + format + ", this build knows up to "
-                    + ClusterVersion.LATEST + "; use the build that wrote it or a newer one");
+                    + ClusterVersion.latest() + "; use the build that wrote it or a newer one");
+        }
+        if (format < ClusterVersion.OLDEST) {
+            throw new IOException("the store in " + where + " has format " + format + ", this build knows none below "
+                    + ClusterVersion.OLDEST + "; restore a backup of it");
         }
     }
 
     /** A fresh, empty database has no format row. */
-    private static long format(Rows rows) {
-        byte[] row = rows.read(Family.META, FORMAT_ROW);
-        return row == null ? ClusterVersion.INITIAL : parse(row, ByteReader::readVarint);
+    static int format(byte @Nullable [] row) {
+        return row == null ? ClusterVersion.OLDEST : parse(row, in -> (int) in.readVarint());
     }
 
     static StoreMetadata read(Rows rows) {
@@ -79,19 +81,14 @@ final class MetaRows {
     private static StoreMetadata readApplied(ByteReader in) {
         Position position = readPosition(in);
         StoreMetadata read = StoreMetadata.EMPTY.withRevisions(in.readFixed64(), in.readFixed64());
-        return read.at(position, in.remaining() > 0 ? in.readFixed64() : 0)
-                .withChecksum(in.remaining() > 0 ? (int) in.readFixed64() : 0);
+        return read.at(position, in.readFixed64()).withChecksum((int) in.readFixed64());
     }
 
     private static Versions readVersions(Rows rows) {
         byte[] machine = rows.read(Family.META, MACHINE);
-        if (machine == null) {
-            return Versions.INITIAL;
-        }
-        return parse(machine, in -> {
-            boolean sharedKeys = in.readByte() != 0;
-            return new Versions((int) format(rows), Versions.Machine.read(in), sharedKeys);
-        });
+        return new Versions(
+                format(rows.read(Family.META, FORMAT_ROW)),
+                machine == null ? null : parse(machine, Versions.Machine::read));
     }
 
     static Membership membership(byte @Nullable [] row) {
@@ -142,9 +139,8 @@ final class MetaRows {
         }
     }
 
-    private static void writeVersions(WriteBatch batch, ColumnFamilyHandle meta, Versions versions)
-            throws RocksDBException {
-        ByteWriter machine = new ByteWriter().writeByte(versions.machineKeysAreShared() ? 1 : 0);
+    static void writeVersions(WriteBatch batch, ColumnFamilyHandle meta, Versions versions) throws RocksDBException {
+        ByteWriter machine = new ByteWriter();
         Versions.Machine.write(machine, versions.machine());
         batch.put(meta, MACHINE, machine.toArray());
         batch.put(
@@ -157,7 +153,7 @@ final class MetaRows {
         batch.put(
                 meta,
                 FORMAT_ROW,
-                new ByteWriter().writeVarint(ClusterVersion.INITIAL).toArray());
+                new ByteWriter().writeVarint(ClusterVersion.OLDEST).toArray());
     }
 
     private static void writeOrigins(WriteBatch batch, ColumnFamilyHandle meta, DedupTable before, DedupTable after)
@@ -183,17 +179,14 @@ final class MetaRows {
     }
 
     private static byte[] applied(StoreMetadata metadata) {
-        ByteWriter out = new ByteWriter()
+        return new ByteWriter()
                 .writeFixed64(metadata.position().term())
                 .writeFixed64(metadata.position().index())
                 .writeFixed64(metadata.revision())
-                .writeFixed64(metadata.compactedRevision());
-        if (metadata.hasChecksum()) {
-            return out.writeFixed64(metadata.timeMillis())
-                    .writeFixed64(metadata.checksum())
-                    .toArray();
-        }
-        return (metadata.timeMillis() == 0 ? out : out.writeFixed64(metadata.timeMillis())).toArray();
+                .writeFixed64(metadata.compactedRevision())
+                .writeFixed64(metadata.timeMillis())
+                .writeFixed64(metadata.checksum())
+                .toArray();
     }
 
     private static byte[] originKey(long id) {

@@ -150,7 +150,7 @@ final class PinnedView implements View {
 
     @Override
     public Keys machineKeys() {
-        return versions().machineKeysAreShared() ? new SharedKeyReader(rows()) : new OwnKeyReader(rows().application());
+        return new OwnKeyReader(rows().application());
     }
 
     @Override

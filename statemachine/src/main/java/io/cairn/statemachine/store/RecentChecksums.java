@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * The running checksums after the latest entries that this store has written. They are equal on peers that have applied
- * those and all earlier entries alike, and exist from cluster version 4. Written by the apply thread; any thread may read.
+ * those and all earlier entries alike. Written by the apply thread; any thread may read.
  */
 public final class RecentChecksums {
     /** Several seconds of entries at full speed, in 256 KiB. */
@@ -19,11 +19,9 @@ public final class RecentChecksums {
     RecentChecksums() {}
 
     void add(StoreMetadata written) {
-        if (written.hasChecksum()) {
-            long index = written.position().index();
-            slots.set(slot(index), lap(index) << Integer.SIZE | Integer.toUnsignedLong(written.checksum()));
-            lastIndex = index;
-        }
+        long index = written.position().index();
+        slots.set(slot(index), lap(index) << Integer.SIZE | Integer.toUnsignedLong(written.checksum()));
+        lastIndex = index;
     }
 
     /** The newest entry that has a checksum; 0 if there is none. */

@@ -3,7 +3,6 @@ package io.cairn.statemachine.store;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.ByteReader;
 import io.cairn.statemachine.ByteWriter;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Restore;
 import java.nio.ByteBuffer;
@@ -13,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In which second each revision was made, by the time of its entry. Recorded from {@link ClusterVersion#CHECKSUMS} on.
+ * In which second each revision was made, by the time of its entry.
  *
  * <p>The first entry of each second writes a row of the meta family: "time." and the next revision with all bits flipped,
  * then the second as a varint. If no key changes, the next second overwrites that row. So the first row at or after a
@@ -59,7 +58,7 @@ public final class RevisionTimes {
     }
 
     private static boolean isRecorded(StoreMetadata metadata) {
-        return metadata.versions().cluster() >= ClusterVersion.CHECKSUMS && metadata.timeMillis() != 0;
+        return metadata.timeMillis() != 0;
     }
 
     private static void put(TableOverlay meta, long revision, long second) {
@@ -134,7 +133,7 @@ public final class RevisionTimes {
         }
         return "no revision is known for " + second + ": "
                 + row.map(first -> "times are recorded from " + first.second().plusSeconds(1) + " on")
-                        .orElse("snapshot files and data from before cluster version 4 have no times")
+                        .orElse("snapshot files have no times")
                 + "; name a revision instead";
     }
 

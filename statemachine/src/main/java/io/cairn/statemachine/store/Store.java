@@ -94,13 +94,13 @@ public final class Store implements ReplicatedState, AutoCloseable {
     /**
      * Opens the store in a directory, creating it if necessary.
      *
-     * @throws IOException when another process has it open, it cannot be read, or a newer build wrote it
+     * @throws IOException when another process has it open, it cannot be read, or it has a format that this build does not run at
      */
     public static Store open(Path directory, StoreOptions options) throws IOException {
-        return open(directory, options, EntryLimit.UNPUBLISHED_BYTES);
+        return open(directory, options, EntryLimit.BYTES_MIN);
     }
 
-    /** For tests: overrides {@link EntryLimit#UNPUBLISHED_BYTES}. */
+    /** For tests: assumes this {@link EntryLimit} of members that have not published theirs. */
     static Store open(Path directory, StoreOptions options, long entryBytesMax) throws IOException {
         Generations generations = Generations.open(directory);
         boolean create = !Generations.hasTables(generations.live());
@@ -341,7 +341,7 @@ public final class Store implements ReplicatedState, AutoCloseable {
         return current().metadata().versions();
     }
 
-    /** The time of the newest published state, in milliseconds since the epoch; 0 before the first entry with a time. */
+    /** The time of the newest published state, in milliseconds since the epoch; 0 before the first entry with commands. */
     public long timeMillis() {
         return current().metadata().timeMillis();
     }

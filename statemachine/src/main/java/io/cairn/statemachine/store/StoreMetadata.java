@@ -1,14 +1,13 @@
 package io.cairn.statemachine.store;
 
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Position;
 import io.cairn.statemachine.Versions;
 
 /**
  * The state other than keys, as of one entry. Immutable.
  *
- * @param timeMillis the latest time of any entry, since the epoch; 0 before the first entry with a time
- * @param checksum see {@link RunningChecksum}; 0 unless it {@link #hasChecksum}
+ * @param timeMillis the latest time of any entry, since the epoch; 0 before the first entry with commands
+ * @param checksum see {@link RunningChecksum}
  */
 record StoreMetadata(
         Position position,
@@ -57,9 +56,5 @@ record StoreMetadata(
     StoreMetadata withChecksum(int next) {
         return new StoreMetadata(
                 position, timeMillis, revision, compactedRevision, membership, origins, versions, next);
-    }
-
-    boolean hasChecksum() {
-        return versions.cluster() >= ClusterVersion.CHECKSUMS;
     }
 }

@@ -43,7 +43,7 @@ public interface View extends AutoCloseable {
     /** The latest time of an entry up to the {@link #position}, in milliseconds since the epoch; 0 if none had one. */
     long timeMillis();
 
-    /** The running checksum of the entries up to the {@link #position}; 0 below cluster version 4. */
+    /** The running checksum of the entries up to the {@link #position}. */
     int checksum();
 
     /**

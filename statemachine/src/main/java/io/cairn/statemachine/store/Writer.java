@@ -51,11 +51,11 @@ final class Writer implements AutoCloseable {
         checksum.begin(after);
         addHistory(database, state);
         addIndex(database, state);
-        addLatest(database, state, after.versions().cluster());
+        addLatest(database, state);
         add(database, Family.META, state.meta());
         add(database, Family.APPLICATION, state.application());
         add(database, state.leases());
-        return after.hasChecksum() ? after.withChecksum(checksum.value()) : after;
+        return after.withChecksum(checksum.value());
     }
 
     private void addHistory(Database database, Overlay state) throws RocksDBException {
@@ -77,9 +77,9 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    private void addLatest(Database database, Overlay state, int clusterVersion) throws RocksDBException {
+    private void addLatest(Database database, Overlay state) throws RocksDBException {
         for (Change change : state.newest()) {
-            byte[] row = change.isDelete() ? null : LatestRow.encode(change, clusterVersion);
+            byte[] row = change.isDelete() ? null : LatestRow.encode(change);
             set(database, Family.LATEST, change.key().unsafeArray(), row);
         }
     }

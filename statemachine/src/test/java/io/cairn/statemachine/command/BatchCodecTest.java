@@ -9,7 +9,6 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.CheckStatus;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.PasswordHash;
 import io.cairn.statemachine.Permission;
@@ -100,7 +99,7 @@ class BatchCodecTest {
                     new SetAlarm(new Alarm(-1, Alarm.Type.CORRUPT, true), false),
                     new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, false), true),
                     new RecordBackup(new BackupStatus(1_700_000_000_000L, 0)),
-                    new Command.Upgrade(2, new Versions.Machine("näme", Integer.MAX_VALUE)),
+                    new Command.Upgrade(5, new Versions.Machine("näme", Integer.MAX_VALUE)),
                     new Command.Tick(),
                     new Txn(
                             List.of(),
@@ -223,18 +222,18 @@ class BatchCodecTest {
     }
 
     @Test
-    void shouldKeepTheBytesOfClusterVersionTwoForever() throws Exception {
+    void shouldKeepTheBytesOfUpgradesLogsAndSubmissions() throws Exception {
         String bytes = "01" + "0000000000000001" + "02" + "0000000000000003" + "04" + "07"
-                + "3c" + "02" + "00"
-                + "3c" + "02" + "03" + "0161"
+                + "3c" + "05" + "00"
+                + "3c" + "05" + "03" + "0161"
                 + "3d"
                 + "3e" + "0161" + "05" + "03" + "016100"
                 + "3f" + "0161" + "06"
                 + "40" + "0161" + "070809"
                 + "41" + "0161";
         List<Command> commands = List.of(
-                new Command.Upgrade(2, null),
-                new Command.Upgrade(2, new Versions.Machine("a", 3)),
+                new Command.Upgrade(5, null),
+                new Command.Upgrade(5, new Versions.Machine("a", 3)),
                 new Command.Tick(),
                 new Operation.Append("a", Records.of(List.of(A, Bytes.EMPTY)), 5),
                 new Operation.Trim("a", 6),
@@ -243,9 +242,6 @@ class BatchCodecTest {
         Batch batch = new Batch(1, 2, 3, 4, commands);
         assertEquals(bytes, HexFormat.of().formatHex(BatchCodec.encode(batch)));
         assertEquals(batch, BatchCodec.decode(HexFormat.of().parseHex(bytes)));
-        for (Command command : commands.subList(2, commands.size())) {
-            assertEquals(ClusterVersion.LOGS, ClusterVersion.requiredBy(command), command.toString());
-        }
     }
 
     /** Nothing creates nested user commands, and deep nesting would overflow the stack. */

@@ -37,12 +37,9 @@ class EntryCodecTest {
     }
 
     @Test
-    void shouldKeepTheBytesOfBothVersions() throws MalformedBatchException {
+    void shouldKeepItsBytes() {
         List<byte[]> batch = List.of(new byte[] {7, 8});
-        assertEquals("0101020708", HexFormat.of().formatHex(EntryCodec.encode(Entry.NO_TIME, batch)));
         assertEquals("02000001a3185c500001020708", HexFormat.of().formatHex(EntryCodec.encode(TIME, batch)));
-        byte[] withoutTime = EntryCodec.encode(Entry.NO_TIME, List.of(BatchCodec.encode(ONE)));
-        assertEquals(new Entry(Entry.NO_TIME, List.of(ONE)), decode(withoutTime));
     }
 
     @Test

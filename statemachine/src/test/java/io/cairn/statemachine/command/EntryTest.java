@@ -18,7 +18,7 @@ class EntryTest {
     private static final Append APPEND = new Append("log", Records.of(List.of(Bytes.EMPTY)), 0);
 
     private static Entry entry(Command... commands) {
-        return new Entry(Entry.NO_TIME, List.of(new Batch(ORIGIN, 1, 1, 1, List.of(commands))));
+        return new Entry(1, List.of(new Batch(ORIGIN, 1, 1, 1, List.of(commands))));
     }
 
     @Test

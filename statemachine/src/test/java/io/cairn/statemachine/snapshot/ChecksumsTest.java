@@ -32,7 +32,7 @@ final class ChecksumsTest {
 
     @BeforeEach
     void createFirst() throws IOException {
-        snapshots = SnapshotStore.open(parent.resolve("checkpoints"), 2);
+        snapshots = SnapshotStore.open(parent.resolve("snapshots"), 2);
         live = Files.write(parent.resolve("live.sst"), Samples.bytes("content one"));
         Files.setLastModifiedTime(live, LONG_AGO);
         first = crc(Samples.create(snapshots, 1, 1, this::link));

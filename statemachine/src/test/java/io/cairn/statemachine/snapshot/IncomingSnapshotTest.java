@@ -51,14 +51,14 @@ final class IncomingSnapshotTest {
             assertEquals(source.bytes(), incoming.bytesReceived());
             finished = incoming.finish();
         }
-        SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/checkpoints"), 2);
+        SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/snapshots"), 2);
         Snapshot adopted = follower.adopt(finished);
         assertEquals(source.manifest(), adopted.manifest());
         follower.verify(adopted);
         assertTrue(Files.notExists(directory));
         assertEquals(
                 List.of(adopted),
-                SnapshotStore.open(parent.resolve("follower/checkpoints"), 2).list());
+                SnapshotStore.open(parent.resolve("follower/snapshots"), 2).list());
     }
 
     /** Crashes after each chunk in turn. Chunks already received are not fetched again. */
@@ -227,7 +227,7 @@ final class IncomingSnapshotTest {
         try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
             fetch(incoming, Integer.MAX_VALUE);
         }
-        SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/checkpoints"), 2);
+        SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/snapshots"), 2);
         assertThrows(CorruptSnapshotException.class, () -> follower.adopt(directory));
         assertEquals(List.of(), follower.list());
         assertTrue(Files.exists(directory));
@@ -237,7 +237,7 @@ final class IncomingSnapshotTest {
     void shouldNotAdoptWhatLostAFileAfterItWasFinished() throws Exception {
         fetchAll(directory);
         Files.delete(directory.resolve("files/CURRENT"));
-        SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/checkpoints"), 2);
+        SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/snapshots"), 2);
         CorruptSnapshotException e = assertThrows(CorruptSnapshotException.class, () -> follower.adopt(directory));
         assertEquals("CURRENT", e.file());
         assertEquals(List.of(), follower.list());
@@ -246,7 +246,7 @@ final class IncomingSnapshotTest {
     @Test
     void shouldNotAdoptBelowTheNewestNorTwice() throws Exception {
         fetchAll(directory);
-        SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/checkpoints"), 2);
+        SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/snapshots"), 2);
         Snapshot newer = Samples.create(follower, 3, 101);
         assertThrows(IllegalArgumentException.class, () -> follower.adopt(directory));
         assertTrue(Files.exists(directory));

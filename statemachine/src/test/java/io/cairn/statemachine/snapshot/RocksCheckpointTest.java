@@ -53,7 +53,7 @@ final class RocksCheckpointTest {
 
     @Test
     void shouldShareTablesBetweenCheckpointsAndVerifyBoth() throws Exception {
-        SnapshotStore checkpoints = SnapshotStore.open(parent.resolve("checkpoints"), 2);
+        SnapshotStore checkpoints = SnapshotStore.open(parent.resolve("snapshots"), 2);
         try (Options options = new Options().setCreateIfMissing(true);
                 RocksDB db = RocksDB.open(options, parent.resolve("db").toString())) {
             fill(db, 0, 500, "a");
@@ -75,7 +75,7 @@ final class RocksCheckpointTest {
     /** After the store is reopened from other files, its next SST file reuses an earlier file number. */
     @Test
     void shouldReadATableAgainWhoseNumberRepeats() throws Exception {
-        SnapshotStore checkpoints = SnapshotStore.open(parent.resolve("checkpoints"), 2);
+        SnapshotStore checkpoints = SnapshotStore.open(parent.resolve("snapshots"), 2);
         Snapshot first = ofNewStore("db1", checkpoints, 1, "a");
         Snapshot second = ofNewStore("db2", checkpoints, 2, "b");
         FileSum before = tables(first).get(0);

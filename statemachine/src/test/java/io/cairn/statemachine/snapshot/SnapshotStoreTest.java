@@ -30,7 +30,7 @@ final class SnapshotStoreTest {
 
     @BeforeEach
     void open() throws IOException {
-        dir = parent.resolve("a/checkpoints");
+        dir = parent.resolve("a/snapshots");
         snapshots = SnapshotStore.open(dir, 2);
     }
 

@@ -154,7 +154,7 @@ class AccessTest {
 
     @Test
     void shouldRequireWritePermissionOnTheNameOfALog() {
-        fixture.upgraded().apply(new GrantPermission("e", new Permission(Type.READ, F, Bytes.EMPTY)), ENABLE);
+        fixture.apply(new GrantPermission("e", new Permission(Type.READ, F, Bytes.EMPTY)), ENABLE);
 
         for (Function<String, Operation.LogWrite> write : List.<Function<String, Operation.LogWrite>>of(
                 log -> Fixture.append(log, 0, "x"),
@@ -171,7 +171,7 @@ class AccessTest {
     void shouldRequireWritePermissionOnTheKeyOfTheMachine() {
         StateMachine echo = (command, transaction) -> command;
         fixture.store.use(echo);
-        fixture.upgraded().apply(new Command.Upgrade(ClusterVersion.LATEST, Versions.Machine.of(echo)), ENABLE);
+        fixture.apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(echo)), ENABLE);
         Operation.Submit submit = new Operation.Submit(E);
         Bytes key = Operation.Submit.PERMISSION_KEY;
 

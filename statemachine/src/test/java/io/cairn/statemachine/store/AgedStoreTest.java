@@ -69,9 +69,9 @@ class AgedStoreTest {
 
     @BeforeEach
     void open() throws IOException {
-        fixture = new Fixture(directory).upgraded();
+        fixture = new Fixture(directory);
         fixture.store.use(QUEUE);
-        fixture.apply(new Command.Upgrade(ClusterVersion.LATEST, Versions.Machine.of(QUEUE)));
+        fixture.apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(QUEUE)));
     }
 
     @AfterEach

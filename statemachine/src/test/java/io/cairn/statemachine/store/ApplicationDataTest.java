@@ -70,10 +70,10 @@ class ApplicationDataTest {
 
     @BeforeEach
     void open() throws IOException {
-        fixture = new Fixture(directory.resolve("store")).upgraded();
+        fixture = new Fixture(directory.resolve("store"));
         fixture.store.use(MACHINE);
         fixture.timeMillis = 1000;
-        fixture.apply(new Upgrade(ClusterVersion.LATEST, Versions.Machine.of(MACHINE)));
+        fixture.apply(new Upgrade(ClusterVersion.latest(), Versions.Machine.of(MACHINE)));
     }
 
     @AfterEach

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.CheckStatus;
 import io.cairn.statemachine.CheckStatus.Report;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.command.ClusterCommand.BeginCheck;
 import io.cairn.statemachine.command.ClusterCommand.ReportCheck;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
@@ -30,7 +29,7 @@ class CheckRulesTest {
 
     @BeforeEach
     void open() throws IOException {
-        fixture = new Fixture(directory).upgraded();
+        fixture = new Fixture(directory);
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(A, B));
     }
 
@@ -84,11 +83,5 @@ class CheckRulesTest {
         assertEquals(List.of(CheckStatus.DISPUTE, other), fixture.store.alarms());
         completes(index, B, 7);
         assertEquals(List.of(other), fixture.store.alarms());
-    }
-
-    @Test
-    void shouldNeedClusterVersion4() {
-        assertEquals(4, ClusterVersion.requiredBy(new BeginCheck()));
-        assertEquals(4, ClusterVersion.requiredBy(new ReportCheck(1, new Report(A, false, 0, ""))));
     }
 }

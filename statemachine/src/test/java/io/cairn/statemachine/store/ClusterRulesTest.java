@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.ByteReader;
-import io.cairn.statemachine.ByteWriter;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Invitation;
@@ -25,7 +23,6 @@ import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.Outcome.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -175,9 +172,8 @@ class ClusterRulesTest {
     }
 
     @Test
-    void shouldRecordContinuousBackupsOnlyFromVersion4() {
+    void shouldRecordContinuousBackups() {
         BackupStatus status = new BackupStatus(2000, 60, true);
-        assertEquals(ClusterVersion.CHECKSUMS, ClusterVersion.requiredBy(new RecordBackup(status)));
         Membership membership = Membership.NONE.with(status);
         assertEquals(membership, MembershipCodec.decode(new ByteReader(MembershipCodec.encode(membership))));
     }
@@ -193,30 +189,5 @@ class ClusterRulesTest {
         fixture.close();
         fixture = new Fixture(directory);
         assertEquals(new BackupStatus(1000, 90), backups(), "a new interval does not make the last backup forgotten");
-    }
-
-    @Test
-    void shouldReadRowsOfBuildsThatKnewNoInvitations() {
-        ByteWriter old = new ByteWriter();
-        old.writeVarint(1).writeFixed64(7).writeText("h:1").writeByte(1);
-        old.writeVarint(0);
-        old.writeVarint(1)
-                .writeFixed64(7)
-                .writeText("n1")
-                .writeVarint(0)
-                .writeVarint(0)
-                .writeByte(1);
-        Membership read = MembershipCodec.decode(new ByteReader(old.toArray()));
-        assertEquals(List.of(new Member(7, "n1", List.of(), List.of(), true)), read.members());
-        assertEquals(List.of(), read.invitations());
-        assertEquals(List.of(), read.alarms());
-        assertEquals(BackupStatus.NONE, read.backups());
-    }
-
-    @Test
-    void shouldReadRowsOfBuildsThatKnewNoBackups() {
-        byte[] row = MembershipCodec.encode(Membership.NONE);
-        byte[] old = Arrays.copyOf(row, row.length - 2);
-        assertEquals(Membership.NONE, MembershipCodec.decode(new ByteReader(old)));
     }
 }

@@ -232,9 +232,11 @@ class EntryBoundTest {
         assertEquals(new Outcome.Revoking(revision + 1, 7), outcomes.get(0));
         assertEquals(new Outcome.Revoking(revision + 1, 7), outcomes.get(1), "there is no room left");
         assertEquals(new Outcome.Put(revision + 2, null), outcomes.get(2));
-        assertEquals(KEYS - DELETIONS + 1, fixture.all().size());
-        assertEquals(key(DELETIONS), fixture.all().get(0).key().toString(), "the first ones are gone");
-        assertEquals(KEYS - DELETIONS, leaseKeys().size());
+        // An eighth of the entry is left to the commands after it.
+        int deleted = DELETIONS * 7 / 8;
+        assertEquals(KEYS - deleted + 1, fixture.all().size());
+        assertEquals(key(deleted), fixture.all().get(0).key().toString(), "the first ones are gone");
+        assertEquals(KEYS - deleted, leaseKeys().size());
         assertEquals(new Outcome.Revoked(revision + 3, 7), fixture.applyOne(new LeaseExpire(7, lease().granted(), 1)));
         assertNull(lease());
         assertEquals(1, fixture.all().size());
@@ -252,19 +254,18 @@ class EntryBoundTest {
         }
     }
 
-    /** Reads one value so many times that the results exceed a quarter of the default heap. */
+    /** Reads one value so many times that the results exceed what the smallest peer can afford. */
     @Test
     void shouldHaveABoundByDefault() throws Exception {
         int bytes = 1 << 20;
         Range one = Range.of(KeyRange.single(Bytes.utf8("k")));
         try (Fixture usual = new Fixture(directory.resolve("usual"))) {
             usual.apply(put("k", "v".repeat(bytes)));
-            int fits = (int) (EntryLimit.UNPUBLISHED_BYTES / bytes) - 1;
+            int fits = (int) (EntryLimit.BYTES_MIN / bytes) - 1;
             Txn fitting = txn(Collections.nCopies(fits, one).toArray(Operation[]::new));
             Txn larger = txn(Collections.nCopies(fits + 1, one).toArray(Operation[]::new));
             assertInstanceOf(Outcome.Txn.class, usual.applyOne(fitting));
             assertRefused(Reason.TOO_LARGE, usual.applyOne(larger));
-            assertTrue(EntryLimit.UNPUBLISHED_BYTES <= 512L << 20 >> 2, "a quarter of the default heap");
         }
     }
 
@@ -276,6 +277,8 @@ class EntryBoundTest {
     @Test
     void shouldApplyTheSmallestLimitOfTheCurrentMembers() throws Exception {
         long other = 0xB2;
+        fixture.close();
+        fixture = new Fixture(directory.resolve("usual"));
         fixture.apply(put("k", "v".repeat(1 << 20)), new PublishEntryLimit(Fixture.ORIGIN, 32 << 20));
         assertInstanceOf(Outcome.Txn.class, readMebibytes(31));
         assertRefused(Reason.TOO_LARGE, readMebibytes(32));
@@ -287,7 +290,7 @@ class EntryBoundTest {
         fixture.apply(new PublishEntryLimit(other, 28 << 20));
         assertInstanceOf(Outcome.Txn.class, readMebibytes(27));
         fixture.close();
-        open();
+        fixture = new Fixture(directory.resolve("usual"));
         assertInstanceOf(Outcome.Txn.class, readMebibytes(27));
         assertRefused(Reason.TOO_LARGE, readMebibytes(28));
 
@@ -314,9 +317,6 @@ class EntryBoundTest {
     @Test
     void shouldChargeTheOperationsOfATransaction() {
         Txn many = txn(IntStream.range(0, KEYS).mapToObj(n -> put(key(n), "")).toArray(Operation[]::new));
-        assertInstanceOf(Outcome.Txn.class, fixture.applyOne(many), "as in logs of earlier builds");
-
-        fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, BYTES_MAX));
 
         assertRefused(Reason.TOO_LARGE, fixture.applyOne(many));
     }

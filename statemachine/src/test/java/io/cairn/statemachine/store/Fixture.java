@@ -1,7 +1,6 @@
 package io.cairn.statemachine.store;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.KeyRange;
@@ -39,7 +38,7 @@ final class Fixture implements AutoCloseable {
         this(Store.open(directory, OPTIONS));
     }
 
-    /** @param entryBytesMax see {@link EntryLimit#UNPUBLISHED_BYTES} */
+    /** @param entryBytesMax the {@link EntryLimit} of members that have not published theirs */
     Fixture(Path directory, long entryBytesMax) throws IOException {
         this(Store.open(directory, OPTIONS, entryBytesMax));
     }
@@ -82,12 +81,6 @@ final class Fixture implements AutoCloseable {
 
     Outcome applyOne(Command command) {
         return apply(command).get(0);
-    }
-
-    /** Raises the cluster version, as in a new cluster. */
-    Fixture upgraded() {
-        apply(new Command.Upgrade(ClusterVersion.LATEST, null));
-        return this;
     }
 
     LogInfo log(String name) {

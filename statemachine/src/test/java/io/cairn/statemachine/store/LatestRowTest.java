@@ -7,11 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.KeyValue;
-import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Operation.Compare;
 import io.cairn.statemachine.command.Operation.DeleteRange;
 import io.cairn.statemachine.command.Operation.Range;
@@ -31,12 +29,11 @@ class LatestRowTest {
     Path directory;
 
     @Test
-    void shouldWriteReferencesOnlyFromVersion3AndKeepTheirBytesForever() throws Exception {
+    void shouldWriteReferencesOnlyToLargeValuesAndKeepTheirBytes() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {
-            fixture.apply(new Command.Upgrade(ClusterVersion.LOGS, null), put("k", LARGE));
-            assertArrayEquals(KeyValueRow.encode(fixture.all().get(0)), latestRow(fixture));
+            fixture.apply(put("k", LARGE));
 
-            fixture.upgraded().apply(new Txn(List.of(), List.of(put("other", ""), put("k", LARGE)), List.of()));
+            fixture.apply(new Txn(List.of(), List.of(put("other", ""), put("k", LARGE)), List.of()));
             assertArrayEquals(new byte[] {0, 3, 1, 2, 2, 0}, latestRow(fixture));
 
             fixture.apply(put("k", LARGE.substring(1)));
@@ -47,7 +44,7 @@ class LatestRowTest {
     /** With the values gone, whatever loads one fails. */
     @Test
     void shouldLoadAValueOnlyIfItIsAskedFor() throws Exception {
-        try (Fixture fixture = new Fixture(directory).upgraded()) {
+        try (Fixture fixture = new Fixture(directory)) {
             fixture.apply(put("a", LARGE), put("b", LARGE), put("c", LARGE), put("k", LARGE));
             List<KeyValue> keys =
                     fixture.all().stream().map(KeyValue::withoutValue).toList();

@@ -83,7 +83,7 @@ class LayoutModelTest {
         System.out.println("LayoutModelTest: -Dcairn.seed=" + seed);
         open(directory.resolve("first"));
         fixture.apply(
-                new Command.Upgrade(ClusterVersion.LATEST, Versions.Machine.of(MACHINE)),
+                new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(MACHINE)),
                 new Command.LeaseGrant(LEASE, 60));
         change(0, NUMBERS, 1);
         for (int step = 0; step < STEPS; step++) {
@@ -107,7 +107,7 @@ class LayoutModelTest {
     void shouldReadALogThatBeginsInAGap() throws IOException {
         open(directory);
         fixture.apply(
-                new Command.Upgrade(ClusterVersion.LATEST, Versions.Machine.of(MACHINE)),
+                new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(MACHINE)),
                 new Command.LeaseGrant(LEASE, 60));
         change(0, RUN_MAX, 1);
         change(0, RUN_MAX, 0);
@@ -119,7 +119,7 @@ class LayoutModelTest {
 
     private void open(Path store) throws IOException {
         files = store;
-        fixture = new Fixture(store).upgraded();
+        fixture = new Fixture(store);
         fixture.store.use(MACHINE);
     }
 

@@ -12,7 +12,6 @@ import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.FaultException;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Position;
-import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Operation.Range;
 import io.cairn.statemachine.command.Outcome;
 import java.io.IOException;
@@ -24,8 +23,6 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Store directories: opening, checkpoints, installs, and database lifetimes. */
 class LifecycleTest {
@@ -210,12 +207,10 @@ class LifecycleTest {
     }
 
     /** Guards against overcounting: 125 MiB of values filling a 256 MiB quota, or an empty store counting as 2 MB. */
-    @ParameterizedTest
-    @CsvSource({"2, 2", "3, 1"})
-    void shouldCountEachValueOnce(int clusterVersion, int copies) throws Exception {
+    @Test
+    void shouldCountEachValueOnce() throws Exception {
         int written = 4_000_000;
         try (Fixture fixture = new Fixture(directory.resolve("store"))) {
-            fixture.apply(new Command.Upgrade(clusterVersion, null));
             fixture.apply(put("k", "v"));
             assertTrue(fixture.store.bytes() < 32 << 10, "one key counts " + fixture.store.bytes());
             Random random = new Random(1);
@@ -227,7 +222,7 @@ class LifecycleTest {
             assertEquals(written, fixture.store.bytes(), 0.1 * written, "in memory");
             fixture.store.writeCheckpoint(directory.resolve("flushed"));
             assertEquals(written, fixture.store.bytes(), 0.1 * written, "in files");
-            assertEquals(copies * written, fixture.store.bytesOnDisk(), 0.2 * written);
+            assertEquals(written, fixture.store.bytesOnDisk(), 0.2 * written);
         }
     }
 }

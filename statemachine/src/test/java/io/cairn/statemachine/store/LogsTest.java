@@ -45,7 +45,7 @@ class LogsTest {
 
     @BeforeEach
     void open() throws IOException {
-        fixture = new Fixture(directory).upgraded();
+        fixture = new Fixture(directory);
     }
 
     @AfterEach

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a state machine can do from cluster version 2 on. */
+/** What a state machine can do . */
 class MachineRunnerTest {
     private static final Bytes A = Bytes.utf8("a");
     private static final Bytes B = Bytes.utf8("b");
@@ -88,7 +88,7 @@ class MachineRunnerTest {
     }
 
     private void activate() {
-        fixture.upgraded().apply(new Upgrade(ClusterVersion.LATEST, SCRIPTED));
+        fixture.apply(new Upgrade(ClusterVersion.latest(), SCRIPTED));
     }
 
     private Outcome submit(Consumer<Transaction> work) {
@@ -129,37 +129,7 @@ class MachineRunnerTest {
     }
 
     @Test
-    void shouldLeaveTheKeysOfAMachineOfClusterVersion1WhereTheyAre() throws IOException {
-        command = transaction -> transaction.put(A, B);
-        fixture.apply(new Command.ApplicationCommand(A), new Upgrade(ClusterVersion.LATEST, SCRIPTED));
-        fixture.close();
-        open();
-
-        submit(transaction -> transaction.put(B, transaction.get(A)));
-
-        assertEquals(2, fixture.all().size());
-        assertEquals(B, stored(B));
-    }
-
-    @Test
-    void shouldExportWhereTheKeysOfAMachineOfClusterVersion1AreOnceThatHasEnded(@TempDir Path other)
-            throws IOException {
-        fixture.apply(new Upgrade(ClusterVersion.LATEST, SCRIPTED));
-        try (View view = fixture.store.view();
-                ApplicationExport items = view.exportApplication();
-                StoreImport copy = StoreImport.into(other.resolve("store"))) {
-            copy.application(items.next());
-            copy.finish(-1);
-        }
-
-        try (Fixture imported = new Fixture(other.resolve("store"))) {
-            assertEquals(new Versions(ClusterVersion.LATEST, SCRIPTED, true), imported.store.versions());
-        }
-    }
-
-    @Test
     void shouldRejectAClientsCommandUntilAMachineIsActive() {
-        fixture.upgraded();
 
         assertEquals(new Outcome.Rejected(1, Reason.NO_STATE_MACHINE), submit(transaction -> {}));
     }
@@ -167,7 +137,7 @@ class MachineRunnerTest {
     @Test
     void shouldStopAPeerWhoseMachineIsOlderThanTheActiveOne() {
         activate();
-        fixture.apply(new Upgrade(ClusterVersion.LATEST, new Versions.Machine("Scripted", 2)));
+        fixture.apply(new Upgrade(ClusterVersion.latest(), new Versions.Machine("Scripted", 2)));
 
         assertThrows(FaultException.class, () -> submit(transaction -> {}));
     }

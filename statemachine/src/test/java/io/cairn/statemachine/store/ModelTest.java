@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyValue;
 import io.cairn.statemachine.Lease;
 import io.cairn.statemachine.Position;
@@ -24,9 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Random commands checked against {@link Model}, interleaved with restarts and garbage collection. */
 class ModelTest {
     private static final int STEPS = 2000;
-
-    /** Rows from before the upgrade stay beside those from after it. */
-    private static final int UPGRADE_STEP = STEPS / 4;
 
     private static final StoreOptions SMALL = new StoreOptions(1 << 20, 1 << 20);
 
@@ -68,9 +64,6 @@ class ModelTest {
         Position position = new Position(1, nextIndex());
         for (int n = dice.random.nextInt(6); n >= 0; n--) {
             commands.add(dice.command(model.revision(), position.index()));
-        }
-        if (log.size() == UPGRADE_STEP) {
-            commands.add(commands.size() / 2, new Command.Upgrade(ClusterVersion.LATEST, null));
         }
         long sequence = log.size() + 1;
         Entry entry = new Entry(position, BatchCodec.encode(new Batch(1, 1, 5, sequence, commands)));

@@ -41,10 +41,10 @@ class PartialEntryTest {
     @CsvSource({"2, 1, 0", "3, 0, 0", "4, 0, 1", "5, 0, 2", "6, 0, 2"})
     void shouldStopRightAfterTheTimerOrCommandThatMadeTheRevision(long revision, long timers, int records)
             throws IOException {
-        try (Fixture fixture = new Fixture(directory).upgraded()) {
+        try (Fixture fixture = new Fixture(directory)) {
             fixture.store.use(MACHINE);
             fixture.timeMillis = 1000;
-            fixture.apply(new Command.Upgrade(ClusterVersion.LATEST, Versions.Machine.of(MACHINE)));
+            fixture.apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(MACHINE)));
             fixture.apply(new Operation.Submit(Bytes.utf8("t1")), new Operation.Submit(Bytes.utf8("t2")));
             List<Batch> batches = List.of(
                     fixture.batch(append("log", 0, "1"), put("a", ""), append("log", 0, "2")),

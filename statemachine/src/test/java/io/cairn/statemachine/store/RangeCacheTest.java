@@ -33,7 +33,7 @@ class RangeCacheTest {
 
     @BeforeEach
     void fill(@TempDir Path directory) throws IOException {
-        fixture = new Fixture(directory).upgraded();
+        fixture = new Fixture(directory);
         fill(KEYS, 100);
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Restore;
@@ -56,10 +55,6 @@ class RevisionTimesTest {
         return apply(millis, put("k", "v"));
     }
 
-    private void upgrade(long millis, int version) {
-        apply(millis, new Command.Upgrade(version, null));
-    }
-
     private Lookup at(long millis) {
         try (View view = fixture.store.view()) {
             return view.times().revisionAt(START.plusMillis(millis));
@@ -91,7 +86,7 @@ class RevisionTimesTest {
         long seed = System.nanoTime();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
-        upgrade(0, ClusterVersion.CHECKSUMS);
+        apply(0, new Command.Tick());
         TreeMap<Long, Long> written = new TreeMap<>(Map.of(1L, 0L));
         long now = 0;
         long compacted = 1;
@@ -129,27 +124,11 @@ class RevisionTimesTest {
         }
     }
 
-    @Test
-    void shouldKnowNoTimesFromBeforeTheUpgrade() {
-        upgrade(0, ClusterVersion.REFERENCES);
-        long old = write(1000);
-        assertEquals(0, rows());
-        assertUnknown("before cluster version 4 have no times", 2000);
-
-        upgrade(5500, ClusterVersion.CHECKSUMS);
-        apply(8000, new Command.Tick());
-        long young = write(9000);
-
-        assertEquals(Optional.empty(), timeOf(old));
-        assertEquals(Optional.of(START.plusSeconds(9)), timeOf(young));
-        assertUnknown("times are recorded from 2026-12-24T12:00:06Z on", 5999);
-        assertEquals(new Lookup.Found(old), at(6000));
-    }
-
-    /** The entry that ends cluster version 1 may have none. */
+    /** Data that was imported from etcd has none. */
     @Test
     void shouldBeginWithTheFirstEntryThatHasATime() {
-        fixture.upgraded().apply(put("k", "v"));
+        fixture.apply(put("k", "v"));
+        assertUnknown("snapshot files have no times", 1000);
         long timed = write(5000);
 
         assertUnknown("times are recorded from", 1000);
@@ -158,7 +137,7 @@ class RevisionTimesTest {
 
     @Test
     void shouldKeepRowsOnlyForSecondsWithWritesThatAreNotLongCompacted() {
-        upgrade(0, ClusterVersion.CHECKSUMS);
+        apply(0, new Command.Tick());
         for (int second = 1; second <= 20; second++) {
             write(second * 10_000L);
             write(second * 10_000L + 999);
@@ -176,7 +155,7 @@ class RevisionTimesTest {
     @ParameterizedTest
     @CsvSource({"true", "false"})
     void shouldNotPassOffABackupAsTheStateUntilItsRestore(boolean compact) throws IOException {
-        upgrade(0, ClusterVersion.CHECKSUMS);
+        apply(0, new Command.Tick());
         long first = write(1000);
         long saved = write(5000);
         close();

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.command.AuthCommand;
 import io.cairn.statemachine.command.Command;
 import java.io.IOException;
@@ -23,7 +22,7 @@ class RunningChecksumTest {
     Path directory;
 
     private Fixture upgraded(String name) throws IOException {
-        return new Fixture(directory.resolve(name)).upgraded();
+        return new Fixture(directory.resolve(name));
     }
 
     private static OptionalInt last(Fixture peer) {
@@ -78,19 +77,6 @@ class RunningChecksumTest {
                     List.of(steady, restarted, installed).forEach(peer -> peer.apply(Fixture.put("k", "3")));
                 }
             }
-        }
-    }
-
-    @Test
-    void shouldBeginWithTheEntryThatRaisesTheClusterVersion() throws IOException {
-        try (Fixture peer = new Fixture(directory)) {
-            peer.apply(new Command.Upgrade(ClusterVersion.REFERENCES, null), Fixture.put("k", "v"));
-            assertEquals(0, peer.store.checksums().lastIndex());
-
-            peer.upgraded();
-
-            assertEquals(peer.index, peer.store.checksums().lastIndex());
-            assertTrue(peer.store.checksums().after(peer.index - 1).isEmpty());
         }
     }
 

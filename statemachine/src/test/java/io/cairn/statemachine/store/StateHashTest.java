@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.Compact;
 import io.cairn.statemachine.command.Command.LeaseGrant;
@@ -30,7 +29,6 @@ class StateHashTest {
     }
 
     private static void fill(Fixture peer) {
-        peer.apply(new Command.Upgrade(ClusterVersion.CHECKSUMS, null));
         peer.apply(Fixture.put("old", "1"), Fixture.put("kept", "x".repeat(100)), Fixture.put("gone", "1"));
         peer.apply(Fixture.delete("gone"), new LeaseGrant(9, 60), Fixture.append("log", 0, "record"));
         peer.apply(Fixture.put("last", "1"));
@@ -43,8 +41,8 @@ class StateHashTest {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         Path lazyDirectory = directory.resolve("lazy");
-        try (Fixture eager = new Fixture(directory.resolve("eager")).upgraded()) {
-            Fixture lazy = new Fixture(lazyDirectory).upgraded();
+        try (Fixture eager = new Fixture(directory.resolve("eager"))) {
+            Fixture lazy = new Fixture(lazyDirectory);
             for (int entry = 0; entry < 600; entry++) {
                 Command[] commands = {command(random, eager), command(random, eager)};
                 eager.apply(commands);
@@ -120,13 +118,13 @@ class StateHashTest {
     void shouldBeTheSameInEveryBuild() throws IOException {
         try (Fixture peer = new Fixture(directory)) {
             fill(peer);
-            assertEquals(285547690, hash(peer));
+            assertEquals(639775451, hash(peer));
         }
     }
 
     @Test
     void shouldReadPastTheBlockCacheAndInParts() throws IOException, RocksDBException {
-        try (Fixture peer = new Fixture(directory).upgraded()) {
+        try (Fixture peer = new Fixture(directory)) {
             for (int i = 0; i < 200; i++) {
                 peer.apply(Fixture.put("k" + i, "x".repeat(50_000)), Fixture.put("small" + i, "y".repeat(60)));
             }

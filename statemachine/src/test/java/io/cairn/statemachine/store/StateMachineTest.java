@@ -14,7 +14,6 @@ import io.cairn.statemachine.Transaction;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.command.Command.ApplicationCommand;
 import io.cairn.statemachine.command.Command.LeaseGrant;
-import io.cairn.statemachine.command.Command.PublishEntryLimit;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.command.Outcome.Reason;
@@ -69,17 +68,17 @@ class StateMachineTest {
         fixture.apply(Fixture.put("a", "1"), Fixture.put("b", "1"));
         List<Bytes> seen = new ArrayList<>();
         Outcome outcome = run((command, keys) -> {
-            keys.put(C, Bytes.utf8("first"));
-            keys.put(C, command);
-            seen.add(keys.get(C));
-            keys.put(A, Bytes.utf8("2"));
-            keys.delete(A);
-            seen.add(keys.get(A));
-            keys.put(A, Bytes.utf8("3"));
-            keys.delete(B);
-            keys.put(B, Bytes.EMPTY);
-            keys.delete(B);
-            keys.delete(Bytes.utf8("none"));
+            keys.shared().put(C, Bytes.utf8("first"));
+            keys.shared().put(C, command);
+            seen.add(keys.shared().get(C));
+            keys.shared().put(A, Bytes.utf8("2"));
+            keys.shared().delete(A);
+            seen.add(keys.shared().get(A));
+            keys.shared().put(A, Bytes.utf8("3"));
+            keys.shared().delete(B);
+            keys.shared().put(B, Bytes.EMPTY);
+            keys.shared().delete(B);
+            keys.shared().delete(Bytes.utf8("none"));
             return Bytes.utf8("done");
         });
         assertEquals(new Outcome.ApplicationResult(4, Bytes.utf8("done")), outcome);
@@ -96,14 +95,14 @@ class StateMachineTest {
         fixture.apply(Fixture.put("a", "1"), Fixture.put("b", "1"), Fixture.put("d", "1"));
         List<String> seen = new ArrayList<>();
         run((command, keys) -> {
-            keys.put(C, Bytes.utf8("2"));
-            keys.delete(B);
-            keys.scan(KeyRange.all(), (key, value) -> {
-                keys.put(Bytes.utf8("e"), value);
+            keys.shared().put(C, Bytes.utf8("2"));
+            keys.shared().delete(B);
+            keys.shared().scan(KeyRange.all(), (key, value) -> {
+                keys.shared().put(Bytes.utf8("e"), value);
                 seen.add(key + "=" + value);
                 return !key.equals(Bytes.utf8("d"));
             });
-            keys.scan(KeyRange.prefix(C), (key, value) -> seen.add("c:" + key));
+            keys.shared().scan(KeyRange.prefix(C), (key, value) -> seen.add("c:" + key));
             return Bytes.EMPTY;
         });
         assertEquals("[a=1, c=2, d=1, c:c]", seen.toString());
@@ -120,13 +119,13 @@ class StateMachineTest {
                 new NoClassDefFoundError("a library"),
                 FaultException.damage("not the store's own", null))) {
             assertEquals(new Outcome.Failed(2, thrown), run((command, keys) -> {
-                keys.put(A, B);
+                keys.shared().put(A, B);
                 return raise(thrown);
             }));
         }
         assertInstanceOf(Outcome.Failed.class, run((command, keys) -> null));
         assertInstanceOf(Outcome.Failed.class, run((command, keys) -> {
-            keys.put(Bytes.EMPTY, A);
+            keys.shared().put(Bytes.EMPTY, A);
             return A;
         }));
         assertEquals("[a=1@2v1]", state());
@@ -137,7 +136,7 @@ class StateMachineTest {
     void shouldBoundWhatACommandKeepsOnTheHeap() {
         Outcome outcome = run((command, keys) -> {
             for (int i = 0; i < 1000; i++) {
-                keys.put(Bytes.utf8("k" + i), Bytes.unsafeWrap(new byte[100]));
+                keys.shared().put(Bytes.utf8("k" + i), Bytes.unsafeWrap(new byte[100]));
             }
             return A;
         });
@@ -150,8 +149,8 @@ class StateMachineTest {
         fixture.apply(
                 new LeaseGrant(7, 60), new Put(A, B, 7, false, false, false), new Put(C, B, 7, false, false, false));
         run((command, keys) -> {
-            keys.put(A, C);
-            keys.delete(C);
+            keys.shared().put(A, C);
+            keys.shared().delete(C);
             return A;
         });
         try (View view = fixture.store.view()) {
@@ -196,13 +195,13 @@ class StateMachineTest {
                     default -> null;
                 });
         List<Consumer<Transaction>> reads =
-                List.of(keys -> keys.get(A), keys -> keys.scan(KeyRange.all(), (key, value) -> true));
+                List.of(keys -> keys.shared().get(A), keys -> keys.shared().scan(KeyRange.all(), (key, value) -> true));
         for (Consumer<Transaction> read : reads) {
             Execution execution = new Execution(
                     new Overlay(damaged),
                     StoreMetadata.EMPTY,
                     Access.of(new Overlay(damaged).meta()),
-                    new EntryLimit(ENTRY_BYTES_MAX, true),
+                    new EntryLimit(ENTRY_BYTES_MAX),
                     catching(read),
                     call -> {});
             assertSame(
@@ -224,36 +223,24 @@ class StateMachineTest {
         };
     }
 
-    private void publishLimit() {
-        fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, ENTRY_BYTES_MAX));
-    }
-
     @Test
     void shouldRejectAllOfACommandThatCatchesItsRejection() {
         StateMachine machine = catching(keys -> {
-            keys.put(A, B);
-            keys.put(B, Bytes.unsafeWrap(new byte[(int) ENTRY_BYTES_MAX]));
+            keys.shared().put(A, B);
+            keys.shared().put(B, Bytes.unsafeWrap(new byte[(int) ENTRY_BYTES_MAX]));
         });
-        assertEquals(new Outcome.ApplicationResult(2, B), run(machine), "as in logs of earlier builds");
-
-        publishLimit();
-
-        assertEquals(new Outcome.Rejected(2, Reason.TOO_LARGE), run(machine));
-        assertEquals("[a=b@2v1]", state());
+        assertEquals(new Outcome.Rejected(1, Reason.TOO_LARGE), run(machine));
+        assertEquals("[]", state());
     }
 
     @Test
     void shouldChargeTheResult() {
         StateMachine machine = (command, keys) -> {
-            keys.put(A, B);
+            keys.shared().put(A, B);
             return Bytes.unsafeWrap(new byte[(int) ENTRY_BYTES_MAX]);
         };
-        assertInstanceOf(Outcome.ApplicationResult.class, run(machine), "as in logs of earlier builds");
-
-        publishLimit();
-
-        assertEquals(new Outcome.Rejected(2, Reason.TOO_LARGE), run(machine));
-        assertEquals("[a=b@2v1]", state());
+        assertEquals(new Outcome.Rejected(1, Reason.TOO_LARGE), run(machine));
+        assertEquals("[]", state());
     }
 
     @Test
@@ -269,9 +256,9 @@ class StateMachineTest {
     void shouldJudgeACommandByItsChangesWhenThereIsNoSpace() {
         fixture.apply(Fixture.put("a", "1"), Fixture.put("b", "1"), alarm(Alarm.Type.NOSPACE));
         fixture.store.use((command, keys) -> {
-            keys.delete(command);
+            keys.shared().delete(command);
             if (command.equals(A)) {
-                keys.put(C, A);
+                keys.shared().put(C, A);
             }
             return command;
         });

@@ -34,9 +34,6 @@ import picocli.CommandLine.Parameters;
                     + " cairn_backup_age_seconds."
         })
 final class BackupScheduleCommand extends ClientCommand {
-    /** From this cluster version on, the peers can record that the log is shipped. */
-    private static final int CONTINUOUS_VERSION = 4;
-
     @Parameters(
             paramLabel = "TARGET",
             description = BackupCommand.TARGET + "; only backups of this cluster are deleted there")
@@ -194,12 +191,7 @@ final class BackupScheduleCommand extends ClientCommand {
 
         @Override
         public void recordSchedule(Optional<Instant> good, Duration interval) {
-            boolean expectsLog = continuous
-                    && client.status().peer(healthyEndpoint()).activeVersions().cluster() >= CONTINUOUS_VERSION;
-            if (continuous && !expectsLog) {
-                log("the peers report the age of the shipped log only after: cairn upgrade finalize");
-            }
-            client.backups().recordSchedule(good, interval, expectsLog);
+            client.backups().recordSchedule(good, interval, continuous);
         }
     }
 }

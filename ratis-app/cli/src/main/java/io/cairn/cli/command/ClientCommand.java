@@ -37,7 +37,7 @@ public abstract class ClientCommand extends CliCommand {
         } catch (CairnException e) {
             throw new CliException("cannot look up " + time.describe() + ": "
                     + (e.kind() == CairnException.Kind.UNIMPLEMENTED
-                            ? "etcd and older builds of Cairn record no times; name a revision instead"
+                            ? "etcd records no times; name a revision instead"
                             : e.getMessage()));
         }
     }

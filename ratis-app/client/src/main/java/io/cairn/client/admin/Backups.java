@@ -112,7 +112,7 @@ public final class Backups {
     /**
      * Like {@link #recordSchedule(Optional, Duration)}.
      *
-     * @param continuous whether the log is shipped too; true needs cluster version 4
+     * @param continuous whether the log is shipped too
      */
     public void recordSchedule(Optional<Instant> lastSuccess, Duration interval, boolean continuous) {
         NoteBackupRequest request = NoteBackupRequest.newBuilder()

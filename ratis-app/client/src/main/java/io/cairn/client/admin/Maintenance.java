@@ -97,8 +97,7 @@ public final class Maintenance {
     }
 
     /**
-     * Begins a {@link FullCheck}, which supersedes one that is running, and returns its index. Fails with
-     * {@code FAILED_PRECONDITION} below cluster version 4.
+     * Begins a {@link FullCheck}, which supersedes one that is running, and returns its index.
      */
     public long beginCheck() {
         return Calls.await(async.beginCheck());
@@ -117,7 +116,7 @@ public final class Maintenance {
     /**
      * Raises the cluster version and the state machine's version to what all members can run. Older builds and older
      * versions of the machine cannot come back afterwards. Safe to repeat. Fails with {@code FAILED_PRECONDITION} if a
-     * member is in the way, and with {@code UNIMPLEMENTED} if the peer that is asked runs a build of cluster version 1.
+     * member is in the way.
      */
     public Upgrade finalizeUpgrade() {
         return Calls.await(async.finalizeUpgrade());

@@ -36,7 +36,7 @@ import java.util.OptionalInt;
  * @param activeVersions that the cluster runs at, as far as this peer has applied the log
  * @param supportedVersions the highest that it can run
  * @param clockSkew how far its clock is ahead of the cluster's time; negative if it is behind, zero if that is not known
- * @param checks the full checks of the members' data; empty below cluster version 4
+ * @param checks the full checks of the members' data; empty while its store is closed
  * @param repairAge time since it repaired its store; present only while the evidence of that repair prevents another
  */
 public record PeerStatus(

@@ -5,14 +5,13 @@ import io.cairn.api.admin.VersionSet;
 /**
  * The versions that a cluster runs at, or the highest that a peer can run.
  *
- * @param cluster decides which commands may enter the log; from 1
+ * @param cluster decides which commands may enter the Raft log
  * @param machineName empty without a state machine
  * @param machineVersion 0 without a state machine
  */
 public record VersionInfo(int cluster, String machineName, int machineVersion) {
-    /** Builds of cluster version 1 report none. */
     static VersionInfo of(VersionSet wire) {
-        return new VersionInfo(Math.max(1, wire.getCluster()), wire.getMachineName(), wire.getMachineVersion());
+        return new VersionInfo(wire.getCluster(), wire.getMachineName(), wire.getMachineVersion());
     }
 
     /** Whether either version is higher than the other's. */
@@ -20,7 +19,7 @@ public record VersionInfo(int cluster, String machineName, int machineVersion) {
         return cluster > other.cluster || machineVersion > other.machineVersion;
     }
 
-    /** For example {@code cluster version 2 and Bank version 3}. */
+    /** For example {@code cluster version 5 and Bank version 3}. */
     @Override
     public String toString() {
         return "cluster version " + cluster

@@ -47,7 +47,6 @@ import io.cairn.log.SnapshotControl;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.UpgradeControl;
 import io.cairn.statemachine.BackupStatus;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.command.ClusterCommand.RecordBackup;
 import io.cairn.statemachine.command.RequiredPermission;
 import io.cairn.statemachine.store.View;
@@ -232,13 +231,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
                     .setBackupAgeMs(view.backups().ageMillis(System.currentTimeMillis()))
                     .setBackupContinuous(view.backups().continuous())
                     .setBackupIntervalMs(view.backups().intervalMillis());
-            if (view.versions().cluster() >= ClusterVersion.CHECKSUMS) {
-                response.setChecks(Checks.newBuilder()
-                        .setAgeMs(view.checks().ageMillis(System.currentTimeMillis()))
-                        .setIntervalMs(checks.interval().toMillis())
-                        .setIncomplete(view.checks().incomplete())
-                        .setDamage(checks.damage()));
-            }
+            response.setChecks(Checks.newBuilder()
+                    .setAgeMs(view.checks().ageMillis(System.currentTimeMillis()))
+                    .setIntervalMs(checks.interval().toMillis())
+                    .setIncomplete(view.checks().incomplete())
+                    .setDamage(checks.damage()));
         } catch (UnavailableException e) {
             response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);
         }

@@ -13,7 +13,6 @@ import io.cairn.log.integrity.HashVerdict;
 import io.cairn.log.integrity.Provenance;
 import io.cairn.log.raft.AppliedIndex;
 import io.cairn.statemachine.CheckStatus;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.command.ClusterCommand.BeginCheck;
 import io.cairn.statemachine.command.ClusterCommand.SetAlarm;
 import io.cairn.statemachine.store.View;
@@ -81,10 +80,6 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         if (!settings.initial()) {
             return;
         }
-        if (!isSupported()) {
-            LOG.warn("there is no initial corruption check until the upgrade is finalized: `cairn upgrade finalize`");
-            return;
-        }
         try {
             begin(Requester.CLUSTER).thenCompose(judged::reach).get(INITIAL_WAIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
@@ -92,10 +87,6 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         } catch (TimeoutException e) {
             LOG.info("the initial corruption check has no result yet; serving clients meanwhile");
         }
-    }
-
-    private boolean isSupported() {
-        return log.store().versions().cluster() >= ClusterVersion.CHECKSUMS;
     }
 
     private void poll() {
@@ -110,7 +101,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
             if (tally.status().index() > judged.get() && worker.standsBy(tally.status())) {
                 judge(tally);
             }
-            if (replica.raft().leadsReady() && isSupported() && isDue(tally, compacted) && hasEnded(tally)) {
+            if (replica.raft().leadsReady() && isDue(tally, compacted) && hasEnded(tally)) {
                 begin(Requester.CLUSTER).join();
                 schedule.begun(compacted);
             }
@@ -167,7 +158,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
                 && Set.copyOf(status.hashes().values()).size() == 1) {
             provenance.confirmed(status.index());
         }
-        if (schedule.isDueForCopy(status, provenance.copiedIndex()) && isSupported() && hasEnded(tally)) {
+        if (schedule.isDueForCopy(status, provenance.copiedIndex()) && hasEnded(tally)) {
             begin(Requester.CLUSTER).join();
             schedule.begunForCopy();
         }

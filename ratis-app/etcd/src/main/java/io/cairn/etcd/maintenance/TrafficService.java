@@ -18,7 +18,6 @@ import io.cairn.etcd.rpc.EtcdError;
 import io.cairn.etcd.rpc.ServiceContext;
 import io.cairn.etcd.traffic.TrafficLimits;
 import io.cairn.etcd.traffic.TrafficMonitor;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.store.RevisionTimes.Lookup;
 import io.cairn.statemachine.store.View;
 import io.cairn.statemachine.store.View.KeyChange;
@@ -96,9 +95,6 @@ public final class TrafficService extends TrafficGrpc.TrafficImplBase {
     }
 
     private static RevisionAtResponse revisionAt(Instant time, View view) {
-        if (view.versions().cluster() < ClusterVersion.CHECKSUMS) {
-            throw EtcdError.NOT_FINALIZED.exception();
-        }
         Lookup lookup = view.times().revisionAt(time);
         if (lookup instanceof Lookup.Unknown unknown) {
             throw Status.OUT_OF_RANGE

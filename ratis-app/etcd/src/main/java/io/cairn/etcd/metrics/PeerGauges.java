@@ -12,7 +12,6 @@ import io.cairn.log.UnavailableException;
 import io.cairn.log.metrics.ComputedCounter;
 import io.cairn.log.metrics.MetricName;
 import io.cairn.statemachine.Alarm;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.store.View;
 import java.time.Duration;
 import java.util.Locale;
@@ -66,11 +65,7 @@ public final class PeerGauges {
     public static void registerChecks(MetricRegistry registry, PeerInfo peer, Reads reads, Duration interval) {
         PeerGauges gauges = new PeerGauges(registry, peer, reads);
         gauges.view("cairn_check_age_seconds", view -> age(view.checks().ageMillis(System.currentTimeMillis())));
-        gauges.view(
-                "cairn_check_interval_seconds",
-                view -> view.versions().cluster() < ClusterVersion.CHECKSUMS
-                        ? 0
-                        : interval.toMillis() / MILLIS_PER_SECOND);
+        gauges.view("cairn_check_interval_seconds", view -> interval.toMillis() / MILLIS_PER_SECOND);
         gauges.view(
                 "cairn_corrupt_alarm",
                 view -> view.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT) ? 1 : 0);

@@ -26,13 +26,11 @@ final class AutoCompactor implements AutoCloseable {
     private final Scheduler scheduler;
     private final LongSupplier revision;
     private final BooleanSupplier leads;
-    private final BooleanSupplier authenticates;
     private final Proposals proposals;
 
     /**
      * @param revision the store's current revision
      * @param leads whether this peer is the one to compact
-     * @param authenticates whether authentication is on
      */
     AutoCompactor(
             AutoCompaction settings,
@@ -40,7 +38,6 @@ final class AutoCompactor implements AutoCloseable {
             Scheduler scheduler,
             LongSupplier revision,
             BooleanSupplier leads,
-            BooleanSupplier authenticates,
             Proposals proposals) {
         this.rule = settings.mode() == AutoCompaction.Mode.REVISION
                 ? new RevisionRule(settings.revisions())
@@ -49,7 +46,6 @@ final class AutoCompactor implements AutoCloseable {
         this.scheduler = scheduler;
         this.revision = revision;
         this.leads = leads;
-        this.authenticates = authenticates;
         this.proposals = proposals;
     }
 
@@ -66,8 +62,7 @@ final class AutoCompactor implements AutoCloseable {
     }
 
     private void compact(long to) {
-        CompletableFuture<Outcome> compacted =
-                proposals.propose(new Compact(to, authenticates.getAsBoolean()), Requester.CLUSTER);
+        CompletableFuture<Outcome> compacted = proposals.propose(new Compact(to, true), Requester.CLUSTER);
         compacted.whenCompleteAsync(
                 (outcome, failure) -> {
                     if (failure != null) {

@@ -55,7 +55,6 @@ public final class Housekeeping implements AutoCloseable {
                         new ThreadScheduler("auto-compactor"),
                         () -> read(View::revision),
                         replica.raft()::leadsReady,
-                        () -> store.tokenKey() != null,
                         proposals);
         // A peer that is still joining applies compactions too.
         garbage.start();

@@ -38,8 +38,6 @@ import io.cairn.etcd.rpc.FakePeer;
 import io.cairn.etcd.rpc.StoreServer;
 import io.cairn.etcd.rpc.TestServer;
 import io.cairn.log.UnavailableException;
-import io.cairn.statemachine.ClusterVersion;
-import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Records;
 import io.cairn.testkit.Await;
@@ -82,7 +80,6 @@ class LogServiceIT {
     @BeforeEach
     void open() throws IOException {
         run = new StoreServer(directory);
-        run.apply(new Command.Upgrade(ClusterVersion.LOGS, null));
         logs = run.server.logs();
     }
 

@@ -28,7 +28,6 @@ import io.cairn.log.UnavailableException;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.BackupStatus;
 import io.cairn.statemachine.CheckStatus;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Event;
 import io.cairn.statemachine.Invitation;
@@ -386,7 +385,7 @@ public final class FakePeer
 
         @Override
         public Versions versions() {
-            return Versions.INITIAL.raisedTo(ClusterVersion.LATEST, null);
+            return Versions.INITIAL;
         }
 
         private final AtomicInteger closed = new AtomicInteger();

@@ -164,9 +164,7 @@ class SnapshotFileTest {
             return command;
         };
         store.use(machine);
-        apply(
-                new Command.Upgrade(ClusterVersion.LATEST, null),
-                new Command.Upgrade(ClusterVersion.LATEST, Versions.Machine.of(machine)));
+        apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(machine)));
         store.apply(new Position(1, ++last), 5000, List.of());
         try (View restored = read(save(), "without data")) {
             assertEquals(store.versions(), restored.versions());

@@ -26,7 +26,6 @@ class AutoCompactorTest {
     private Function<Command, Outcome> outcomes = command -> new Outcome.Compacted(1);
     private Duration interval;
     private long revision = 1;
-    private boolean authenticates;
     private boolean leads = true;
     private AutoCompactor compactor;
 
@@ -40,8 +39,7 @@ class AutoCompactorTest {
 
     private void run(AutoCompaction settings, Duration checkInterval) {
         interval = checkInterval;
-        compactor = new AutoCompactor(
-                settings, time, time.newScheduler(), () -> revision, () -> leads, () -> authenticates, this::propose);
+        compactor = new AutoCompactor(settings, time, time.newScheduler(), () -> revision, () -> leads, this::propose);
         compactor.start();
     }
 

@@ -10,7 +10,6 @@ import io.cairn.log.UnavailableException;
 import io.cairn.log.peer.MemberFeatures;
 import io.cairn.log.peer.MemberFeatures.Responses;
 import io.cairn.log.proto.FeaturesResponse;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.Command;
@@ -73,7 +72,7 @@ final class Activation {
             members = responses;
         }
         int cluster = versions.get().cluster();
-        return cluster >= ClusterVersion.LOGS && disagreement(responses) == null
+        return disagreement(responses) == null
                 ? proposals.propose(new Command.Upgrade(cluster, MemberFeatures.machine(own)), Requester.CLUSTER)
                 : CompletableFuture.completedFuture(null);
     }
@@ -81,18 +80,14 @@ final class Activation {
     /** Returns null if commands may enter the log. */
     @Nullable
     Obstacle obstacle() {
-        Versions active = versions.get();
         Responses responses = members;
-        if (active.machine() != null) {
+        if (versions.get().machine() != null) {
             return null;
         }
         if (responses == null) {
             return PENDING;
         }
-        // Cluster version 1 has no activation, and its builds do not name their machine.
-        return active.cluster() < ClusterVersion.LOGS
-                ? first(responses, FeaturesResponse::getLacksStateMachine)
-                : Objects.requireNonNullElse(disagreement(responses), PENDING);
+        return Objects.requireNonNullElse(disagreement(responses), PENDING);
     }
 
     private @Nullable Obstacle disagreement(Responses responses) {
@@ -117,7 +112,7 @@ final class Activation {
     }
 
     private String difference(FeaturesResponse theirs) {
-        if (theirs.getLacksStateMachine()) {
+        if (MemberFeatures.machine(theirs) == null) {
             return " was started without a state machine";
         }
         return " has " + describeMachine(theirs) + ", and this peer has " + describeMachine(own);

@@ -15,7 +15,6 @@ import io.cairn.log.UnavailableException;
 import io.cairn.log.application.Activation.Obstacle;
 import io.cairn.log.peer.MemberFeatures;
 import io.cairn.statemachine.CallId;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.command.Outcome;
 import io.cairn.statemachine.store.BatchResult;
@@ -174,8 +173,7 @@ public final class Application implements AutoCloseable {
     /** For clients' commands: replaces {@link Outcome.Reason#NO_STATE_MACHINE} with a failure that says why. */
     public Proposals explaining(Proposals proposals) {
         return (command, requester) -> {
-            boolean explained = ClusterVersion.requiredBy(command) > ClusterVersion.INITIAL
-                    && log.store().versions().machine() == null;
+            boolean explained = log.store().versions().machine() == null;
             CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
             return explained ? outcome.thenApply(this::explain) : outcome;
         };

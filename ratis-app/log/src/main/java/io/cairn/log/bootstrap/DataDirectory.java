@@ -49,7 +49,7 @@ public final class DataDirectory implements AutoCloseable {
     static final String RAFT = "raft";
     static final String STORE = "store";
     private static final String DAMAGED_STORE = "store.damaged";
-    static final String SNAPSHOTS = "checkpoints";
+    static final String SNAPSHOTS = "snapshots";
     static final String INCOMING = "incoming";
     private static final String FOUNDING = "founding";
 
@@ -86,6 +86,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             Files.createDirectories(path);
             requireNoForeignFiles(path);
+            new IdentityFile(path).requireReleasedFormat();
             FileChannel lockFile = lock(path);
             try {
                 IdentityFile file = new IdentityFile(path);

@@ -28,6 +28,7 @@ public final class DirectoryReset {
         if (!Files.isDirectory(directory) || !isOfPeer(directory)) {
             throw new StartRefusedException(directory + " holds no data of a peer; nothing was changed");
         }
+        new IdentityFile(directory).requireReleasedFormat();
         // A lock file that root created here would keep the peer's own user out.
         FileChannel lock = Files.exists(directory.resolve(DataDirectory.LOCK)) ? DataDirectory.lock(directory) : null;
         try (lock) {

@@ -22,7 +22,10 @@ import java.util.zip.CRC32C;
 final class IdentityFile {
     static final String NAME = "identity";
 
-    private static final String FORMAT = "1";
+    private static final String FORMAT = "2";
+
+    /** The format of the builds that were never released. */
+    private static final String UNRELEASED_FORMAT = "1";
 
     private final Path file;
 
@@ -32,6 +35,16 @@ final class IdentityFile {
 
     boolean exists() {
         return Files.exists(file);
+    }
+
+    /** Refuses the directory of an unreleased build. Any other problem is left to {@link #read}. */
+    void requireReleasedFormat() throws IOException, StartRefusedException {
+        if (exists() && Files.readAllLines(file, StandardCharsets.ISO_8859_1).contains("format=" + UNRELEASED_FORMAT)) {
+            throw new StartRefusedException(
+                    "the data directory " + file.getParent() + " is of an older, unreleased build;"
+                            + " nothing was changed. Run `cairn backup save DIR` with that build, and `cairn backup restore DIR`"
+                            + " with this one, into new data directories");
+        }
     }
 
     Identity read() throws IOException, StartRefusedException {

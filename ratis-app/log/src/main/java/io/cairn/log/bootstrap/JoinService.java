@@ -11,7 +11,6 @@ import io.cairn.log.proto.PeerRequest;
 import io.cairn.log.proto.PeerResponse;
 import io.cairn.log.proto.Refusal;
 import io.cairn.log.raft.MemberChanges;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Invitation;
@@ -107,7 +106,7 @@ public final class JoinService implements PeerService.Call {
     }
 
     private void requireVersion(JoinRequest join) {
-        int supported = Math.max(ClusterVersion.INITIAL, join.getClusterVersion());
+        int supported = join.getClusterVersion();
         int active = store.versions().cluster();
         if (supported < active) {
             // A reason at which joiners of all builds give up and show the message.

@@ -93,7 +93,7 @@ record Joiner(
         JoinRequest join = JoinRequest.newBuilder()
                 .setMe(self)
                 .setStep(step)
-                .setClusterVersion(ClusterVersion.LATEST)
+                .setClusterVersion(ClusterVersion.latest())
                 .setClaim(directory.identity().claim())
                 .setReplacesVoter(directory.identity().replacesVoter())
                 .build();

@@ -25,7 +25,7 @@ public interface FreeSpace {
     record DirectoryDisk(List<File> directories) implements FreeSpace {
         /** A data directory and those of its directories that could be mounts of their own. */
         public static DirectoryDisk of(Path dataDir) {
-            return new DirectoryDisk(Stream.of("", "raft", "store", "checkpoints")
+            return new DirectoryDisk(Stream.of("", "raft", "store", "snapshots")
                     .map(name -> dataDir.resolve(name).toFile())
                     .toList());
         }

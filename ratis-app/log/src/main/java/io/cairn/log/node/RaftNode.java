@@ -55,14 +55,11 @@ import io.cairn.log.read.QuorumProbe;
 import io.cairn.log.read.ReadIndex;
 import io.cairn.log.read.ReadIndexService;
 import io.cairn.log.snapshot.SnapshotFetcher;
-import io.cairn.log.time.ClockStamps;
 import io.cairn.log.time.ClusterClock;
 import io.cairn.log.time.Ticker;
 import io.cairn.log.transport.EventLoops;
 import io.cairn.log.version.Finalizer;
-import io.cairn.log.version.FirstVersion;
 import io.cairn.log.version.VersionGate;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.TokenKey;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Command.PublishEntryLimit;
@@ -80,7 +77,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer's {@link ReplicatedLog}. Its owner calls {@link #open}, {@link #start}, {@link #join}, {@link #catchUp}, {@link #awaitFirstVersion} and
+ * One peer's {@link ReplicatedLog}. Its owner calls {@link #open}, {@link #start}, {@link #join}, {@link #catchUp} and
  * {@link #publish} in this order, and at the end {@link #leave}, {@link #stop} and {@link #close}.
  */
 public final class RaftNode implements ReplicatedLog, AutoCloseable {
@@ -105,7 +102,6 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private final ClusterClock clock;
     private final Proposer proposer;
     private final VersionGate gate;
-    private final FirstVersion firstVersion;
     private final ReadIndex readIndex;
     private final LinearizableReads reads;
     private final LogListeners listeners;
@@ -116,7 +112,6 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private final MemberWatch memberWatch;
     private final LocalReplica replica;
     private volatile boolean joined;
-    private volatile boolean versionSettled;
 
     /** What this peer knew to be committed when it started. */
     private volatile long storedCommit;
@@ -152,7 +147,6 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         reads = resources.push(reads(slow));
 
         gate = new VersionGate(this::clusterVersion, reads::linearizable, proposer);
-        firstVersion = new FirstVersion(core.store(), features::query, proposer, core.clock());
         listeners.add(resources.push(ticker()));
         applier = applier();
         resources.push(RatisRegistries.export(core.id(), host.metrics()));
@@ -180,7 +174,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         Scheduler timer = resources.push(new ThreadScheduler("proposer-timer"));
         GroupCommit groupCommit = new GroupCommit(
                 core.log(),
-                new ClockStamps(clock, this::clusterVersion),
+                clock::millis,
                 memory,
                 storage.snapshots().schedule()::writeDelayNanos,
                 core.clock(),
@@ -244,11 +238,7 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                         tls,
                         options.memory()),
                 new RatisServer.Connections(
-                        core.log(),
-                        applier,
-                        core.network().service(),
-                        storage.pressure()::rejectsEntries,
-                        () -> clusterVersion() >= ClusterVersion.REFERENCES),
+                        core.log(), applier, core.network().service(), storage.pressure()::rejectsEntries),
                 identity.clusterId(),
                 identity.initialConfiguration());
     }
@@ -344,12 +334,9 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
      * @return false if no majority is reachable, so that its state may be stale
      */
     public boolean catchUp() throws InterruptedException {
-        do {
-            if (!awaitBarrier()) {
-                return false;
-            }
-        } while (!firstVersion.settle());
-        versionSettled = true;
+        if (!awaitBarrier()) {
+            return false;
+        }
         // Before this peer's clients can send a command that it has no memory for.
         entryLimit().tryPublish();
         return true;
@@ -365,16 +352,6 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     /** Whether this peer is back at the state that it had before it stopped. Until then, its state must not be served. */
     public boolean hasReplayed() {
         return replica.appliedIndex().get() >= storedCommit;
-    }
-
-    /**
-     * Blocks while this may be a new cluster whose version is still to be raised, which {@link #catchUp} does if it reaches
-     * a majority. A state machine must not run before: the version decides where its keys are.
-     */
-    public void awaitFirstVersion() throws InterruptedException {
-        while (!versionSettled && firstVersion.isOpen()) {
-            catchUp();
-        }
     }
 
     /** Blocks until the replicated state has this peer's name, URLs and limits. */

@@ -40,11 +40,7 @@ public final class MemberFeatures implements PeerService.Call {
 
     /** What a peer of this build responds. */
     public static FeaturesResponse ofThisBuild(@Nullable LocalMachine machine) {
-        FeaturesResponse.Builder features = FeaturesResponse.newBuilder()
-                .setClusterVersion(ClusterVersion.LATEST)
-                .setSessions(true)
-                .setEntryLimits(true)
-                .setLacksStateMachine(machine == null);
+        FeaturesResponse.Builder features = FeaturesResponse.newBuilder().setClusterVersion(ClusterVersion.latest());
         if (machine != null) {
             features.setMachineName(machine.id().name())
                     .setMachineVersion(machine.id().version())
@@ -76,10 +72,10 @@ public final class MemberFeatures implements PeerService.Call {
 
     /** The highest versions that this peer can run. */
     public Versions supported() {
-        return new Versions(ClusterVersion.LATEST, machine(own), false);
+        return new Versions(ClusterVersion.latest(), machine(own));
     }
 
-    /** Returns null if the member has no state machine, or does not name it. */
+    /** Returns null if the member has no state machine. */
     public static Versions.@Nullable Machine machine(FeaturesResponse features) {
         return features.getMachineVersion() == 0
                 ? null

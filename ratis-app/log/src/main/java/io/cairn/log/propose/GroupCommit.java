@@ -15,8 +15,10 @@ import io.cairn.statemachine.command.EntryCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Combines the queued batches of all peers into entries of the leader's log. Each entry has a fixed cost on every peer,
@@ -24,7 +26,7 @@ import java.util.function.LongUnaryOperator;
  */
 public final class GroupCommit implements ProposalLog {
     private final EntryLog log;
-    private final EntryStamps stamps;
+    private final Supplier<OptionalLong> clusterMillis;
     private final LongUnaryOperator holdNanos;
     private final Clock clock;
     private final Scheduler timer;
@@ -40,19 +42,20 @@ public final class GroupCommit implements ProposalLog {
     private long timerNanos;
 
     /**
+     * @param clusterMillis the time for an entry, since the epoch; empty while it is not known
      * @param holdNanos maps an entry's size to how long the next one must wait
      * @param pumper wakes a thread to call {@link #pump}; the apply thread completes entries but must not append
      */
     public GroupCommit(
             EntryLog log,
-            EntryStamps stamps,
+            Supplier<OptionalLong> clusterMillis,
             MemoryPlan memory,
             LongUnaryOperator holdNanos,
             Clock clock,
             Scheduler timer,
             Runnable pumper) {
         this.log = log;
-        this.stamps = stamps;
+        this.clusterMillis = clusterMillis;
         this.holdNanos = holdNanos;
         this.clock = clock;
         this.timer = timer;
@@ -152,7 +155,10 @@ public final class GroupCommit implements ProposalLog {
             encoded.add(waiting.proposed().bytes());
         }
         long since = clock.nanoTime();
-        Entry entry = new Entry(stamps.timeMillis(batches), batches);
+        // The majority that is needed to commit the entry tells the time within one round trip.
+        long timeMillis =
+                clusterMillis.get().orElseThrow(() -> new RefusedException(RefusedException.Reason.NOT_READY));
+        Entry entry = new Entry(timeMillis, batches);
         byte[] bytes = EntryCodec.encode(entry.timeMillis(), encoded);
         CrashPoint.ENTRY_MADE.reached();
         CompletableFuture<?> settled = log.append(term, entry, bytes);

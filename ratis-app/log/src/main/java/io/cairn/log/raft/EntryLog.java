@@ -12,8 +12,7 @@ public interface EntryLog {
     long leader();
 
     /**
-     * On the leader: how long a write through this peer, which may be the leader, spends on the network. 0 if it is unknown, and
-     * while the cluster version allows no pipelining.
+     * On the leader: how long a write through this peer, which may be the leader, spends on the network. 0 if it is unknown.
      */
     long roundTripNanos(long peer);
 

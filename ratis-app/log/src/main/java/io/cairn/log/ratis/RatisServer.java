@@ -37,7 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -81,14 +80,8 @@ public final class RatisServer implements AutoCloseable {
      * @param log shows Ratis' state once there is a cluster
      * @param handler serves the calls on the peer port that are not Raft's
      * @param paused whether a peer, this one included, accepts no entries for lack of disk space; called for every message
-     * @param pipelining whether all members accept requests that overlap; called for every message
      */
-    public record Connections(
-            RatisLog log,
-            LogConsumer consumer,
-            PeerHandler handler,
-            LongPredicate paused,
-            BooleanSupplier pipelining) {}
+    public record Connections(RatisLog log, LogConsumer consumer, PeerHandler handler, LongPredicate paused) {}
 
     private final Options options;
     private final RatisLog log;
@@ -126,7 +119,7 @@ public final class RatisServer implements AutoCloseable {
         GrantedVotes votes = new GrantedVotes();
         traffic = new PeerTraffic(options.id());
         guard = new RaftCallGuard(log::division, durability, install, order, () -> pause.isPaused(options.id()));
-        replicators = new Replicators(pause, connections.pipelining(), Clock.SYSTEM);
+        replicators = new Replicators(pause, Clock.SYSTEM);
         rpc = new RaftRpc(
                 options.listen(),
                 options.tls(),

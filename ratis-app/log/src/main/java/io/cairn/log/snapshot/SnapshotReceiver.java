@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -136,8 +135,7 @@ final class SnapshotReceiver {
         }
         guard.offered(new IncomingTransfer(
                 peer, offer.getName(), lastIncluded, manifest.bytes(), 0, new Progress(clock.nanoTime(), 0)));
-        // A sender of an earlier build names no sources.
-        provenance.copying(lastIncluded.index(), offer.getSourcesCount() == 0 ? List.of(peer) : offer.getSourcesList());
+        provenance.copying(lastIncluded.index(), offer.getSourcesList());
         try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, manifest)) {
             IncomingTransfer begun = begin(peer, offer.getName(), lastIncluded, incoming);
             guard.progressed(begun);

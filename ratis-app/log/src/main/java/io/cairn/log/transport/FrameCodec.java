@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  * (1), the id (4) and the body. Also sends keep-alives and closes a silent connection.
  */
 final class FrameCodec extends ByteToMessageDecoder {
-    /** "CAIRN/1\n" in ASCII. */
-    static final long PREFACE = 0x434149524E2F310AL;
+    /** "CAIRN/2\n" in ASCII. Unreleased builds sent a 1, and must not form a cluster with this one. */
+    static final long PREFACE = 0x434149524E2F320AL;
 
     private static final int HEADER_BYTES = 9;
 

@@ -7,7 +7,6 @@ import static io.cairn.log.peer.MemberFeatures.machine;
 import io.cairn.log.UpgradeControl.Plan;
 import io.cairn.log.peer.MemberFeatures.Responses;
 import io.cairn.log.proto.FeaturesResponse;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Member;
 import io.cairn.statemachine.Versions;
@@ -43,13 +42,9 @@ record UpgradePlanner(Versions active, List<Member> listed, Responses responses)
 
     private int highestClusterVersion() {
         return responses.received().values().stream()
-                .mapToInt(UpgradePlanner::clusterVersion)
+                .mapToInt(FeaturesResponse::getClusterVersion)
                 .max()
                 .orElseThrow();
-    }
-
-    private static int clusterVersion(FeaturesResponse features) {
-        return Math.max(ClusterVersion.INITIAL, features.getClusterVersion());
     }
 
     /** Among equal versions, the machine that most members have, so that the odd one out is blamed. */
@@ -71,8 +66,8 @@ record UpgradePlanner(Versions active, List<Member> listed, Responses responses)
                     ? "does not respond; start it, or remove it"
                     : "has not joined yet; start it, or remove it";
         }
-        if (clusterVersion(theirs) < target.cluster()) {
-            return "runs a build of cluster version " + clusterVersion(theirs) + "; upgrade it";
+        if (theirs.getClusterVersion() < target.cluster()) {
+            return "runs a build of cluster version " + theirs.getClusterVersion() + "; upgrade it";
         }
         return Objects.equals(target.machine(), active.machine()) || haveSameMachine(theirs, newest)
                 ? null

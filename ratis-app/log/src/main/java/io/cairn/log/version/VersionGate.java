@@ -40,7 +40,6 @@ public record VersionGate(IntSupplier version, Supplier<CompletableFuture<View>>
     }
 
     private boolean allows(Command command) {
-        int active = version.getAsInt();
-        return active == ClusterVersion.LATEST || active >= ClusterVersion.requiredBy(command);
+        return version.getAsInt() >= ClusterVersion.requiredBy(command);
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.log.LocalMachine;
+import io.cairn.log.peer.MemberFeatures;
 import io.cairn.log.peer.MemberFeatures.Responses;
 import io.cairn.log.proto.FeaturesResponse;
 import io.cairn.statemachine.ClusterVersion;
@@ -30,13 +31,13 @@ class ActivationTest {
             List.of(new Participant(1, "a", true), new Participant(2, "b", true), new Participant(3, "c", true));
 
     private final Map<Long, FeaturesResponse> received = new HashMap<>(Map.of(1L, SAME, 2L, SAME));
-    private Versions versions = Versions.INITIAL.raisedTo(ClusterVersion.LOGS, null);
+    private Versions versions = Versions.INITIAL;
     private final Activation activation = new Activation(
             OWN,
             () -> versions,
             () -> CompletableFuture.completedFuture(new Responses(MEMBERS, Map.copyOf(received))),
             (command, requester) -> {
-                versions = versions.raisedTo(ClusterVersion.LOGS, ((Command.Upgrade) command).machine());
+                versions = versions.raisedTo(ClusterVersion.OLDEST, ((Command.Upgrade) command).machine());
                 return CompletableFuture.completedFuture(new Outcome.Published(1));
             });
 
@@ -51,8 +52,7 @@ class ActivationTest {
     @Test
     void shouldNameTheMemberInTheWayUntilAllHaveTheSameMachine() {
         assertInTheWay("the member at c does not respond");
-        received.put(
-                3L, FeaturesResponse.newBuilder().setLacksStateMachine(true).build());
+        received.put(3L, MemberFeatures.ofThisBuild(null));
         assertInTheWay("the member at c was started without a state machine");
         received.put(3L, SAME.toBuilder().setMachineName("Other").build());
         assertInTheWay("the member at c has Other version 1");

@@ -151,4 +151,17 @@ class DataDirectoryTest {
         open("n1", "t").close();
         assertEquals(List.of(link), Directories.openToOthers(data));
     }
+
+    @Test
+    void shouldRefuseTheDirectoryOfAnUnreleasedBuildWithoutTouchingIt() throws Exception {
+        Path identity = Files.createDirectory(folder.resolve("n1")).resolve(IdentityFile.NAME);
+        Files.writeString(identity, "name=n1\nformat=1\n");
+
+        String message = refusal("n1", "t");
+
+        assertTrue(
+                message.matches(".* unreleased build; nothing was changed.* `cairn backup restore DIR` .*"), message);
+        assertEquals(List.of(IdentityFile.NAME), DurableFiles.names(folder.resolve("n1")));
+        assertEquals("name=n1\nformat=1\n", Files.readString(identity));
+    }
 }

@@ -78,9 +78,9 @@ class IdentityFileTest {
 
     @Test
     void shouldRejectAnUnknownFormat() throws IOException {
-        Files.writeString(path, Files.readString(path).replace("format=1", "format=2"));
+        Files.writeString(path, Files.readString(path).replace("format=2", "format=3"));
         StartRefusedException refused = assertThrows(StartRefusedException.class, file::read);
-        assertEquals(true, refused.getMessage().contains("format '2'"), refused.getMessage());
+        assertEquals(true, refused.getMessage().contains("format '3'"), refused.getMessage());
     }
 
     private void refusedOrSame(String damage) {

@@ -126,7 +126,7 @@ class InstallPowerLossIT {
         try (Store after = Store.open(on("store"), SMALL)) {
             assertEquals(ENTRIES, after.position().index());
         }
-        SnapshotStore snapshots = SnapshotStore.open(on("checkpoints"), 2);
+        SnapshotStore snapshots = SnapshotStore.open(on("snapshots"), 2);
         Snapshot adopted = snapshots.adoptIfFinished(on("incoming"));
         assertNotNull(adopted);
         snapshots.verify(adopted);

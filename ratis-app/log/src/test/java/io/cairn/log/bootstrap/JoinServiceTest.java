@@ -93,7 +93,10 @@ class JoinServiceTest {
         return PeerRequest.newBuilder()
                 .setTarget(1)
                 .setSender(id)
-                .setJoin(JoinRequest.newBuilder().setMe(me).setStep(step))
+                .setJoin(JoinRequest.newBuilder()
+                        .setClusterVersion(ClusterVersion.latest())
+                        .setMe(me)
+                        .setStep(step))
                 .build();
     }
 
@@ -110,13 +113,11 @@ class JoinServiceTest {
 
     @Test
     void shouldTurnAwayABuildBelowTheClusterVersion() {
-        apply(new Command.Upgrade(ClusterVersion.LOGS, null), Requester.CLUSTER);
-        PeerRequest older = request("n3", NEW, "h:3", Step.LISTEN);
-        assertEquals(Refusal.Reason.NOT_FOUND, refusal(older));
-        service.handle(older.toBuilder()
-                .setJoin(older.getJoin().toBuilder().setClusterVersion(ClusterVersion.LOGS))
-                .build());
-        assertEquals(1, log.reconfigured.size());
+        PeerRequest.Builder older = request("n3", NEW, "h:3", Step.LISTEN).toBuilder();
+        older.getJoinBuilder().setClusterVersion(ClusterVersion.OLDEST - 1);
+
+        assertEquals(Refusal.Reason.NOT_FOUND, refusal(older.build()));
+        assertEquals(0, log.reconfigured.size());
     }
 
     private void changedTo(Participant... members) {

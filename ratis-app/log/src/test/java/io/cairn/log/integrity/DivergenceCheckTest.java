@@ -13,7 +13,6 @@ import io.cairn.log.peer.PeerNetwork;
 import io.cairn.log.peer.PeerService;
 import io.cairn.statemachine.Alarm;
 import io.cairn.statemachine.CheckStatus;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
 import io.cairn.statemachine.Position;
@@ -124,7 +123,6 @@ class DivergenceCheckTest {
         for (Participant member : members) {
             nodes.add(new Node(member.id()));
         }
-        propose(node -> new Command.Upgrade(ClusterVersion.LATEST, null));
         write(PROMISED);
     }
 

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -106,12 +107,13 @@ class GroupCommitTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(3);
 
     private long holdNanos;
+    private OptionalLong clusterMillis = OptionalLong.of(77);
     private final Log log = new Log();
     private final SimulatedTime time = new SimulatedTime();
     private final AtomicInteger wakes = new AtomicInteger();
     private final GroupCommit commit = new GroupCommit(
             log,
-            batches -> 77,
+            () -> clusterMillis,
             MemoryPlan.DEFAULT,
             bytes -> holdNanos,
             time,
@@ -370,6 +372,13 @@ class GroupCommitTest {
     }
 
     @Test
+    void shouldRefuseABatchWhileTheTimeIsNotKnown() {
+        clusterMillis = OptionalLong.empty();
+
+        assertRefused(RefusedException.Reason.NOT_READY, append(5, batch(1, 1)));
+    }
+
+    @Test
     void shouldPassOnTheLogsRefusalAndGoOn() {
         log.refusal = RefusedException.Reason.NOT_READY;
         assertRefused(RefusedException.Reason.NOT_READY, append(5, batch(1, 1)));
@@ -414,7 +423,13 @@ class GroupCommitTest {
         int threads = 3;
         RestlessLog restless = new RestlessLog();
         GroupCommit racing = new GroupCommit(
-                restless, batches -> 77, MemoryPlan.DEFAULT, bytes -> 0, time, time.newScheduler(), () -> {});
+                restless,
+                () -> OptionalLong.of(77),
+                MemoryPlan.DEFAULT,
+                bytes -> 0,
+                time,
+                time.newScheduler(),
+                () -> {});
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             List<Future<List<CompletableFuture<Void>>>> appenders = IntStream.range(0, threads)

@@ -26,8 +26,6 @@ public class Delivered implements LogConsumer {
     /** The peer that accepts no entries; 0 for none. */
     volatile long paused;
 
-    volatile boolean pipelining;
-
     volatile Position last = Position.START;
 
     /** One that delivers here, and is not started yet. */
@@ -38,7 +36,7 @@ public class Delivered implements LogConsumer {
     /** Connects a new log to this consumer, and echoes the calls that are not Raft's. */
     final RatisServer.Connections connections() {
         return new RatisServer.Connections(
-                new RatisLog(), this, CompletableFuture::completedFuture, peer -> peer == paused, () -> pipelining);
+                new RatisLog(), this, CompletableFuture::completedFuture, peer -> peer == paused);
     }
 
     @Override

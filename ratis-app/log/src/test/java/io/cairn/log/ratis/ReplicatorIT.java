@@ -35,6 +35,10 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -165,8 +169,7 @@ class ReplicatorIT {
     }
 
     /** Lets the follower accept one request, after which others may overlap, and then holds up its replies. */
-    private void holdReplies(boolean pipelining) throws RefusedException {
-        delivered.pipelining = pipelining;
+    private void holdReplies() throws RefusedException {
         append(1);
         awaitCommit();
         appends.clear();
@@ -175,7 +178,7 @@ class ReplicatorIT {
 
     @Test
     void shouldSendEntriesAndTheirCommitToADistantFollowerWithoutWaitingForReplies() throws Exception {
-        holdReplies(true);
+        holdReplies();
         long before = server.log().commit();
 
         for (int sent = 1; sent <= 3; sent++) {
@@ -192,7 +195,6 @@ class ReplicatorIT {
     /** Ratis rejects entries that it has committed, so they can never be acknowledged again. */
     @Test
     void shouldCommitWhatTheFollowerCommittedEarlyThoughItsReplyWasLost() throws Exception {
-        delivered.pipelining = true;
         losses.set(Integer.MAX_VALUE);
         append(1);
 
@@ -202,28 +204,33 @@ class ReplicatorIT {
                 "it is committed", () -> server.log().commit() == server.log().lastIndex());
     }
 
-    /** Older builds reject a request while they write the one before. */
+    /** Ratis logs a configuration before it adopts it. Until then, the leader cannot tell which voters are leaving. */
     @Test
-    void shouldNotOverlapRequestsBelowTheClusterVersionThatAllowsIt() throws Exception {
-        holdReplies(false);
+    void shouldNotSendAConfigurationThatTheLeaderHasNotAdoptedYet() {
+        Division leader = server.log().division();
+        List<RaftPeer> both = List.copyOf(leader.getRaftConf().getCurrentPeers());
+        RaftLog log = leader.getRaftLog();
 
-        append(1);
-        Await.until("it is sent", () -> appends.size() == 1);
-        append(1);
+        log.append(
+                server.log().term(),
+                ServerImplUtils.newRaftConfiguration(
+                        List.of(leader.getPeer()), List.of(), log.getNextIndex(), both, List.of()));
         awaitHeartbeats();
 
-        assertEquals(1, appends.size());
-        assertEquals(0, server.log().roundTripNanos(FOLLOWER));
-        assertEquals(0, server.log().earlyCommit());
+        assertEquals(List.of(), List.copyOf(appends));
     }
 
     /** Ratis reads the commit index for a reply after it has checked the term, so it may be that of a later leader. */
     @Test
     void shouldNotCountAFollowersCommitAsAnAcknowledgement() throws Exception {
         long before = server.log().commit();
-        losses.set(Integer.MAX_VALUE);
+        delivered.paused = FOLLOWER;
         append(1);
-        reply = honest -> honest.setFollowerCommit(server.log().lastIndex() - 1);
+        // Such a follower accepts no request after this one.
+        AtomicBoolean accepts = new AtomicBoolean(true);
+        reply = honest -> honest.setFollowerCommit(server.log().lastIndex() - 1)
+                .setResult(accepts.getAndSet(false) ? AppendResult.SUCCESS : AppendResult.INCONSISTENCY);
+        awaitHeartbeats();
         awaitHeartbeats();
         assertEquals(before, server.log().commit());
     }

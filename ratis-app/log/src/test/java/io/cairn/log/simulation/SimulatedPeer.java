@@ -29,6 +29,7 @@ import io.cairn.statemachine.Position;
 import io.cairn.statemachine.store.BatchResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -78,7 +79,7 @@ final class SimulatedPeer {
         progress = new ApplyProgress(state, from, new ApplyMeter(UNMEASURED, world.time));
         service = new PeerService(id, () -> 0);
         calls = new PeerCalls(this::send, id, () -> 0, Long::toString);
-        replicators = new Replicators(new EntryPause(any -> false), () -> true, world.time);
+        replicators = new Replicators(new EntryPause(any -> false), world.time);
         raft = new ModelRaft(this, from, elected);
         snapshots = new ModelSnapshots(this, from);
 
@@ -102,7 +103,7 @@ final class SimulatedPeer {
         SnapshotSchedule schedule = snapshots.schedule;
         GroupCommit groupCommit = new GroupCommit(
                 raft,
-                batches -> world.time.currentTimeMillis(),
+                () -> OptionalLong.of(world.time.currentTimeMillis()),
                 MemoryPlan.DEFAULT,
                 schedule::writeDelayNanos,
                 world.time,

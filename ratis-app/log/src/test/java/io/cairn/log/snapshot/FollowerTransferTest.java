@@ -71,7 +71,7 @@ class FollowerTransferTest {
         private volatile long term = 5;
 
         Sender(long id, long lastIncluded) throws IOException {
-            snapshots = SnapshotStore.open(directory.resolve("checkpoints" + id), 2);
+            snapshots = SnapshotStore.open(directory.resolve("snapshots" + id), 2);
             snapshot(id, lastIncluded);
             calls = new PeerService(id, () -> 9);
             outgoing = new OutgoingTransfers(snapshots::newestIndex, member -> 0, () -> id == 2, time);

@@ -27,7 +27,7 @@ final class ReceivingPeer implements AutoCloseable {
 
     ReceivingPeer(Path directory, AppliedEntries entries, FailStop failStop, SimulatedTime time) throws IOException {
         this.time = time;
-        snapshots = SnapshotStore.open(directory.resolve("checkpoints"), 2);
+        snapshots = SnapshotStore.open(directory.resolve("snapshots"), 2);
         incoming = directory.resolve("incoming");
         provenance = new Provenance(directory.resolve("provenance"), 1);
         state = new LocalState(

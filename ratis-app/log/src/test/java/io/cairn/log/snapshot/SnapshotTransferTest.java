@@ -80,7 +80,7 @@ class SnapshotTransferTest {
         leader.put();
         leader.put();
         leader.put();
-        leaderSnapshots = SnapshotStore.open(directory.resolve("leader/checkpoints"), 1);
+        leaderSnapshots = SnapshotStore.open(directory.resolve("leader/snapshots"), 1);
         takeSnapshot();
         outgoing = new OutgoingTransfers(leaderSnapshots::newestIndex, id -> followerCommit, () -> true, time);
         unsent = new Unsent(leaderSnapshots);

@@ -62,7 +62,7 @@ class SnapshotterTest {
     void open() throws IOException {
         entries = new AppliedEntries(directory);
         entries.configuration(List.of(new Participant(1, "1", true), new Participant(2, "2", true)));
-        snapshots = SnapshotStore.open(directory.resolve("checkpoints"), 2);
+        snapshots = SnapshotStore.open(directory.resolve("snapshots"), 2);
         log = new LogOnDisk(directory.resolve("log"), entries.progress());
     }
 

@@ -1,20 +1,14 @@
 package io.cairn.log.time;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.log.peer.PeerCalls;
 import io.cairn.log.peer.PeerService;
 import io.cairn.log.proto.PeerRequest.CallCase;
-import io.cairn.log.raft.RefusedException;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.Configuration;
 import io.cairn.statemachine.Configuration.Participant;
-import io.cairn.statemachine.command.Batch;
-import io.cairn.statemachine.command.Command;
-import io.cairn.statemachine.command.Entry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -95,14 +90,14 @@ class ClusterClockTest {
     }
 
     @Test
-    void shouldNotKnowTheTimeUntilAMajorityHasToldIt() throws RefusedException {
+    void shouldNotKnowTheTimeUntilAMajorityHasToldIt() {
         voters(YEAR, 0, 0);
         errors.keySet().retainAll(Set.of(1L));
         clock.start();
-        ClockStamps stamps = new ClockStamps(clock, () -> ClusterVersion.LOGS);
-        assertThrows(RefusedException.class, () -> stamps.timeMillis(List.of()));
+        assertEquals(OptionalLong.empty(), clock.millis());
         errors.put(2L, 0L);
-        assertEquals(time.currentTimeMillis(), stamps.timeMillis(List.of()), "without waiting for the next sampling");
+        assertEquals(
+                OptionalLong.of(time.currentTimeMillis()), clock.millis(), "without waiting for the next sampling");
     }
 
     @Test
@@ -150,15 +145,5 @@ class ClusterClockTest {
         clock.start();
         members.set(1, new Participant(2, "2", false));
         assertEquals(0, errorAfterSampling());
-    }
-
-    @Test
-    void shouldStampNothingAtVersionOneButTheUpgrade() throws RefusedException {
-        voters(0);
-        ClockStamps stamps = new ClockStamps(clock, () -> ClusterVersion.INITIAL);
-        Batch older = new Batch(1, 1, 1, 1, List.of(new Command.Compact(1)));
-        Batch upgrade = new Batch(2, 1, 1, 1, List.of(new Command.Upgrade(ClusterVersion.LOGS, null)));
-        assertEquals(Entry.NO_TIME, stamps.timeMillis(List.of(older)));
-        assertEquals(time.currentTimeMillis(), stamps.timeMillis(List.of(older, upgrade)));
     }
 }

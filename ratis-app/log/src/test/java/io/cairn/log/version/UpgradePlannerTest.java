@@ -17,11 +17,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class UpgradePlannerTest {
-    private static final FeaturesResponse OLD = FeaturesResponse.getDefaultInstance();
+    private static final FeaturesResponse OLD =
+            FeaturesResponse.newBuilder().setClusterVersion(5).build();
     private static final FeaturesResponse NEW =
-            FeaturesResponse.newBuilder().setClusterVersion(2).build();
-    private static final Versions CURRENT = new Versions(2, null, false);
-    private static final Versions BANK = new Versions(2, new Versions.Machine("Bank", 1), false);
+            FeaturesResponse.newBuilder().setClusterVersion(6).build();
+    private static final Versions CURRENT = new Versions(6, null);
+    private static final Versions BANK = new Versions(6, new Versions.Machine("Bank", 1));
 
     private final List<Member> listed = new ArrayList<>();
 
@@ -57,16 +58,16 @@ class UpgradePlannerTest {
                 List.of(
                         "member ab has not joined yet; start it, or remove it",
                         "n2 does not respond; start it, or remove it",
-                        "n3 runs a build of cluster version 1; upgrade it"),
+                        "n3 runs a build of cluster version 5; upgrade it"),
                 plan.obstacles());
         assertFalse(plan.isReady());
     }
 
     @Test
-    void shouldEndVersionOneWithAMachineExactlyIfTheMembersRunOne() {
+    void shouldActivateAMachineExactlyIfTheMembersRunOne() {
         assertEquals(new Plan(Versions.INITIAL, CURRENT, List.of()), plan(Versions.INITIAL, NEW, NEW));
         Plan embedded = plan(Versions.INITIAL, bank(1, ""), bank(1, ""));
-        assertEquals(new Versions(2, BANK.machine(), true), embedded.target());
+        assertEquals(BANK, embedded.target());
         assertTrue(embedded.isReady());
         assertEquals(
                 List.of("n1 runs no state machine; give it Bank version 1"),
@@ -94,9 +95,9 @@ class UpgradePlannerTest {
 
     @Test
     void shouldNotRaiseTheVersionBeyondThisBuild() {
-        FeaturesResponse next = NEW.toBuilder().setClusterVersion(3).build();
+        FeaturesResponse next = NEW.toBuilder().setClusterVersion(7).build();
         assertEquals(
-                List.of("n1 runs a build of cluster version 2; upgrade it"),
+                List.of("n1 runs a build of cluster version 6; upgrade it"),
                 plan(CURRENT, NEW, next).obstacles());
     }
 }

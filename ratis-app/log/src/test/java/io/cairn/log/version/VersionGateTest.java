@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.log.UnavailableException;
 import io.cairn.log.apply.AppliedEntries;
 import io.cairn.statemachine.ClusterVersion;
-import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.command.Command;
 import io.cairn.statemachine.command.Operation;
 import io.cairn.statemachine.command.Outcome;
@@ -23,14 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class VersionGateTest {
     private static final Operation.Trim TRIM = new Operation.Trim("orders", 1);
-    private static final Command NESTED = new Command.UserCommand(
-            new Principal("ana", 1),
-            new Command.SessionWrite(
-                    new Command.RequestId(1, 1, 1), new Operation.Txn(List.of(), List.of(), List.of(TRIM))));
 
     private final List<Command> proposed = new ArrayList<>();
     private final CompletableFuture<View> read = new CompletableFuture<>();
-    private int version = ClusterVersion.INITIAL;
+    private int version = ClusterVersion.requiredBy(TRIM) - 1;
     private final VersionGate gate = new VersionGate(() -> version, () -> read, (command, requester) -> {
         proposed.add(command);
         return CompletableFuture.completedFuture(new Outcome.Published(1));
@@ -53,13 +48,15 @@ class VersionGateTest {
     }
 
     @Test
-    void shouldPassOlderCommandsWithoutARead() {
-        assertTrue(gate.propose(new Command.Compact(1)).isDone());
+    void shouldPassAnAllowedCommandWithoutARead() {
+        version = ClusterVersion.requiredBy(TRIM);
+
+        assertTrue(gate.propose(TRIM).isDone());
     }
 
     @Test
-    void shouldRefuseANewerOperationWhereverItIsNested() throws IOException {
-        CompletableFuture<Outcome> outcome = gate.propose(NESTED);
+    void shouldRefuseACommandOfAHigherVersion() throws IOException {
+        CompletableFuture<Outcome> outcome = gate.propose(TRIM);
         catchUp();
         assertEquals(UnavailableException.Reason.NOT_FINALIZED, refusal(outcome));
     }
@@ -67,7 +64,7 @@ class VersionGateTest {
     @Test
     void shouldAdmitItIfThisPeerOnlyLaggedBehindTheUpgrade() throws IOException {
         gate.propose(TRIM);
-        version = ClusterVersion.LOGS;
+        version = ClusterVersion.requiredBy(TRIM);
         catchUp();
         assertEquals(List.of(TRIM), proposed);
     }

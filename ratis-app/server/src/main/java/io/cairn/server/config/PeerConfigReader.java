@@ -82,7 +82,7 @@ public final class PeerConfigReader {
         }
     }
 
-    /** Earlier builds preferred ETCD_DATA_DIR to etcd's file. Ignoring it now could found a new, empty cluster. */
+    /** A directory that loses to another source of settings may hold the data. Ignoring it could found a new, empty cluster. */
     private static void requireSameDataDirectory(Layers layers, Function<Path, Optional<PersistedSettings>> directories)
             throws ConfigException {
         SettingValue ignored = layers.replaced(Setting.DATA_DIR).orElse(null);

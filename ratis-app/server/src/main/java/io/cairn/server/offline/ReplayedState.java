@@ -11,6 +11,7 @@ import io.cairn.statemachine.snapshot.Snapshot;
 import io.cairn.statemachine.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.statemachine.snapshot.SnapshotStore;
 import io.cairn.statemachine.snapshot.Verification;
+import io.cairn.statemachine.store.FormatConverter;
 import io.cairn.statemachine.store.Inspection;
 import io.cairn.statemachine.store.Seed;
 import io.cairn.statemachine.store.Store;
@@ -54,6 +55,11 @@ record ReplayedState(Snapshot snapshot) implements NewDataDirectories.Source {
         Path directory = OwnerOnly.create(scratch).resolve("store");
         report.progress("copying the backup", 0, 1);
         from.verifyCopy(Seed.copy(from.files(), directory), directory);
+        if (FormatConverter.isNeeded(from.files())) {
+            throw new OfflineException(
+                    "an unreleased build made this backup, and this build cannot replay its shipped log."
+                            + " Name the backup itself to restore it without the log, or restore with that build and save a new backup");
+        }
         try (Store store = open(directory, machine)) {
             log.replay(store, machine, report);
             report.progress("saving the state", 0, 1);
@@ -73,7 +79,7 @@ record ReplayedState(Snapshot snapshot) implements NewDataDirectories.Source {
     private static ReplayedState write(Store store, Path scratch, long cluster) throws IOException {
         SnapshotInfo info = new SnapshotInfo(store.position(), store.revision(), System.currentTimeMillis(), cluster);
         Snapshot made =
-                SnapshotStore.open(scratch.resolve("checkpoints"), 1).create(info, store::writeCheckpoint, () -> false);
+                SnapshotStore.open(scratch.resolve("snapshots"), 1).create(info, store::writeCheckpoint, () -> false);
         ReplayedState recovered = new ReplayedState(Objects.requireNonNull(made, "never aborted"));
         Inspection.verify(recovered.files());
         return recovered;

@@ -234,14 +234,14 @@ class BadStartIT {
         }
         peer.kill();
         Directories.delete(peer.data().resolve("store"));
-        Directories.delete(peer.data().resolve("checkpoints"));
+        Directories.delete(peer.data().resolve("snapshots"));
         assertRefused("cairn member reset ");
         peer.wipe();
         assertRecovers();
     }
 
     private Path newestSnapshot() throws IOException {
-        try (Stream<Path> all = Files.list(peer.data().resolve("checkpoints"))) {
+        try (Stream<Path> all = Files.list(peer.data().resolve("snapshots"))) {
             return all.max(Comparator.naturalOrder()).orElseThrow();
         }
     }

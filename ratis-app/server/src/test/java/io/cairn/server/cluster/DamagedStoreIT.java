@@ -104,7 +104,7 @@ class DamagedStoreIT {
     private static void damage(Path data) throws IOException {
         Set<Object> damaged = new HashSet<>();
         List<Path> places = new ArrayList<>(List.of(data.resolve("store")));
-        try (Stream<Path> snapshots = Files.list(data.resolve("checkpoints"))) {
+        try (Stream<Path> snapshots = Files.list(data.resolve("snapshots"))) {
             snapshots.forEach(places::add);
         }
         for (Path place : places) {

@@ -20,7 +20,7 @@ enum DataFileKind {
             "lock",
             "raft/.*/in_use\\.lock",
             "store/.*/(LOCK|LOG.*|IDENTITY|OPTIONS-\\d+)",
-            "checkpoints/.*/(CURRENT|MANIFEST-\\d+|OPTIONS-\\d+|IDENTITY)"),
+            "snapshots/.*/(CURRENT|MANIFEST-\\d+|OPTIONS-\\d+|IDENTITY)"),
     IDENTITY("identity"),
     PROVENANCE("provenance"),
     HARD_STATE("raft/.*/raft-meta"),
@@ -34,8 +34,8 @@ enum DataFileKind {
     STORE_CURRENT("store/.*/CURRENT"),
     STORE_MANIFEST("store/.*/MANIFEST-\\d+"),
     GENERATION("store/GENERATION"),
-    SNAPSHOT_TABLE("checkpoints/.*\\.sst"),
-    SNAPSHOT_MANIFEST("checkpoints/.*/manifest");
+    SNAPSHOT_TABLE("snapshots/.*\\.sst"),
+    SNAPSHOT_MANIFEST("snapshots/.*/manifest");
 
     private final List<Pattern> patterns;
 

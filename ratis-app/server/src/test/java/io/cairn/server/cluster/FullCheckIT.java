@@ -125,7 +125,8 @@ class FullCheckIT {
         restartWith(1, 'x');
         lead(0);
         client.kv().put("other", "value");
-        // The read waits until n1 has applied the put. Otherwise n1 would keep its snapshot of the data before the damage.
+        // The read waits until n1 has applied the put. Otherwise n1 would keep its snapshot of the data before the
+        // damage.
         assertEquals("valux", valueAt(1));
         Stream.of(0, 1).forEach(i -> client.snapshots().create(addresses.get(i).clientUrl(), Await.LONG));
         wipe(2);
@@ -225,7 +226,7 @@ class FullCheckIT {
 
     private void replacesADamagedSnapshot() throws IOException {
         client.snapshots().create(addresses.get(0).clientUrl(), Await.LONG);
-        Path file = DurableFiles.list(data(0).resolve("checkpoints")).get(0).resolve("files/CURRENT");
+        Path file = DurableFiles.list(data(0).resolve("snapshots")).get(0).resolve("files/CURRENT");
         Files.writeString(file, Files.readString(file).replace('M', 'N'));
 
         FullCheck check = check();

@@ -60,7 +60,7 @@ class FullLogIT {
 
     @Test
     void shouldRejectWritesUntilASnapshotPurgesTheLog() throws Exception {
-        Path snapshots = peer.data().resolve("checkpoints");
+        Path snapshots = peer.data().resolve("snapshots");
         Path away = directory.resolve("away");
         Files.move(snapshots, away);
         fill();

@@ -40,8 +40,8 @@ final class LocalPeer implements AutoCloseable {
         client = new EtcdClient(address);
     }
 
-    private static LocalPeer start(String name, Path data, ServerAddress address, String initialMembers, String... flags)
-            throws Exception {
+    private static LocalPeer start(
+            String name, Path data, ServerAddress address, String initialMembers, String... flags) throws Exception {
         List<String> all = new ArrayList<>(List.of(flags));
         all.add("--name=" + name);
         all.add("--data-dir=" + data);

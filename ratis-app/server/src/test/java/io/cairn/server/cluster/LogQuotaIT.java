@@ -111,7 +111,7 @@ class LogQuotaIT {
                 log.trim(log.info().next() - 1);
 
                 Await.until(
-                        "the space is back", () -> Directories.bytes(peer.data().resolve("checkpoints")) < QUOTA / 4);
+                        "the space is back", () -> Directories.bytes(peer.data().resolve("snapshots")) < QUOTA / 4);
                 Await.until("the alarm clears", () -> peer.client().alarms().isEmpty());
                 log.append("again");
             } finally {

@@ -41,8 +41,8 @@ class NoSpaceIT {
                 .peer(1);
         peer.client().put("first", "v");
         long before = peer.client().revision();
-        Path snapshots = peer.data().resolve("checkpoints");
-        Path aside = directory.resolve("checkpoints-aside");
+        Path snapshots = peer.data().resolve("snapshots");
+        Path aside = directory.resolve("snapshots-aside");
         Files.move(snapshots, aside);
         Files.createFile(snapshots);
 

@@ -114,7 +114,8 @@ class StatusIT {
     void shouldReportEveryFieldOnALeaderAFollowerAndALearner() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
-        assertEquals(ClusterVersion.LATEST, leader.status().getActiveVersions().getCluster());
+        assertEquals(
+                ClusterVersion.latest(), leader.status().getActiveVersions().getCluster());
         PeerProcess follower = cluster.others(leader).get(0);
         PeerProcess learner = cluster.joiner(directory);
         leader.client()

@@ -15,9 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ThreePeersTest {
     private static final String MIB = "x".repeat(1 << 20);
 
-    /** Enough to fill a segment of the Raft log and to make a snapshot due after it. */
-    private static final int WRITTEN_MIB = 24;
-
     private List<LocalPeer> peers;
 
     @BeforeEach
@@ -33,13 +30,12 @@ class ThreePeersTest {
     @Test
     void shouldRecoverAWipedPeerFromASnapshotOnceTheRaftLogIsTruncated() throws Exception {
         put("first", "value");
-        for (int i = 0; i < WRITTEN_MIB; i++) {
+        long firstWrite = peers.get(0).status().getApplied();
+        // Only whole segments are truncated, so the writes continue until a snapshot covers the first one.
+        Await.until("snapshots have truncated every Raft log", () -> {
             put("filler", MIB);
-        }
-        long firstWrite = peers.get(0).status().getApplied() - WRITTEN_MIB;
-        Await.until(
-                "snapshots have truncated every Raft log",
-                () -> peers.stream().allMatch(peer -> peer.status().getLogStartIndex() > firstWrite));
+            return peers.stream().allMatch(peer -> peer.status().getLogStartIndex() > firstWrite);
+        });
 
         LocalPeer wiped = peers.remove(2);
         wiped.close();

@@ -289,7 +289,7 @@ final class EtcdStartTest {
                 warnings);
     }
 
-    /** Earlier builds preferred the variable, so the data may be where it points. */
+    /** The data may be where the variable points. */
     @Test
     void shouldNotAbandonTheDataDirectoryThatAVariableNames() throws Exception {
         String[] args = {"--config-file=" + Files.writeString(folder.resolve("etcd.yaml"), "data-dir: /of/file\n")};

@@ -5,11 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.api.admin.FinalizeUpgradeRequest;
-import io.cairn.api.admin.FinalizeUpgradeResponse;
 import io.cairn.client.CairnClient;
 import io.cairn.log.bootstrap.DirectoryReset;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.CrashPoint;
 import io.cairn.statemachine.Restore;
 import io.cairn.statemachine.backup.Backup;
@@ -86,13 +83,10 @@ class RestoreIT {
         assertTrue(second > seen, second + " after " + seen);
         assertNotEquals(firstCluster, secondCluster);
 
-        finalizeUpgrade(peer);
-
         Path saved = save(peer);
         destroy(peer);
         restore(cluster, saved, peer);
         cluster.start();
-        assertEquals(ClusterVersion.LATEST, peer.status().getActiveVersions().getCluster());
         List<Restore> lineage = Backup.open(save(peer)).state().lineage();
         assertEquals(
                 List.of(secondCluster, 5L),
@@ -207,18 +201,6 @@ class RestoreIT {
     private static void destroy(PeerProcess peer) {
         peer.kill();
         peer.wipe();
-    }
-
-    /** The sample is a backup of cluster version 1, at which its cluster stays until it is told otherwise. */
-    private static void finalizeUpgrade(PeerProcess peer) {
-        FinalizeUpgradeRequest request = FinalizeUpgradeRequest.getDefaultInstance();
-        FinalizeUpgradeResponse plan = peer.client()
-                .admin()
-                .finalizeUpgrade(request.toBuilder().setPlan(true).build());
-        assertEquals(ClusterVersion.LATEST, plan.getAfter().getCluster());
-        assertEquals(ClusterVersion.INITIAL, peer.status().getActiveVersions().getCluster());
-        assertEquals(plan, peer.client().admin().finalizeUpgrade(request));
-        assertEquals(plan.getAfter(), peer.status().getActiveVersions());
     }
 
     private Path save(PeerProcess peer) throws IOException {

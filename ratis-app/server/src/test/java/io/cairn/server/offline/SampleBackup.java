@@ -42,7 +42,7 @@ final class SampleBackup {
             for (int i = 0; i < keys; i++) {
                 entries.put("key" + i);
             }
-            Snapshot snapshot = Objects.requireNonNull(SnapshotStore.open(folder.resolve("checkpoints"), 1)
+            Snapshot snapshot = Objects.requireNonNull(SnapshotStore.open(folder.resolve("snapshots"), 1)
                     .create(
                             new SnapshotInfo(entries.store().position(), keys + 1, 1_700_000_000_000L, 5),
                             files -> checkpointer.write(entries.store(), files),

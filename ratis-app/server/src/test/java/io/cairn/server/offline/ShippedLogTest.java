@@ -11,6 +11,9 @@ import io.cairn.api.admin.RaftMember;
 import io.cairn.api.admin.RaftMembers;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.ClusterVersion;
+import io.cairn.statemachine.Configuration;
+import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.statemachine.Position;
 import io.cairn.statemachine.Versions;
 import io.cairn.statemachine.command.Batch;
 import io.cairn.statemachine.command.BatchCodec;
@@ -19,6 +22,7 @@ import io.cairn.statemachine.command.EntryCodec;
 import io.cairn.statemachine.command.Operation.Put;
 import io.cairn.statemachine.store.Store;
 import io.cairn.statemachine.store.StoreOptions;
+import io.cairn.statemachine.store.View;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -44,10 +48,16 @@ class ShippedLogTest {
     private Store store;
     private int files;
 
+    /** Applies the entries as they are made, for the checksums that it ships with them. */
+    private Store peer;
+
     /** Batches count only once a configuration has their origin. */
     @BeforeEach
-    void begin() throws IOException {
+    void begin(@TempDir Path other) throws IOException {
         store = Store.open(directory, StoreOptions.DEFAULTS);
+        peer = Store.open(other, StoreOptions.DEFAULTS);
+        peer.applyConfiguration(
+                new Position(1, 1), new Configuration(List.of(new Participant(MEMBER, "h:1", true)), List.of()));
         RaftMember member = RaftMember.newBuilder()
                 .setId(MEMBER)
                 .setAddress("h:1")
@@ -62,11 +72,13 @@ class ShippedLogTest {
     @AfterEach
     void close() {
         store.close();
+        peer.close();
     }
 
     private void entry(long millis, Command... commands) {
-        byte[] batch = BatchCodec.encode(new Batch(MEMBER, 1, 1, log.size(), List.of(commands)));
-        entry(ByteString.copyFrom(EntryCodec.encode(millis, List.of(batch))));
+        Batch batch = new Batch(MEMBER, 1, 1, log.size(), List.of(commands));
+        entry(ByteString.copyFrom(EntryCodec.encode(millis, List.of(BatchCodec.encode(batch)))));
+        peer.apply(new Position(1, log.size()), millis, List.of(batch));
     }
 
     private void entry(ByteString commands) {
@@ -75,12 +87,19 @@ class ShippedLogTest {
 
     /** Each file begins with the first entry, so they overlap. */
     private void ship(long revision, long millis) throws IOException {
+        try (View view = peer.view()) {
+            ship(revision, millis, view.checksum());
+        }
+    }
+
+    private void ship(long revision, long millis, int checksum) throws IOException {
         CommittedEntries.newBuilder()
                 .setFirstIndex(1)
                 .addAllEntries(log)
                 .setStateIndex(log.size())
                 .setRevision(revision)
                 .setTimeMs(millis)
+                .setChecksum(checksum)
                 .build()
                 .writeDelimitedTo(input);
         files++;
@@ -144,7 +163,7 @@ class ShippedLogTest {
 
     @Test
     void shouldAskForTheStateMachine() throws IOException {
-        entry(1000, new Command.Upgrade(ClusterVersion.LATEST, new Versions.Machine("Bank", 2)));
+        entry(1000, new Command.Upgrade(ClusterVersion.latest(), new Versions.Machine("Bank", 2)));
         entry(2000, PUT);
         ship(2, 2000);
         assertRefused(ShippedLog.NO_LIMIT, "version 2 of the state machine Bank: give it with --state-machine");
@@ -160,8 +179,8 @@ class ShippedLogTest {
     /** What a state machine writes makes no revision. */
     @Test
     void shouldNoticeAnotherChecksum() throws IOException {
-        entry(1000, new Command.Upgrade(ClusterVersion.CHECKSUMS, null));
-        ship(1, 1000);
+        entry(1000, new Command.Tick());
+        ship(1, 1000, 0);
         assertRefused(ShippedLog.NO_LIMIT, "the replay differs");
     }
 

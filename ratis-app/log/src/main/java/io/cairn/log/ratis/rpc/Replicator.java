@@ -15,11 +15,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -53,16 +53,10 @@ public final class Replicator extends LogAppenderBase {
     /** Ratis does not report the end of the leader's own fsync, which an early commit has to wait for. */
     private static final Duration FLUSH_POLL_INTERVAL = Duration.ofNanos(500_000);
 
-    /** The round trip to a follower that does not respond, or that may not be sent overlapping requests. */
+    /** The round trip to a follower that does not respond. */
     static final long UNKNOWN = -1;
 
-    /** @param pipelining whether all members accept requests that overlap */
-    record Shared(
-            EntryPause pause,
-            BooleanSupplier pipelining,
-            EarlyCommit earlyCommit,
-            LeavingVoters leaving,
-            Clock clock) {}
+    record Shared(EntryPause pause, EarlyCommit earlyCommit, LeavingVoters leaving, Clock clock) {}
 
     private final FollowerLink link;
     private final FollowerProgress progress;
@@ -125,9 +119,7 @@ public final class Replicator extends LogAppenderBase {
 
     /** In nanoseconds, or {@link #UNKNOWN}. Thread-safe. */
     long roundTripNanos() {
-        return reachable && shared.pipelining().getAsBoolean()
-                ? roundTrip.nanos().orElse(UNKNOWN)
-                : UNKNOWN;
+        return reachable ? roundTrip.nanos().orElse(UNKNOWN) : UNKNOWN;
     }
 
     private boolean isDistant() {
@@ -216,20 +208,17 @@ public final class Replicator extends LogAppenderBase {
         }
         while (hasRoom() && hasUnsentEntries() && !shared.pause().isPaused(id)) {
             long next = nextToSend();
-            long end = endOfSendable();
+            long logEnd = getRaftLog().getNextIndex();
+            RaftConfiguration members = getServer().getRaftConf();
+            long end = shared.leaving().end(members, getServer().getMemberId().getPeerId(), logEnd, getFollowerId());
             if (next >= end) {
                 hold();
                 return;
             }
+            AppendEntriesRequestProto request = progress.entries(next, end);
             delayedCommit.cancel(false);
-            sendInOrder(progress.entries(next, end), next);
+            sendInOrder(request, next);
         }
-    }
-
-    private long endOfSendable() {
-        long end = getRaftLog().getNextIndex();
-        Division leader = getServer();
-        return shared.leaving().end(leader.getRaftConf(), leader.getMemberId().getPeerId(), end, getFollowerId());
     }
 
     private void sendInstall(InstallSnapshotRequestProto request) {

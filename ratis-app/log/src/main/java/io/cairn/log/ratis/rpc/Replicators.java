@@ -8,7 +8,6 @@ import io.cairn.statemachine.Configuration.Participant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -18,22 +17,19 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /** The {@link Replicator}s of this peer while it leads, and what they share. Thread-safe. */
 public final class Replicators {
     private final EntryPause pause;
-    private final BooleanSupplier pipelining;
     private final Clock clock;
     private final EarlyCommit earlyCommit = new EarlyCommit();
     private final Map<Long, Replicator> byFollower = new ConcurrentHashMap<>();
 
-    /** @param pipelining whether all members accept requests that overlap */
-    public Replicators(EntryPause pause, BooleanSupplier pipelining, Clock clock) {
+    public Replicators(EntryPause pause, Clock clock) {
         this.pause = pause;
-        this.pipelining = pipelining;
         this.clock = clock;
     }
 
     /** Replaces the follower's previous replicator, if any. */
     public Replicator add(Division division, LeaderState leader, FollowerInfo follower, FollowerLink link) {
         Replicator.Shared shared =
-                new Replicator.Shared(pause, pipelining, earlyCommit, new LeavingVoters(this::matchIndex), clock);
+                new Replicator.Shared(pause, earlyCommit, new LeavingVoters(this::matchIndex), clock);
         Replicator replicator = new Replicator(division, leader, follower, link, shared);
         byFollower.put(RaftIds.id(follower.getId()), replicator);
         return replicator;

@@ -30,7 +30,7 @@ sealed interface FileFault extends Fault {
                 return switch (this) {
                     case LOG -> name.matches("log_.*\\d");
                     case TABLE -> file.toString().contains("store") && name.endsWith(".sst");
-                    case SNAPSHOT -> file.toString().contains("checkpoints");
+                    case SNAPSHOT -> file.toString().contains("snapshots");
                     case ANY -> !name.matches("lock|LOCK|in_use.lock|LOG.*");
                 };
             }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PeerTlsTest {
+class TransportTlsIT {
     private TestCertificates certificates;
     private Issued shown;
 
