@@ -2,6 +2,8 @@ package io.cairn.log.ratis.rpc;
 
 import io.cairn.log.ratis.repair.VoterRole;
 import java.util.function.ToLongFunction;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -32,5 +34,18 @@ record LeavingVoters(ToLongFunction<RaftPeerId> matchIndex) {
                 .sorted()
                 .toArray();
         return Math.min(end, ends[(ends.length - 1) / 2]);
+    }
+
+    /**
+     * Whether a request must wait, because {@link #end} may have been computed for the wrong voters. Ratis appends a configuration
+     * to the leader's log just before it adopts it.
+     */
+    static boolean hasLaterConfiguration(AppendEntriesRequestProto request, RaftConfiguration adopted) {
+        for (LogEntryProto entry : request.getEntriesList()) {
+            if (entry.hasConfigurationEntry() && entry.getIndex() > adopted.getLogEntryIndex()) {
+                return true;
+            }
+        }
+        return false;
     }
 }

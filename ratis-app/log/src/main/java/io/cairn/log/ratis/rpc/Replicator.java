@@ -216,6 +216,10 @@ public final class Replicator extends LogAppenderBase {
                 return;
             }
             AppendEntriesRequestProto request = progress.entries(next, end);
+            if (LeavingVoters.hasLaterConfiguration(request, members)) {
+                // Ratis notifies this replicator again once it has adopted that configuration.
+                return;
+            }
             delayedCommit.cancel(false);
             sendInOrder(request, next);
         }
