@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
         named = RealEtcd.BIN,
         matches = ".+",
         disabledReason = "SKIPPED: nothing followed an etcd; pass -Dcairn.etcd.bin=<directory>")
+@Tag("slow")
 class MigrateIT {
     private static final int ROUNDS = 300;
     private static final int KEYS = 40;

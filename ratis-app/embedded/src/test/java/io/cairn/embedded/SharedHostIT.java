@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Embedded peers share their JVM and machine with each other and with the application. */
+@Tag("slow")
 class SharedHostIT {
     /**
      * Daemon threads that the whole JVM shares, and that outlive the code that started them: the JDK's for futures, and Ratis'

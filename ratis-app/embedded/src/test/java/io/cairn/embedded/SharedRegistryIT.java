@@ -25,10 +25,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program that passes its own registry to its peers, as docs/embedded.md describes. */
+@Tag("slow")
 class SharedRegistryIT {
     private static final String FSYNCS = "cairn.n1.etcd_disk_wal_fsync_duration";
     private static final String PUTS = "cairn.n1.grpc_server_handling.unary.etcdserverpb_KV.Put";

@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** etcd's keepalive policy: a ping every 5 s is allowed while a call is open; more frequent pings are not. */
+@Tag("slow")
 class PingRulesIT {
     private static final String WATCH = "etcdserverpb.Watch/Watch";
 

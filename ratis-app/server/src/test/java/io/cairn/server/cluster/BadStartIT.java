@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A peer started with bad settings or an incomplete directory either repairs what it can or exits with a one-line
  * reason. The other peers are unaffected and no data is lost.
  */
+@Tag("slow")
 class BadStartIT {
     private static final int REFUSED = 2;
 

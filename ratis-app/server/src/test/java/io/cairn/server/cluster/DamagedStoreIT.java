@@ -23,12 +23,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Flips a byte in one table of the live store and of each snapshot; usually these are the same file. */
+@Tag("slow")
 class DamagedStoreIT {
     @RegisterExtension
     final Clusters clusters = new Clusters();

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * until space is freed.
  */
 @Tag("root")
+@Tag("slow")
 class DiskFullIT {
     private static final long RESERVE = 16L << 20;
     /** Below the threshold for rejecting writes, but enough for a snapshot: one that does not fit stops the peer. */

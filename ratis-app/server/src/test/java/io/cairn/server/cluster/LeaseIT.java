@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leases on real peers always expire, and never early, whatever happens to leaders. */
+@Tag("slow")
 class LeaseIT {
     /** Longer than a loaded machine stalls between two renewals. */
     private static final long TTL_SECONDS = 6;
@@ -203,7 +204,6 @@ class LeaseIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldExpireTenThousandLeasesPromptlyUnderWriteLoad() {
         PeerProcess follower = followers.get(0);
         LeaseBatch many = LeaseBatch.granted(follower, 10_000, 12);
@@ -234,7 +234,6 @@ class LeaseIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepAHundredThousandLeasesAcrossALeaderChange() {
         PeerProcess follower = followers.get(0);
         LeaseBatch many = LeaseBatch.granted(follower, 100_000, 40);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The quota and the disk, with logs that are written, trimmed and compared while real peers serve them. */
+@Tag("slow")
 class LogQuotaIT {
     private static final int QUOTA = 32 << 20;
     private static final int RECORD_BYTES = 256 << 10;

@@ -38,12 +38,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Long-term cluster maintenance, on real peers. */
+@Tag("slow")
 class MaintenanceIT {
     private static final Duration SPACE_BACK_TIMEOUT = Duration.ofMinutes(5);
     private static final int VALUE_BYTES = 100 << 10;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members come and go while clients write. */
+@Tag("slow")
 class MembershipIT {
     private static final int EXIT_REFUSED = 2;
     private static final int EXIT_REMOVED = 4;
@@ -47,7 +48,6 @@ class MembershipIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldAddALearnerPromoteItAndRemoveAnotherWhileClientsWrite() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();

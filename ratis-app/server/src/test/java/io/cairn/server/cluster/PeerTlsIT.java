@@ -21,12 +21,14 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers that speak TLS with each other, after they did not. */
+@Tag("slow")
 class PeerTlsIT {
     private static final int READ_TIMEOUT_MILLIS = 30_000;
 

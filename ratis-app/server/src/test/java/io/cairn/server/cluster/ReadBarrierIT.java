@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No linearizable read misses a write that was acknowledged before it began, whichever peer serves it. */
+@Tag("slow")
 class ReadBarrierIT {
     /**
      * The leader has a longer timeout than the others, so when it resumes they have elected a new leader while it still
@@ -71,7 +72,6 @@ class ReadBarrierIT {
     }
 
     /** ForwardIT covers the same with a few writes. */
-    @Tag("slow")
     @Test
     void shouldReadEveryAcknowledgedWriteThroughAnyPeer() {
         shared.start().awaitLeader();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All members are replaced one by one, and no writing client notices. */
+@Tag("slow")
 class ReplacementIT {
     private static final int EXIT_REMOVED = 4;
     private static final int WRITERS = 4;
@@ -102,7 +103,6 @@ class ReplacementIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldGrowToFiveAndShrinkToThreeWithoutAFailedWrite() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
@@ -165,7 +165,6 @@ class ReplacementIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldReplaceAllThreeOneAfterAnotherWithoutAFailedWrite() {
         Cluster cluster = clusters.of(3, directory).start();
         List<PeerProcess> old = new ArrayList<>(cluster.peers());

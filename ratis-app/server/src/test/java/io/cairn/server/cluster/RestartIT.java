@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers are killed or stopped cleanly, then restarted. */
+@Tag("slow")
 class RestartIT {
     /** Long, so that the outage after a leader simply exits cannot be mistaken for a slow machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -33,7 +34,6 @@ class RestartIT {
     Path directory;
 
     @Test
-    @Tag("slow")
     void shouldLoseNothingWhenAllAreKilledWhileTheyWrite() {
         Cluster cluster = clusters.of(3, directory).start();
         cluster.awaitLeader();

@@ -10,12 +10,14 @@ import io.cairn.testkit.Clusters;
 import io.cairn.testkit.EtcdClient;
 import io.cairn.testkit.PeerProcess;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A peer's first response after startup, to clients that send requests from the very start. */
+@Tag("slow")
 class StartBarrierIT {
     private static final int MISSED = 200;
 

@@ -13,12 +13,14 @@ import io.cairn.testkit.PeerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A peer that lost its data directory has lost its term and vote: it rejoins under a new identity, or waits. */
+@Tag("slow")
 class WipedPeerIT {
     /** Many election timeouts, so any wrongful election would have happened by then. */
     private static final Duration NOTHING_HAPPENS_FOR = Duration.ofSeconds(4);

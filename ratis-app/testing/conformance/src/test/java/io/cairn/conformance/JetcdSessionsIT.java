@@ -36,10 +36,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** jetcd's stream-based features against three Cairn peers: watches, leases, locks and elections. */
+@Tag("slow")
 class JetcdSessionsIT {
 
     /** Longer than a loaded machine stalls between two keep-alives. */

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The Kubernetes apiserver's pattern: list, then watch from the next revision. Watches use one of three peers; other
  * requests go round-robin.
  */
+@Tag("slow")
 class KubernetesWatchIT {
     private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
