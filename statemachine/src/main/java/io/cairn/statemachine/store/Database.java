@@ -31,6 +31,7 @@ final class Database {
     private final AtomicReference<Layout> collected = new AtomicReference<>(Layout.UNKNOWN);
     private volatile @Nullable Runnable afterClose;
     private volatile boolean closed;
+    private volatile boolean flushOnClose = true;
 
     private Database(RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges) {
         this.ranges = ranges;
@@ -139,6 +140,9 @@ final class Database {
 
     void release() {
         if (references.release()) {
+            if (flushOnClose) {
+                flushBeforeClose();
+            }
             handles.forEach(ColumnFamilyHandle::close);
             rocks.close();
             closed = true;
@@ -146,6 +150,15 @@ final class Database {
             if (action != null) {
                 action.run();
             }
+        }
+    }
+
+    /** RocksDB's own flush on close sometimes leaves out the last write. */
+    private void flushBeforeClose() {
+        try {
+            flush();
+        } catch (RocksDBException e) {
+            // As after a crash, the next start replays the Raft log from the last flush.
         }
     }
 
@@ -166,6 +179,7 @@ final class Database {
 
     /** Makes closing discard the memtables. */
     void skipLastFlush() throws RocksDBException {
+        flushOnClose = false;
         rocks.setDBOptions(
                 MutableDBOptions.builder().setAvoidFlushDuringShutdown(true).build());
     }

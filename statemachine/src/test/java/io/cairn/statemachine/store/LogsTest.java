@@ -137,7 +137,16 @@ class LogsTest {
 
     @Test
     void shouldAgreeWithAListOfRecords() throws IOException {
-        long seed = Long.getLong("cairn.seed", System.nanoTime());
+        compareWithLists(Long.getLong("cairn.seed", System.nanoTime()));
+    }
+
+    /** With this seed, RocksDB's own flush on close left out the last entry in most runs. */
+    @Test
+    void shouldKeepTheLastEntryWhenItIsClosed() throws IOException {
+        compareWithLists(29246237545059L);
+    }
+
+    private void compareWithLists(long seed) throws IOException {
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         List<ListLog> logs = List.of(new ListLog("a"), new ListLog("ab"), new ListLog("b"));
