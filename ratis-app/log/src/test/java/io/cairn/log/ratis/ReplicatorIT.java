@@ -21,6 +21,7 @@ import io.cairn.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -163,9 +164,14 @@ class ReplicatorIT {
         assertEquals(0, appends.size());
         delivered.paused = 0;
         awaitCommit();
+        // The requests overlap, so the follower may have parsed the small one before the large one.
         assertEquals(
                 List.of(2, 1, 2),
-                appends.stream().map(AppendEntriesRequestProto::getEntriesCount).toList());
+                appends.stream()
+                        .sorted(Comparator.comparingLong(
+                                request -> request.getPreviousLog().getIndex()))
+                        .map(AppendEntriesRequestProto::getEntriesCount)
+                        .toList());
     }
 
     /** Lets the follower accept one request, after which others may overlap, and then holds up its replies. */
