@@ -7,8 +7,7 @@ import java.time.Instant;
  * What a {@link StateMachine} can read and change in one command. All changes take effect together, or none does.
  *
  * <p>Its keys are the machine's own: no client can read or write them, and they have no history. A command that changes
- * more than a log entry may hold in memory is rejected as a whole, even if it catches the exception. Until the cluster
- * is at {@link ClusterVersion} 2, time, logs and timers throw a {@link Rejection}.
+ * more than a log entry may hold in memory is rejected as a whole, even if it catches the exception.
  */
 public interface Transaction extends MutableKeys {
     /** The keys of the key-value store, which clients read, write and watch. A put detaches its key from any lease. */

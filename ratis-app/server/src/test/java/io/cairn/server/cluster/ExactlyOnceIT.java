@@ -43,7 +43,7 @@ class ExactlyOnceIT {
     private final Semaphore allowed = new Semaphore(0);
 
     @Test
-    @Tag("slow") // On each push: SessionWritesIT, FaultsIT
+    @Tag("slow") // On each push: SessionWritesIT
     void shouldCountExactlyThroughAKill() throws Exception {
         count(1_000, 1);
     }

@@ -68,7 +68,7 @@ class FailStopIT {
     /** With the safeguards that normally prevent this turned off. */
     @Test
     @Tag("root")
-    @Tag("slow") // On each push: DiskFullIT
+    @Tag("slow")
     void shouldExitWhenTheDiskIsFull() throws IOException {
         Cluster cluster = clusters.of(3, directory, "--disk-refuse-bytes=0", "--disk-reserve-bytes=0");
         PeerProcess broken = cluster.peer(2);

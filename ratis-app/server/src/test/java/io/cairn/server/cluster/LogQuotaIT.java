@@ -87,7 +87,7 @@ class LogQuotaIT {
 
     @Test
     @Tag("root")
-    @Tag("slow") // On each push: shouldCountOnlyLiveRecordsAndReclaimTheRest, ReclaimRuleTest
+    @Tag("slow") // On each push: ReclaimRuleTest
     void shouldAcceptWritesAgainAfterATrimOnAFullDisk() throws IOException {
         Cluster cluster = clusters.of(
                 1,

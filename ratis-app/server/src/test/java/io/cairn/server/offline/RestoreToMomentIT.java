@@ -90,7 +90,7 @@ class RestoreToMomentIT {
     }
 
     @Test
-    @Tag("slow") // On each push: shouldRestoreRandomRevisions
+    @Tag("slow")
     void shouldRestoreTwentyRandomRevisionsAcrossBackupsAndLeaders() throws Exception {
         start(3);
         List<Long> revisions = new ArrayList<>();

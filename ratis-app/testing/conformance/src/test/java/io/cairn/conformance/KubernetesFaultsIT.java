@@ -46,7 +46,7 @@ class KubernetesFaultsIT {
     /** Whichever peer is killed, the leader included, the watch resumes seamlessly on another. */
     @ParameterizedTest(name = "peer {0}")
     @ValueSource(ints = {1, 2, 3})
-    @Tag("slow") // On each push: JetcdSessionsIT
+    @Tag("slow")
     void shouldResumeOnAnotherPeerWhenThePeerIsKilled(int killed) {
         ComparedServer first = cairn.endpoint(killed);
         List<ComparedServer> others =

@@ -41,7 +41,7 @@ class LeaseExpiryIT {
             RangeRequest.newBuilder().setKey(Keys.ZERO).setRangeEnd(Keys.ZERO).build();
 
     @Test
-    @Tag("slow") // On each push: LeaseTest, KubernetesWatchIT
+    @Tag("slow") // On each push: LeaseTest
     void shouldExpireTheSameKeysAsEtcd(@TempDir Path directory) {
         SeededRandom random = new SeededRandom(SeededRandom.seed("LeaseExpiryIT"));
         try (EtcdMember etcd = new EtcdMember(directory);
