@@ -29,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -62,7 +63,9 @@ class ReplicatorIT {
     private volatile UnaryOperator<AppendEntriesReplyProto.Builder> reply = UnaryOperator.identity();
     private final AtomicInteger installs = new AtomicInteger();
     private volatile InstallSnapshotResult installed = InstallSnapshotResult.IN_PROGRESS;
-    private volatile long commit;
+
+    /** The highest commit index that the follower was told. Overlapping requests are handled in any order. */
+    private final AtomicLong commit = new AtomicLong(-1);
 
     /** Holds up replies to entries, and to the first heartbeat after them. */
     private volatile CompletableFuture<?> partition = CompletableFuture.completedFuture(null);
@@ -109,9 +112,18 @@ class ReplicatorIT {
                         EntryCodec.encode(0, List.of(BatchCodec.encode(batch))));
     }
 
-    private void awaitCommit() {
+    private void awaitFollowerCommit() {
         Await.until(
-                "the follower knows of the commit", () -> commit == server.log().lastIndex() - 1);
+                "the follower knows of the commit",
+                () -> commit.get() == server.log().lastIndex() - 1);
+    }
+
+    /** A distant follower learns of a commit before the leader has its reply. */
+    private void awaitCommit() {
+        awaitFollowerCommit();
+        Await.until(
+                "the leader has committed",
+                () -> server.log().commit() == server.log().lastIndex());
     }
 
     private void awaitHeartbeats() {
@@ -190,9 +202,9 @@ class ReplicatorIT {
         for (int sent = 1; sent <= 3; sent++) {
             append(1);
             server.log().expediteCommit(FOLLOWER, server.log().lastIndex());
-            awaitCommit();
-            assertEquals(sent, appends.size());
+            awaitFollowerCommit();
         }
+        Await.until("the follower has the entries", () -> appends.size() == 3);
 
         assertEquals(before, server.log().commit());
         assertEquals(before + 3, server.log().earlyCommit());
@@ -247,7 +259,7 @@ class ReplicatorIT {
         append(1);
         awaitCommit();
         appends.clear();
-        long kept = commit - 1;
+        long kept = commit.get() - 1;
         reply = honest -> honest.setResult(AppendResult.INCONSISTENCY)
                 .setMatchIndex(-1)
                 .setNextIndex(0)
@@ -325,7 +337,7 @@ class ReplicatorIT {
             if (!partition.isDone() && (count > 0 || !appends.isEmpty() && !heartbeatHeld.getAndSet(true))) {
                 partition.join();
             }
-            commit = request.getLeaderCommit();
+            commit.accumulateAndGet(request.getLeaderCommit(), Math::max);
             CompletableFuture<?> held = count > 0 ? replies : CompletableFuture.completedFuture(null);
             held.thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(ROUND_TRIP.toMillis(), TimeUnit.MILLISECONDS))
                     .join();
